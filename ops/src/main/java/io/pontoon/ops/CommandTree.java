@@ -35,6 +35,7 @@ final class CommandTree implements Runnable {
     COMMANDS.put("import", ImportCommand::new);
     COMMANDS.put("backup", BackupCommand::new);
     COMMANDS.put("restore", RestoreCommand::new);
+    COMMANDS.put("recover", RecoverCommand::new);
     COMMANDS.put("upgrade", UpgradeCommand::new);
     COMMANDS.put("health", HealthCommand::new);
     COMMANDS.put("version", Version::new);

@@ -33,7 +33,7 @@ public final class ReplicaFactory {
    * at every replica and for ever, whatever the map says today. A replica that joins later knows no
    * members: it must not take part in an election before it has received the configuration.
    */
-  private static GroupConfig founders(GroupInfo info, int replica) {
+  static GroupConfig founders(GroupInfo info, int replica) {
     return replica > info.founders()
         ? GroupConfig.NONE
         : GroupConfig.of(IntStream.rangeClosed(1, info.founders()).toArray());

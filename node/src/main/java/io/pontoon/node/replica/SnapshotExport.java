@@ -2,10 +2,7 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.RdbWriter;
-import io.pontoon.common.rdb.ValueWriter;
-import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.command.ValueDump;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
@@ -23,9 +20,6 @@ public final class SnapshotExport {
   /** Bytes of large values that are gathered at a time; more only for one slot. */
   private static final long GATHERED = 64 << 20;
 
-  /** A long value is handed on when so much of it is written. */
-  private static final int HANDED_ON = 1 << 20;
-
   /** In which slots the entries of large values are that a block of the snapshot holds. */
   private static final class Span {
     private int first = Slots.COUNT;
@@ -39,20 +33,15 @@ public final class SnapshotExport {
 
   private final SnapshotReader snapshot;
   private final BackupPart part;
-  private final RdbWriter to;
+  private final KeyExport keys;
   private final BitSet slots;
-  private final ValueWriter value = new ValueWriter(64 << 10);
   private final long[] pagedBytes = new long[Slots.COUNT];
   private final List<Span> blocks = new ArrayList<>();
-  private byte[] name = new byte[256];
-  private boolean keyWritten;
-  private int database;
-  private long keys;
 
   private SnapshotExport(SnapshotReader snapshot, BackupPart part, RdbWriter to) {
     this.snapshot = snapshot;
     this.part = part;
-    this.to = to;
+    this.keys = new KeyExport(to, part.stamp(), part.unixAhead());
     this.slots = BitSet.valueOf(part.held());
   }
 
@@ -69,7 +58,6 @@ public final class SnapshotExport {
   static long write(SnapshotReader snapshot, BackupPart part, RdbWriter to, long gathered)
       throws IOException {
     SnapshotExport export = new SnapshotExport(snapshot, part, to);
-    to.database(0);
     export.writeSmall();
     int from = 0;
     while (from < Slots.COUNT) {
@@ -83,7 +71,7 @@ public final class SnapshotExport {
       }
       from = end;
     }
-    return export.keys;
+    return export.keys.count();
   }
 
   private Keyspace scratch() {
@@ -140,7 +128,7 @@ public final class SnapshotExport {
     @Override
     public void loaded(ValueType type, byte[] of, int offset, int length) {
       long entry = keyspace.findEntry(type, of, offset, length);
-      writeKey(keyspace, entry);
+      keys.writeKey(keyspace, entry);
       keyspace.removeEntry(entry);
     }
   }
@@ -171,62 +159,8 @@ public final class SnapshotExport {
       }
       keyspace.loadEnded();
       for (int slot = from; slot < end; slot++) {
-        long cursor = 0;
-        do {
-          cursor = keyspace.scanSlot(slot, cursor, 64, entry -> writeKey(keyspace, entry));
-        } while (cursor != 0);
+        keys.writeSlot(keyspace, slot);
       }
     }
-  }
-
-  private void writeKey(Keyspace keyspace, long entry) {
-    if (!keyspace.isAlive(entry, part.stamp())) {
-      return;
-    }
-    int length = keyspace.keyLength(entry);
-    if (length > name.length) {
-      name = new byte[Math.max(length, 2 * name.length)];
-    }
-    keyspace.readKey(entry, name, 0);
-    int its = Database.of(name, 0, length);
-    if (its >= Database.COUNT) {
-      return; // no client can select it, and no Redis has it
-    }
-    if (its != database) {
-      database = its;
-      to.database(its);
-    }
-    long expireAt = keyspace.expireAt(entry);
-    if (expireAt != Keyspace.NO_EXPIRY) {
-      to.expireAt(expireAt + part.unixAhead());
-    }
-    keyWritten = false;
-    boolean inPieces = keyspace.type(entry) != ValueType.STREAM; // these begin with a number that
-    // is known at their end
-    new ValueDump(
-            keyspace,
-            value,
-            part.unixAhead(),
-            more -> {
-              if (inPieces && value.length() > HANDED_ON) {
-                handOn(length);
-              }
-              return true;
-            })
-        .write(entry);
-    handOn(length);
-    keys++;
-  }
-
-  private void handOn(int keyLength) {
-    int at = 0;
-    if (!keyWritten) { // between a value's form and the value a dump has the key
-      keyWritten = true;
-      int prefix = Database.prefixLength(name, 0, keyLength);
-      to.key(value.array()[0], name, prefix, keyLength - prefix);
-      at = 1;
-    }
-    to.write(value.array(), at, value.length() - at);
-    value.taken();
   }
 }

@@ -1,19 +1,15 @@
 package io.pontoon.node.server;
 
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
-import io.pontoon.node.command.Commands;
-import io.pontoon.node.command.Limits;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.LaneLog;
 import io.pontoon.node.lane.Lanes;
 import io.pontoon.node.lane.ReplicaOpener;
 import io.pontoon.node.raft.RaftConfig;
-import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.MetaStateMachine;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaFactory;
@@ -21,7 +17,6 @@ import io.pontoon.node.replica.ReplicaRecovery;
 import io.pontoon.node.replica.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
-import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalGroup;
 import io.pontoon.node.wal.WalReplay;
@@ -40,12 +35,6 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLoader implements ReplicaOpener {
   private static final Logger log = LoggerFactory.getLogger(ReplicaLoader.class);
 
-  /**
-   * A string and the reply that carries it fit a log entry and a frame. The same on every node of a
-   * cluster.
-   */
-  private static final Limits LIMITS = new Limits(64 << 20, 64 << 20, 66 << 20);
-
   /** Of applied entries that all groups together keep for followers that are a little behind. */
   private static final long TAILS_BYTES = 64L << 20;
 
@@ -56,8 +45,7 @@ final class ReplicaLoader implements ReplicaOpener {
   private final SnapshotStore snapshots;
   private final ReplicaFactory factory;
   private final Consumer<ClusterMap> agreed;
-  private final CommandTable table = CommandTable.standard();
-  private final Commands commands = new Commands(table);
+  private final KeyspaceStateMachines machines;
 
   /**
    * @param first the map that the meta group begins with
@@ -76,6 +64,7 @@ final class ReplicaLoader implements ReplicaOpener {
     this.snapshots = snapshots;
     this.factory = new ReplicaFactory(snapshots, NodeSettings.shard(config));
     this.agreed = agreed;
+    this.machines = new KeyspaceStateMachines(config);
   }
 
   @Override
@@ -90,14 +79,7 @@ final class ReplicaLoader implements ReplicaOpener {
   private StateMachine machine(GroupInfo info) {
     return info.id() == GroupInfo.META
         ? new MetaStateMachine(first, agreed)
-        : new KeyspaceStateMachine(
-            table,
-            commands,
-            new Keyspace(randomness.nextLong(), config.get(NodeConfig.MEMORY_POLICY).countsUse()),
-            LIMITS,
-            config.get(NodeConfig.SESSION_MAX),
-            config.get(NodeConfig.SESSION_EXPIRY),
-            info.slotsAtFirst());
+        : machines.create(info, randomness.nextLong());
   }
 
   /**

@@ -50,6 +50,11 @@ public final class SnapshotStore {
     return new SnapshotStore(disk, clusterId);
   }
 
+  /** As {@link #open}, for a directory in which nothing may be changed. */
+  public static SnapshotStore openReadOnly(Disk disk, long clusterId) {
+    return new SnapshotStore(disk, clusterId);
+  }
+
   /**
    * Begins a snapshot; it is visible only after {@link SnapshotWriter#commit}. Metadata: up to 1
    * MiB.

@@ -147,14 +147,13 @@ final class Recovery {
         throw damaged(name, at, "no intact record");
       }
       if (next == null) {
-        cut(file, reader, segment, at, inCheckpoint);
+        endsAt(at, reader, segment, inCheckpoint);
       }
       parts.add(new WalReplay.Part(header.number(), header.salt(), at));
     }
   }
 
-  private void cut(
-      DiskFile file, RecordReader reader, Segment segment, long at, boolean inCheckpoint)
+  private void endsAt(long at, RecordReader reader, Segment segment, boolean inCheckpoint)
       throws IOException {
     if (inCheckpoint) {
       throw damaged(segment.name, at, "no intact record in what the segment was created with");
@@ -166,15 +165,22 @@ final class Recovery {
           at,
           "no intact record, though byte " + proof + " shows that it had been synced");
     }
-    // Frees the blocks; whole records of the lost group commit behind the cut are out of reach
-    // anyway, for the next segment's header
-    // will say that this one ends here.
-    if (at < reader.size()) {
-      file.truncate(at);
-      file.sync();
-      segment.size = at;
-    }
     end = at;
+  }
+
+  /**
+   * Frees the blocks behind {@link #end}: the only thing that is written here. Whole records of the
+   * lost group commit are out of reach anyway, for the next segment's header will say where this
+   * one ends.
+   */
+  void cutTornTail() throws IOException {
+    if (!segments.isEmpty() && end < segments.getLast().size) {
+      try (DiskFile file = disk.open(segments.getLast().name)) {
+        file.truncate(end);
+        file.sync();
+      }
+      segments.getLast().size = end;
+    }
   }
 
   private List<WalGroup> collect() throws IOException {

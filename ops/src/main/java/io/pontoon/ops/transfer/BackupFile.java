@@ -11,14 +11,8 @@ import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
 import io.pontoon.node.snapshot.SnapshotStore;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -29,18 +23,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Saves all keys of a cluster, as they are at one moment, in one dump file that every Redis reads.
  * All groups take their snapshots at that moment, while clients wait for some milliseconds; then
- * these are fetched one after the other and written as keys. Until all is there and was read again
- * the file has another name, so that half a backup is never taken for a whole one.
+ * these are fetched one after the other and written as keys.
  */
 public final class BackupFile {
   private static final Logger log = LoggerFactory.getLogger(BackupFile.class);
 
-  /** What an unfinished file ends with, and the directory beside it for one group's snapshot. */
-  private static final String UNFINISHED = ".part";
-
+  /** What the directory beside the file ends with, which holds one group's snapshot. */
   private static final String SNAPSHOT = ".snapshot";
-
-  private static final int BUFFER = 1 << 20;
 
   /** Nodes forget snapshots that nobody has asked for in two minutes. */
   private static final int STILL_WANTED_SECONDS = 20;
@@ -75,7 +64,7 @@ public final class BackupFile {
   public BackupFile(Endpoint from, Path file) {
     this.from = from;
     this.file = file.toAbsolutePath();
-    this.unfinished = this.file.resolveSibling(this.file.getFileName() + UNFINISHED);
+    this.unfinished = DumpFile.unfinished(this.file);
     this.directory = this.file.resolveSibling(this.file.getFileName() + SNAPSHOT);
   }
 
@@ -120,7 +109,12 @@ public final class BackupFile {
     left.addAll(parts);
     Thread.ofVirtual().name("backup is wanted").start(() -> wantUntil(done, name));
     try {
-      long keys = write(cluster, name, begun, parts, disk);
+      String clusterName = begun.elements().get(1).text();
+      long time = parts.stream().mapToLong(part -> part.stamp() + part.unixAhead()).max().orElse(0);
+      SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
+      long keys =
+          new DumpFile(file, clusterName, time, parts.size())
+              .save(to -> write(cluster, name, parts, store, to));
       return new Saved(keys, Files.size(file), parts.size(), begun.elements().get(2).number());
     } finally {
       done.countDown();
@@ -157,59 +151,25 @@ public final class BackupFile {
   }
 
   private long write(
-      Endpoint.Connection cluster, String name, Reply begun, List<BackupPart> parts, Disk disk)
+      Endpoint.Connection cluster,
+      String name,
+      List<BackupPart> parts,
+      SnapshotStore store,
+      RdbWriter to)
       throws IOException {
     long keys = 0;
-    try (FileChannel channel =
-            FileChannel.open(
-                unfinished,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE);
-        OutputStream out =
-            new java.io.BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
-      RdbWriter to = new RdbWriter((bytes, offset, count) -> write(out, bytes, offset, count));
-      long time = parts.stream().mapToLong(part -> part.stamp() + part.unixAhead()).max().orElse(0);
-      to.about(BackupSummary.CLUSTER, begun.elements().get(1).text());
-      to.about(BackupSummary.TIME, Long.toString(time));
-      to.about(BackupSummary.GROUPS, Integer.toString(parts.size()));
-      SnapshotStore store =
-          SnapshotStore.open(disk, NodeFiles.clusterId(begun.elements().get(1).text()));
-      for (BackupPart part : parts) {
-        fetch(cluster, name, part, store);
-        left.remove(part);
-        progress = "writing the keys of group " + part.group();
-        SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-        try (SnapshotReader snapshot = store.open(id)) {
-          keys += SnapshotExport.write(snapshot, part, to);
-        }
-        store.deleteBefore(part.group(), Long.MAX_VALUE);
+    for (BackupPart part : parts) {
+      fetch(cluster, name, part, store);
+      left.remove(part);
+      progress = "writing the keys of group " + part.group();
+      SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
+      try (SnapshotReader snapshot = store.open(id)) {
+        keys += SnapshotExport.write(snapshot, part, to);
       }
-      to.about(BackupSummary.KEYS, Long.toString(keys));
-      to.end();
-      out.flush();
-      channel.force(true);
-    } catch (UncheckedIOException failed) {
-      throw failed.getCause();
+      store.deleteBefore(part.group(), Long.MAX_VALUE);
     }
     progress = "reading it again";
-    BackupSummary found = BackupSummary.read(unfinished);
-    if (found.keys() != keys) {
-      throw new IOException(unfinished + " holds " + found.keys() + " keys in place of " + keys);
-    }
-    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel names = FileChannel.open(file.getParent())) {
-      names.force(true);
-    }
     return keys;
-  }
-
-  private static void write(OutputStream to, byte[] bytes, int offset, int count) {
-    try {
-      to.write(bytes, offset, count);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
   }
 
   private void fetch(Endpoint.Connection cluster, String name, BackupPart part, SnapshotStore store)

@@ -1,0 +1,105 @@
+package io.pontoon.node.recover;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.env.Disk;
+import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.server.KeyspaceStateMachines;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The data directories that are left of a cluster. Each group is read twice, for the plan and for
+ * its keys, so that memory for one group is enough. No node can start on them until this is closed.
+ * Owned by one thread.
+ */
+public final class Survivors implements AutoCloseable {
+  private final NodeConfig config;
+  private final KeyspaceStateMachines machines;
+  private final List<Disk> disks = new ArrayList<>();
+  private final List<Survivor> all = new ArrayList<>();
+
+  /** {@code config}: the settings by which the nodes wrote and applied their logs. */
+  public Survivors(NodeConfig config) {
+    this.config = config;
+    this.machines = new KeyspaceStateMachines(config);
+  }
+
+  /**
+   * Reads and checks the log of one more.
+   *
+   * @throws Disk.DirectoryLockedException when a node runs on it
+   * @throws IOException when it is damaged, or of another cluster than those before
+   */
+  public void add(Path directory) throws IOException {
+    disks.add(Disk.readOnly(directory));
+    Survivor added =
+        new Survivor(disks.getLast(), Math.toIntExact(config.get(NodeConfig.WAL_MAX_RECORD_BYTES)));
+    for (Survivor other : all) {
+      if (!other.map().cluster().equals(added.map().cluster())
+          || other.map().clusterId() != added.map().clusterId()) {
+        throw new IOException(other + " and " + added + " are of different clusters");
+      }
+    }
+    all.add(added);
+  }
+
+  /** What can be recovered from those that were added: one at least. */
+  public RecoveryPlan plan() throws IOException {
+    List<SurvivingGroup> groups = new ArrayList<>();
+    for (GroupInfo group : map().groups()) {
+      int id = group.id();
+      Survivor newest = newest(id);
+      if (id != GroupInfo.META && newest.end(id).index() > 0) {
+        try (OfflineReplica replica = empty(group)) {
+          newest.load(group, replica);
+          groups.add(SurvivingGroup.of(id, newest.node(), replica, voter -> survives(id, voter)));
+        }
+      }
+    }
+    return new RecoveryPlan(map(), groups);
+  }
+
+  /** Writes the keys that the plan takes; returns how many. */
+  public long export(RecoveryPlan plan, RdbWriter to) throws IOException {
+    long keys = 0;
+    for (SurvivingGroup surviving : plan.groups()) {
+      GroupInfo group = map().group(surviving.id());
+      try (OfflineReplica replica = empty(group)) {
+        newest(group.id()).load(group, replica);
+        replica.commit(plan.transactions()::get);
+        keys += replica.export(plan.slots(group.id()), to);
+      }
+    }
+    return keys;
+  }
+
+  private ClusterMap map() {
+    return Collections.max(all, Comparator.comparingLong(one -> one.map().epoch())).map();
+  }
+
+  private Survivor newest(int group) {
+    return Collections.max(all, Comparator.comparing(one -> one.end(group)));
+  }
+
+  private boolean survives(int group, int replica) {
+    return all.stream().anyMatch(one -> one.isReplica(group, replica));
+  }
+
+  private OfflineReplica empty(GroupInfo group) {
+    return new OfflineReplica(machines.create(group, map().clusterId()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Disk disk : disks) {
+      disk.close();
+    }
+  }
+}

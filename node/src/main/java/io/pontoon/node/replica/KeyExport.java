@@ -1,0 +1,97 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.command.ValueDump;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.ValueType;
+
+/** Writes keys of one group into a dump that Redis reads; those that have expired are left out. */
+final class KeyExport {
+  /** A long value is handed on when so much of it is written. */
+  private static final int HANDED_ON = 1 << 20;
+
+  private final RdbWriter to;
+  private final long stamp;
+  private final long unixAhead;
+  private final ValueWriter value = new ValueWriter(64 << 10);
+  private byte[] name = new byte[256];
+  private boolean keyWritten;
+  private int database;
+  private long keys;
+
+  /**
+   * @param stamp the group's time, ms
+   * @param unixAhead how far Unix time was ahead of that, ms
+   */
+  KeyExport(RdbWriter to, long stamp, long unixAhead) {
+    this.to = to;
+    this.stamp = stamp;
+    this.unixAhead = unixAhead;
+    to.database(0);
+  }
+
+  /** Keys written so far. */
+  long count() {
+    return keys;
+  }
+
+  void writeSlot(Keyspace keyspace, int slot) {
+    long cursor = 0;
+    do {
+      cursor = keyspace.scanSlot(slot, cursor, 64, entry -> writeKey(keyspace, entry));
+    } while (cursor != 0);
+  }
+
+  void writeKey(Keyspace keyspace, long entry) {
+    if (!keyspace.isAlive(entry, stamp)) {
+      return;
+    }
+    int length = keyspace.keyLength(entry);
+    if (length > name.length) {
+      name = new byte[Math.max(length, 2 * name.length)];
+    }
+    keyspace.readKey(entry, name, 0);
+    int its = Database.of(name, 0, length);
+    if (its >= Database.COUNT) {
+      return; // no client can select it, and no Redis has it
+    }
+    if (its != database) {
+      database = its;
+      to.database(its);
+    }
+    long expireAt = keyspace.expireAt(entry);
+    if (expireAt != Keyspace.NO_EXPIRY) {
+      to.expireAt(expireAt + unixAhead);
+    }
+    keyWritten = false;
+    boolean inPieces = keyspace.type(entry) != ValueType.STREAM; // these begin with a number that
+    // is known at their end
+    new ValueDump(
+            keyspace,
+            value,
+            unixAhead,
+            more -> {
+              if (inPieces && value.length() > HANDED_ON) {
+                handOn(length);
+              }
+              return true;
+            })
+        .write(entry);
+    handOn(length);
+    keys++;
+  }
+
+  private void handOn(int keyLength) {
+    int at = 0;
+    if (!keyWritten) { // between a value's form and the value a dump has the key
+      keyWritten = true;
+      int prefix = Database.prefixLength(name, 0, keyLength);
+      to.key(value.array()[0], name, prefix, keyLength - prefix);
+      at = 1;
+    }
+    to.write(value.array(), at, value.length() - at);
+    value.taken();
+  }
+}

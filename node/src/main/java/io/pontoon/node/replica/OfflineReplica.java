@@ -1,0 +1,133 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.migration.SlotOwnership;
+import io.pontoon.node.raft.Entry;
+import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.transaction.Transactions;
+import io.pontoon.node.wal.WalEntry;
+import io.pontoon.node.wal.WalGroup;
+import io.pontoon.node.wal.WalReplay;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A data group's state, built from the files of one stopped replica. Every entry of its log is
+ * applied, as if it had been elected: one that is not known to be committed may have been
+ * acknowledged all the same (Raft thesis 3.6.2). Owned by one thread.
+ */
+public final class OfflineReplica implements AutoCloseable {
+  private final KeyspaceStateMachine machine;
+  private final List<GroupConfig> configs = new ArrayList<>();
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+  private long index;
+  private long unixAhead;
+
+  /** {@code machine} is closed with this. */
+  public OfflineReplica(KeyspaceStateMachine machine) {
+    this.machine = machine;
+  }
+
+  /**
+   * Reads the newest snapshot and the log behind it into the empty state.
+   *
+   * @throws IOException when a file is damaged or missing; the message names it
+   */
+  public void load(GroupInfo info, WalGroup log, WalReplay replay, SnapshotStore snapshots)
+      throws IOException {
+    ReplicaRecovery recovery =
+        new ReplicaRecovery(
+            info,
+            ReplicaFactory.founders(info, 1),
+            machine,
+            log,
+            snapshots,
+            snapshots.list(info.id()),
+            0);
+    recovery.loadSnapshot();
+    replay.run(group -> group == info.id(), (group, entry) -> apply(entry, recovery));
+    configs.add(recovery.entriesAfter().config());
+    if (recovery.logFollows()) {
+      for (WalEntry entry : log.entries()) {
+        apply(entry, recovery);
+        if (entry.kind() == Entry.Kind.CONFIG.ordinal()) {
+          configs.add(GroupConfig.decode(entry.payload()));
+        }
+      }
+    }
+    index = recovery.appliedIndex();
+  }
+
+  private void apply(WalEntry entry, ReplicaRecovery recovery) throws IOException {
+    recovery.take(entry);
+    if (entry.kind() == Entry.Kind.COMMANDS.ordinal()) {
+      reader.reset(entry.payload());
+      unixAhead = reader.unixAhead();
+    }
+  }
+
+  /** The last configuration that is known to be committed, and those behind it in the log. */
+  public List<GroupConfig> configs() {
+    return configs;
+  }
+
+  /** Of the last entry, ms since 1970; 0 when nothing was ever written. */
+  public long time() {
+    return machine.stamp() + unixAhead;
+  }
+
+  /** Stays readable after {@link #close}. */
+  public SlotOwnership ownership() {
+    return machine.slots().table();
+  }
+
+  /** Stays readable after {@link #close}. */
+  public Transactions transactions() {
+    return machine.transactions();
+  }
+
+  /**
+   * The slots of which this group has all keys, frozen ones too. A founding group takes every slot
+   * that never moved for its own; only keys tell that it is.
+   */
+  public BitSet slots() {
+    SlotOwnership ownership = ownership();
+    BitSet slots = new BitSet();
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      boolean used = ownership.since(slot) > 0 || machine.keyspace().slotEntries(slot) > 0;
+      slots.set(slot, (ownership.holds(slot) && used) || ownership.outgoing().containsKey(slot));
+    }
+    return slots;
+  }
+
+  /** Commits those of its granted parts that are named; the others have changed no key. */
+  public void commit(Predicate<Transactions.Id> committed) {
+    LogPayload.Builder entry = new LogPayload.Builder();
+    for (Transactions.Part part : transactions().parts()) {
+      if (part.isGranted() && committed.test(part.id())) {
+        entry.addTransaction(TransactionEnd.encode(part.id(), TransactionEnd.COMMIT));
+      }
+    }
+    if (!entry.isEmpty()) {
+      machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
+    }
+  }
+
+  /** Writes the keys of these slots; returns how many. */
+  public long export(BitSet slots, RdbWriter to) {
+    KeyExport keys = new KeyExport(to, machine.stamp(), unixAhead);
+    slots.stream().forEach(slot -> keys.writeSlot(machine.keyspace(), slot));
+    return keys.count();
+  }
+
+  @Override
+  public void close() {
+    machine.close();
+  }
+}

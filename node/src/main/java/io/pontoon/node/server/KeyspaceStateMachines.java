@@ -1,0 +1,38 @@
+package io.pontoon.node.server;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.Commands;
+import io.pontoon.node.command.Limits;
+import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.store.Keyspace;
+
+/** Makes the empty states of data groups by a node's settings. Any thread. */
+public final class KeyspaceStateMachines {
+  /**
+   * A string and the reply that carries it fit a log entry and a frame. The same on every node of a
+   * cluster.
+   */
+  private static final Limits LIMITS = new Limits(64 << 20, 64 << 20, 66 << 20);
+
+  private final NodeConfig config;
+  private final CommandTable table = CommandTable.standard();
+  private final Commands commands = new Commands(table);
+
+  public KeyspaceStateMachines(NodeConfig config) {
+    this.config = config;
+  }
+
+  /** {@code seed}: of the index of keys; each replica may have another. */
+  public KeyspaceStateMachine create(GroupInfo info, long seed) {
+    return new KeyspaceStateMachine(
+        table,
+        commands,
+        new Keyspace(seed, config.get(NodeConfig.MEMORY_POLICY).countsUse()),
+        LIMITS,
+        config.get(NodeConfig.SESSION_MAX),
+        config.get(NodeConfig.SESSION_EXPIRY),
+        info.slotsAtFirst());
+  }
+}

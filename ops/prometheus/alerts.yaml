@@ -175,3 +175,11 @@ groups:
     annotations:
       summary: 'Cluster {{ $labels.cluster }} runs {{ $value }} versions: an upgrade was not finished.'
       runbook_url: ops/docs/runbooks/MixedVersions.md
+  - alert: PontoonBackupOld
+    expr: ((time() - max by (cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h]))) > 172800) and on (cluster) ((max by (cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h])) + sum by (cluster) (increase(pontoon_backup_failures_total[48h]))) > 0)
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: Cluster {{ $labels.cluster }} has no recent backup.
+      runbook_url: ops/docs/runbooks/BackupOld.md

@@ -2,11 +2,19 @@ package io.pontoon.ops;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Clock;
+import io.pontoon.ops.transfer.BackupDirectory;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Endpoint;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -34,7 +42,11 @@ import picocli.CommandLine.Spec;
 final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The file to write; it must not be there yet.")
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "The file to write; it must not be there yet. With -, standard output; with --keep, a"
+              + " directory.")
   private Path file;
 
   @Option(
@@ -44,25 +56,58 @@ final class BackupCommand implements Callable<Integer> {
       description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
   private String from;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Name the backup by its time, and when it is saved delete all but the newest N.")
+  private Integer keep;
+
   @Override
   public Integer call() throws StartupException {
-    BackupFile backup = new BackupFile(endpoint("--from", from), file);
-    Thread discard = new Thread(backup::discard);
-    Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
-    CountDownLatch done = new CountDownLatch(1);
-    PrintWriter out = spec.commandLine().getOut();
-    Thread.ofVirtual().start(() -> Progress.showUntil(done, backup::progress, out));
+    Logging.toStandardError();
     try {
-      out.println("saved: " + backup.save());
-      out.flush();
+      if (keep != null) {
+        CountRange.check("--keep", keep, 1, 100_000);
+        BackupDirectory backups = new BackupDirectory(file, keep);
+        Path newest = backups.fileAt(Instant.ofEpochMilli(Clock.system().wallMillis()));
+        save(newest, spec.commandLine().getOut());
+        backups.prune(newest);
+      } else if (file.toString().equals("-")) {
+        stream();
+      } else {
+        save(file, spec.commandLine().getOut());
+      }
       return 0;
     } catch (IllegalStateException refused) {
       throw new StartupException("backup: " + refused.getMessage(), refused);
     } catch (IOException failed) {
       throw StartupException.storage("backup: " + ErrorText.of(failed), failed);
+    }
+  }
+
+  private void save(Path to, PrintWriter messages) throws IOException, StartupException {
+    BackupFile backup = new BackupFile(endpoint("--from", from), to);
+    Thread discard = new Thread(backup::discard);
+    Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
+    CountDownLatch done = new CountDownLatch(1);
+    Thread.ofVirtual().start(() -> Progress.showUntil(done, backup::progress, messages));
+    try {
+      messages.println("saved: " + backup.save());
+      messages.flush();
     } finally {
       done.countDown();
       Runtime.getRuntime().removeShutdownHook(discard);
+    }
+  }
+
+  /** By way of a file in the working directory: only what was read again is handed on. */
+  private void stream() throws IOException, StartupException {
+    Path staged = Path.of("pontoon-backup-" + UUID.randomUUID() + ".rdb");
+    staged.toFile().deleteOnExit();
+    try (OutputStream out = new FileOutputStream(FileDescriptor.out)) {
+      save(staged, spec.commandLine().getErr());
+      Files.copy(staged, out);
     }
   }
 

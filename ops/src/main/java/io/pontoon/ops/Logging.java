@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import io.pontoon.common.config.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,13 @@ final class Logging {
   /** For a process whose standard output is its log. */
   static void toConsole() {
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+    start(appender);
+  }
+
+  /** For a process whose standard output carries data. */
+  static void toStandardError() {
+    ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+    appender.setTarget(ConsoleTarget.SystemErr.getName());
     start(appender);
   }
 

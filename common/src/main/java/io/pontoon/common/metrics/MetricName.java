@@ -381,6 +381,30 @@ public enum MetricName {
       "reason",
       "Commands that failed by the cluster's fault and not the client's, by the first word of the"
           + " error"),
+  SLOW_COMMANDS(
+      Of.ROUTER,
+      "pontoon_slow_commands_total",
+      Kind.COUNT,
+      "command",
+      "Commands that took more than 10 ms, without those that may wait for a key"),
+  GROUP_COMMANDS(
+      Of.ROUTER,
+      "pontoon_group_commands_total",
+      Kind.COUNT,
+      "group",
+      "Commands that left for this group; groups above 256 count as 'other'"),
+  BACKUP_SUCCESS(
+      Of.ROUTER,
+      "pontoon_backup_last_success_timestamp_seconds",
+      Kind.GAUGE,
+      "",
+      "When a backup through this router was last saved and read again; 0: none since its start"),
+  BACKUP_FAILURES(
+      Of.ROUTER,
+      "pontoon_backup_failures_total",
+      Kind.COUNT,
+      "",
+      "Backups that the cluster could not begin, or that were given up"),
   RETRIES(
       Of.ROUTER,
       "pontoon_router_retries_total",

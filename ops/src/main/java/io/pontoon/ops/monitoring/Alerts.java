@@ -25,6 +25,9 @@ final class Alerts {
   private static final String CLUSTER = "cluster";
   private static final String NODE = "cluster, node";
 
+  /** In minutes. */
+  private static final int DAY = 24 * 60;
+
   /** Rates over fewer commands than that say nothing. */
   private static final String SOME_TRAFFIC = "> 1";
 
@@ -48,6 +51,7 @@ final class Alerts {
     alerts.machines();
     alerts.replicas();
     alerts.versions();
+    alerts.backups();
     return List.copyOf(alerts.all);
   }
 
@@ -279,5 +283,22 @@ final class Alerts {
         Condition.of(
             count(CLUSTER, count("cluster, version", Q.gauge(MetricName.BUILD_INFO))), "> 1"),
         "Cluster {{ $labels.cluster }} runs {{ $value }} versions: an upgrade was not finished.");
+  }
+
+  /**
+   * A router forgets its last backup when it is replaced, so Prometheus is asked for its own
+   * memory. A cluster of which nobody has tried to take one is left in peace.
+   */
+  private void backups() {
+    String remembered = window(15 * DAY);
+    String last =
+        max(CLUSTER, "max_over_time(" + Q.over(MetricName.BACKUP_SUCCESS, remembered) + ")");
+    String failures = sum(CLUSTER, Q.increase(MetricName.BACKUP_FAILURES, window(2 * DAY)));
+    warning(
+        "BackupOld",
+        10,
+        Condition.of("time() - " + last, "> " + minutes(2 * DAY).toSeconds())
+            .and(Condition.of(last + " + " + failures, "> 0")),
+        "Cluster {{ $labels.cluster }} has no recent backup.");
   }
 }

@@ -99,7 +99,23 @@ final class Dashboards {
                       Unit.SHARE,
                       "Of the fullest node; at 1 writes that need memory are refused. Empty where"
                           + " memory.policy may evict all keys.")
-                  .with(max(CLUSTER, memory()), "{{cluster}}")),
+                  .with(max(CLUSTER, memory()), "{{cluster}}"),
+              graph(
+                      "Age of the last backup",
+                      Unit.SECONDS,
+                      "Since one was saved and read again; empty when there was none in 15 days.")
+                  .with(
+                      "time() - ("
+                          + max(
+                              CLUSTER,
+                              "max_over_time(" + Q.over(MetricName.BACKUP_SUCCESS, "15d") + ")")
+                          + " > 0)",
+                      "{{cluster}}"),
+              graph(
+                      "Failed backups",
+                      Unit.COUNT,
+                      "Within a day; the program that took them says why.")
+                  .with(sum(CLUSTER, Q.increase(MetricName.BACKUP_FAILURES, "1d")), "{{cluster}}")),
           List.of(
               new Query(
                   "changes(" + Q.over(MetricName.START_TIME, WINDOW) + ") > 0",
@@ -121,6 +137,16 @@ final class Dashboards {
                       Unit.SECONDS,
                       "By command; one that waits for a key takes as long as its client likes.")
                   .with(Q.quantile(0.99, MetricName.COMMAND, WINDOW, COMMAND), "{{command}}"),
+              graph(
+                      "Commands by group",
+                      Unit.PER_SECOND,
+                      "One far above the others has a hot key, or a hash tag that many keys share.")
+                  .with(rates("cluster, group", MetricName.GROUP_COMMANDS), "group {{group}}"),
+              graph(
+                      "Slow commands",
+                      Unit.PER_SECOND,
+                      "Those that took more than 10 ms, by command.")
+                  .with(rates(COMMAND, MetricName.SLOW_COMMANDS), "{{command}}"),
               graph(
                       "Errors",
                       Unit.PER_SECOND,

@@ -108,6 +108,7 @@ public final class BackupFile {
             .toList();
     left.addAll(parts);
     Thread.ofVirtual().name("backup is wanted").start(() -> wantUntil(done, name));
+    boolean saved = false;
     try {
       String clusterName = begun.elements().get(1).text();
       long time = parts.stream().mapToLong(part -> part.stamp() + part.unixAhead()).max().orElse(0);
@@ -115,16 +116,21 @@ public final class BackupFile {
       long keys =
           new DumpFile(file, clusterName, time, parts.size())
               .save(to -> write(cluster, name, parts, store, to));
+      saved = true;
       return new Saved(keys, Files.size(file), parts.size(), begun.elements().get(2).number());
     } finally {
       done.countDown();
-      end(cluster, name);
+      end(cluster, name, saved);
     }
   }
 
-  private static void end(Endpoint.Connection cluster, String name) {
+  private static void end(Endpoint.Connection cluster, String name, boolean saved) {
     try {
-      cluster.ask("BACKUP", "END", name);
+      if (saved) {
+        cluster.ask("BACKUP", "END", name, "SAVED");
+      } else {
+        cluster.ask("BACKUP", "END", name);
+      }
     } catch (TransferException gone) {
       log.debug("the nodes will forget backup {} by themselves: {}", name, gone.getMessage());
     }
@@ -137,14 +143,7 @@ public final class BackupFile {
     }
     try {
       Files.deleteIfExists(unfinished);
-      if (Files.isDirectory(directory)) {
-        try (var files = Files.newDirectoryStream(directory)) {
-          for (Path each : files) {
-            Files.deleteIfExists(each);
-          }
-        }
-        Files.deleteIfExists(directory);
-      }
+      BackupDirectory.delete(directory);
     } catch (IOException failed) {
       log.warn("{} and {} may be deleted: {}", unfinished, directory, failed.toString());
     }

@@ -52,9 +52,9 @@ final class BackupCommands {
     }
     switch (spec.name()) {
       case "backup|path" -> save(args.text(1), sink);
-      case "backup|begin" -> cut.take(new Begun(map, sink));
+      case "backup|begin" -> cut.take(new Begun(map, loop.clients().backupMeters(), sink));
       case "backup|read" -> read(args, sink);
-      default -> end(args.text(1), map, sink);
+      default -> end(args, map, sink);
     }
   }
 
@@ -86,7 +86,8 @@ final class BackupCommands {
   }
 
   /** Its reply: the backup's name, the cluster's, how long clients waited, the parts. */
-  private record Begun(ClusterMap map, ReplySink sink) implements BackupCut.Receiver {
+  private record Begun(ClusterMap map, BackupMeters meters, ReplySink sink)
+      implements BackupCut.Receiver {
     @Override
     public void taken(BackupCut.Cut taken) {
       RespWriter to = new RespWriter(4096);
@@ -103,6 +104,7 @@ final class BackupCommands {
 
     @Override
     public void failed(String error) {
+      meters.failed();
       sink.onError(error);
     }
   }
@@ -188,10 +190,17 @@ final class BackupCommands {
     }
   }
 
-  private void end(String name, ClusterMap map, ReplySink sink) {
-    if (!isName(name)) {
+  private void end(Args args, ClusterMap map, ReplySink sink) {
+    String name = args.text(1);
+    boolean saved = args.count() == 3 && args.is(2, "SAVED");
+    if (!isName(name) || (args.count() > 2 && !saved)) {
       sink.onError("ERR syntax error");
       return;
+    }
+    if (saved) {
+      loop.clients().backupMeters().saved();
+    } else {
+      loop.clients().backupMeters().failed();
     }
     long backupLoop = Long.parseUnsignedLong(name.substring(0, 16), 16);
     long number = Long.parseUnsignedLong(name.substring(16), 16);

@@ -65,7 +65,7 @@ public final class ClientGateway {
     this.table = table;
     this.clock = clock;
     this.metrics = metrics;
-    this.clients = new Clients(maxClients, loopList);
+    this.clients = new Clients(maxClients, loopList, new BackupMeters(metrics, clock));
     metrics.gauge(MetricName.CLIENTS, clients::count);
     RouteMeters.inFlight(metrics);
     for (Scheduler loop : loops) {

@@ -17,14 +17,16 @@ final class Clients {
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong unsentBytes = new AtomicLong();
   private final List<RouterLoop> loops;
+  private final BackupMeters backupMeters;
   private volatile int max;
   private volatile int silenceMax;
   private volatile Runnable whenEmpty = () -> {};
   private volatile BackupFiles backupFiles;
 
-  Clients(int max, List<RouterLoop> loops) {
+  Clients(int max, List<RouterLoop> loops, BackupMeters backupMeters) {
     this.max = max;
     this.loops = loops;
+    this.backupMeters = backupMeters;
   }
 
   /** Counts one more, unless there are as many as there may be. */
@@ -34,6 +36,10 @@ final class Clients {
     }
     count.decrementAndGet();
     return false;
+  }
+
+  BackupMeters backupMeters() {
+    return backupMeters;
   }
 
   /** Who saves backups for clients; null for nobody. */

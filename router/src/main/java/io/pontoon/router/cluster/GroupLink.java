@@ -51,7 +51,7 @@ public final class GroupLink {
     this.nodeSender = nodeSender;
     this.meters = meters;
     this.leaderCache = new LeaderCache(replicas, settings.backoffFirst(), settings.backoffMax());
-    this.groupQueue = new GroupQueue(settings, meters);
+    this.groupQueue = new GroupQueue(group, settings, meters);
     this.reads = groupQueue.reads;
     this.ordered = groupQueue.ordered;
     this.requestErrors = new RequestErrors(group, leaderCache, groupQueue, meters);

@@ -3,6 +3,7 @@ package io.pontoon.router.cluster;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Batches of one group: open ones, to which commands are added, those that wait to be sent, and
@@ -20,6 +21,7 @@ final class GroupQueue {
 
   private final ClientSettings settings;
   private final RouteMeters meters;
+  private final IntConsumer forwarded;
   private final Batch[] pool = new Batch[POOLED];
   private int pooled;
   private long serials;
@@ -30,9 +32,10 @@ final class GroupQueue {
   private long waitingBytes;
   private long epoch;
 
-  GroupQueue(ClientSettings settings, RouteMeters meters) {
+  GroupQueue(int group, ClientSettings settings, RouteMeters meters) {
     this.settings = settings;
     this.meters = meters;
+    this.forwarded = meters.forwardedTo(group);
   }
 
   long waitingBytes() {
@@ -196,7 +199,7 @@ final class GroupQueue {
     int flags = read.flags() | CommandCodec.ORDERED_READ;
     first.add(read.id(), flags, args, CommandCodec.sizeBound(args), read.sink());
     waitingBytes += first.length();
-    meters.forwarded().increment();
+    forwarded.accept(1);
     int at = 0;
     while (at < ordered.size() && ordered.get(at).seq != 0) {
       at++;
@@ -244,7 +247,7 @@ final class GroupQueue {
   /** Closes the queue's open batch, if there is one. */
   private void seal(BatchQueue queue) {
     if (queue.open != null) {
-      meters.forwarded().add(queue.open.count());
+      forwarded.accept(queue.open.count());
       queue.add(queue.open);
       queue.open = null;
     }

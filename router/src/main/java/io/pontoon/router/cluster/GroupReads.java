@@ -50,7 +50,7 @@ final class GroupReads {
     this.hedgePolicy = new HedgePolicy(reading.hedgePercent());
     this.slotArrivals = new SlotArrivals(map.slotsEpoch());
     this.errors = new ReadErrors(group, meters);
-    this.open = new OpenReads(settings, meters, underWay);
+    this.open = new OpenReads(settings, meters.forwardedTo(group), underWay);
     follow(map);
   }
 

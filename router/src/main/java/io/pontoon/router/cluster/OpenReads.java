@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.protocol.ReadTerms;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /** Reads of one group that are not sent yet, one open batch for each kind of terms. */
 final class OpenReads {
@@ -21,7 +22,7 @@ final class OpenReads {
   private static final long SHARED_NANOS = 1_000_000;
 
   private final ClientSettings settings;
-  private final RouteMeters meters;
+  private final IntConsumer forwarded;
   private final List<ReadBatch> underWay;
   private final ReadBatch[] open = new ReadBatch[KINDS];
   private final ArrayDeque<ReadBatch> pool = new ArrayDeque<>();
@@ -29,9 +30,9 @@ final class OpenReads {
   private long waitingBytes;
 
   /** {@code underWay}: batches that are closed are added there. */
-  OpenReads(ClientSettings settings, RouteMeters meters, List<ReadBatch> underWay) {
+  OpenReads(ClientSettings settings, IntConsumer forwarded, List<ReadBatch> underWay) {
     this.settings = settings;
-    this.meters = meters;
+    this.forwarded = forwarded;
     this.underWay = underWay;
   }
 
@@ -93,7 +94,7 @@ final class OpenReads {
   }
 
   private void seal(int kind) {
-    meters.forwarded().add(open[kind].commands.count());
+    forwarded.accept(open[kind].commands.count());
     underWay.add(open[kind]);
     open[kind] = null;
   }

@@ -18,10 +18,15 @@ public final class CommandCounters {
   /** Label of unknown commands. */
   private static final String UNKNOWN = "unknown";
 
+  /** Redis's default for its slow log. */
+  private static final long SLOW_NANOS = 10_000_000;
+
   private record Instruments(
       SingleWriterCounter calls,
       SingleWriterCounter failed,
       SingleWriterCounter rejected,
+      SingleWriterCounter slow,
+      long slowNanos,
       SingleWriterHistogram took) {}
 
   private final Metrics metrics;
@@ -66,6 +71,9 @@ public final class CommandCounters {
     Instruments command = of(id);
     command.calls.increment();
     command.took.record(took);
+    if (took > command.slowNanos) {
+      command.slow.increment();
+    }
     if (error) {
       command.failed.increment();
     }
@@ -97,6 +105,8 @@ public final class CommandCounters {
             metrics.counter(MetricName.COMMANDS, name),
             metrics.counter(MetricName.COMMAND_ERRORS, name),
             metrics.counter(MetricName.COMMANDS_REJECTED, name),
+            metrics.counter(MetricName.SLOW_COMMANDS, name),
+            row != null && row.has(CommandSpec.Flag.BLOCKING) ? Long.MAX_VALUE : SLOW_NANOS,
             metrics.histogram(MetricName.COMMAND, name));
     return commands[id];
   }

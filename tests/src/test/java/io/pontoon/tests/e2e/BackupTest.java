@@ -112,6 +112,24 @@ class BackupTest {
     }
   }
 
+  @Test
+  void standardOutputCarriesTheDumpAndNothingElse(TestCluster target) throws Exception {
+    try (RespConnection connection = target.connect()) {
+      connection.call("SETRANGE", "largest", Integer.toString((64 << 20) - 1), "x");
+      Path file = directory.resolve("piped.rdb");
+      ProcessBuilder backup =
+          new ProcessBuilder(
+              Places.launcher().toString(), "backup", "-", "--from=127.0.0.1:" + target.port());
+      backup.environment().put("PONTOON_NO_BUILD", "1");
+      Process process = backup.directory(directory.toFile()).redirectOutput(file.toFile()).start();
+      String said = process.errorReader().readAllAsString();
+      connection.call("DEL", "largest");
+      assertEquals(0, process.waitFor(), said);
+      assertTrue(BackupSummary.read(file).keys() > 0);
+      assertEquals(List.of(file), files());
+    }
+  }
+
   private List<Path> files() throws IOException {
     try (var all = Files.list(directory)) {
       return all.toList();

@@ -98,6 +98,16 @@ public final class TestCluster implements Target {
     return ended.out();
   }
 
+  /** {@code pontoon backup}, which must succeed. */
+  public void backUp() {
+    Processes.Ended ended =
+        pontoon(
+            "backup", dir.resolve("backups").toString(), "--keep=1", "--from=127.0.0.1:" + port);
+    if (ended.exit() != 0) {
+      throw new AssertionError(ended.text());
+    }
+  }
+
   /** One node more, by {@code cluster add}. Answers its name. */
   public String add(String... words) {
     List<String> all = new ArrayList<>(List.of("add"));

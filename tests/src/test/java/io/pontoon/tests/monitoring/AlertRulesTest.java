@@ -12,19 +12,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules by themselves, on series that are made up; takes a second. */
 class AlertRulesTest {
-  private static final String CASES = "alerts-test.yaml";
-
-  @Test
-  void promtoolAcceptsThemAndTheyFireAsTheyShould(@TempDir Path dir) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts-test.yaml", "alerts-days-test.yaml"})
+  void promtoolAcceptsThemAndTheyFireAsTheyShould(String name, @TempDir Path dir)
+      throws IOException {
     String promtool = Places.tool("promtool");
     Path rules = Files.writeString(dir.resolve("alerts.yaml"), AlertRules.yaml(1));
-    Path cases = dir.resolve(CASES);
-    try (InputStream resource = AlertRulesTest.class.getResourceAsStream("/" + CASES)) {
+    Path cases = dir.resolve(name);
+    try (InputStream resource = AlertRulesTest.class.getResourceAsStream("/" + name)) {
       Files.copy(resource, cases);
     }
     for (List<String> words :

@@ -281,4 +281,16 @@ class AlertsTest {
           "PontoonMoveStuck warning");
     }
   }
+
+  @Test
+  void noBackupSucceeds() {
+    try (RespConnection client = cluster.connect()) {
+      seen(
+          () ->
+              client.call(
+                  "BACKUP", "END", client.call("BACKUP", "BEGIN").parts().getFirst().text()),
+          cluster::backUp,
+          "PontoonBackupOld warning");
+    }
+  }
 }

@@ -30,6 +30,7 @@ class QueriesTest {
         RespConnection client = cluster.connect()) {
       Set<String> unanswered = new LinkedHashSet<>(AlertRules.values(SPEED));
       unanswered.addAll(GrafanaFiles.queries(WINDOW));
+      cluster.backUp();
       client.call("SHARDS", "ADD", "1");
       work(client);
       Await.until(

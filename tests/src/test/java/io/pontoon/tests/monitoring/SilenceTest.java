@@ -27,6 +27,7 @@ class SilenceTest {
     try (TestCluster cluster = TestCluster.start(3, 4, "--set", "rebalance.slots-per-second=1000");
         Prometheus prometheus = new Prometheus(cluster, AlertRules.yaml(SPEED), "1s");
         Clients clients = new Clients(cluster, 4)) {
+      cluster.backUp();
       cluster.change("rolling-restart");
       LOG.info(
           "all are restarted beside {} clients; what held was {}",

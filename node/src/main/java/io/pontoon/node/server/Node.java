@@ -59,6 +59,7 @@ public final class Node implements AutoCloseable {
     Disk disk = null;
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
+      NodeSettings.requireLargeEnough(disk);
       return new Node(config, disk);
     } catch (IOException | UncheckedIOException refused) {
       closeQuietly(disk);

@@ -5,6 +5,7 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.Switch;
+import io.pontoon.common.env.Disk;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -16,6 +17,7 @@ import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.replica.ReplicaConfig;
 import io.pontoon.node.wal.Fsync;
 import io.pontoon.node.wal.WalConfig;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -84,6 +86,23 @@ final class NodeSettings {
   static int segmentBytes(NodeConfig config, long diskBytes) {
     long most = Math.max(SEGMENT_BYTES_SMALL, diskBytes / SEGMENTS_ON_DISK);
     return Math.toIntExact(Math.min(config.get(NodeConfig.WAL_SEGMENT_BYTES), most));
+  }
+
+  /**
+   * Refuses a volume that would never take a write: {@link DiskSpace} keeps two segments free
+   * beside the one in use. A full one is no reason: reads go on there. A size of 0 is not known.
+   */
+  static void requireLargeEnough(Disk disk) throws IOException {
+    long bytes = disk.totalBytes();
+    if (bytes > 0 && bytes <= 3L * SEGMENT_BYTES_SMALL) {
+      throw new IOException(
+          "the volume of "
+              + disk.describe()
+              + " has "
+              + (bytes >> 10)
+              + " KiB, too little for the log alone: give it twice the size of the data, and 64 MiB"
+              + " more");
+    }
   }
 
   static DiskSpace diskSpace(NodeConfig config, long diskBytes) {

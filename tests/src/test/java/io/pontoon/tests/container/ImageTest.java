@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.SteadyLoad;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
  */
 @Tag("integration")
 class ImageTest {
+  private static final String FILLING = "x".repeat(100_000);
+
   private static Containers cluster;
 
   @BeforeAll
@@ -42,9 +46,7 @@ class ImageTest {
   @Test
   void aloneItIsReadyToTry() {
     try (GenericContainer<?> alone =
-        Containers.container()
-            .withCreateContainerCmdModifier(create -> create.withUser("1000680000:0"))
-            .waitingFor(Wait.forLogMessage("ready: .*\\n", 1).withStartupTimeout(Await.PATIENCE))) {
+        alone().withCreateContainerCmdModifier(create -> create.withUser("1000680000:0"))) {
       alone.start();
       try (RespConnection connection =
           RespConnection.open(alone.getMappedPort(Containers.CLIENTS))) {
@@ -52,6 +54,83 @@ class ImageTest {
         assertEquals("1", connection.call("GET", "a").text());
       }
     }
+  }
+
+  private static GenericContainer<?> alone() {
+    return Containers.container()
+        .waitingFor(Wait.forLogMessage("ready: .*\\n", 1).withStartupTimeout(Await.PATIENCE));
+  }
+
+  /** Replicas hold the same data: were one killed for it, all would be. */
+  @Test
+  @Tag("long")
+  void whenMemoryEndsWritesAreRefusedAndNobodyIsKilled() {
+    cluster.awaitWritable();
+    try (RespConnection connection = RespConnection.open(cluster.port("router1"))) {
+      assertTrue(fill(connection).startsWith("OOM"), cluster::logs);
+      for (int i = 0; i < 2_000; i++) {
+        connection.call("DEL", "fill:1");
+        connection.call("SET", "fill:1", FILLING);
+      }
+      assertEquals(FILLING, connection.call("GET", "fill:0").text());
+      cluster.names().forEach(name -> assertTrue(cluster.isReady(name), name));
+      assertEquals("OK", connection.call("FLUSHALL").text());
+      awaitWrites(connection);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void onAFullVolumeReadsGoOnAndWritesWhenThereIsRoomAgain() throws Exception {
+    try (GenericContainer<?> alone = alone().withTmpFs(Map.of("/data", "size=64m,mode=1777"))) {
+      alone.start();
+      try (RespConnection connection =
+          RespConnection.open(alone.getMappedPort(Containers.CLIENTS))) {
+        connection.call("SET", "kept", "yes");
+        alone.execInContainer("cp", "/dev/zero", "/data/ballast");
+        String refusal = fill(connection);
+        assertEquals("yes", connection.call("GET", "kept").text(), refusal);
+        alone.execInContainer("rm", "/data/ballast");
+        awaitWrites(connection);
+      }
+    }
+  }
+
+  @Test
+  void tooLittleDiskOrMemoryIsRefusedWithTheRemedy() {
+    Processes.Ended disk = nodeWith("--tmpfs=/data:size=2m,mode=1777");
+    assertEquals(10, disk.exit(), disk.text());
+    assertTrue(disk.text().contains("twice the size of the data"), disk.text());
+    Processes.Ended memory = nodeWith("--memory=256m");
+    assertEquals(78, memory.exit(), memory.text());
+    assertTrue(memory.text().contains("512 MB or more"), memory.text());
+  }
+
+  private static Processes.Ended nodeWith(String option) {
+    return Processes.run(
+        Await.PATIENCE,
+        Map.of(),
+        new byte[0],
+        List.of("docker", "run", "--rm", option, Containers.IMAGE, "node"));
+  }
+
+  /** Writes until that is refused; returns the error. */
+  private static String fill(RespConnection connection) {
+    for (int i = 0; ; i++) {
+      String reply = connection.call("SET", "fill:" + i, FILLING).text();
+      if (!reply.equals("OK")) {
+        return reply;
+      }
+    }
+  }
+
+  private static void awaitWrites(RespConnection connection) {
+    Await.until(
+        "writes are taken again",
+        Await.PATIENCE,
+        () ->
+            IntStream.range(0, 64)
+                .noneMatch(i -> connection.call("SET", "again:" + i, "x").isError()));
   }
 
   /** A process killed, one that hangs, and one cut off: the two others carry on. */

@@ -27,21 +27,21 @@ class TypedFromDocsTest {
   private static final Path HOME = Places.launcher().getParent().getParent();
 
   /**
-   * The README's cluster of real processes, from its start to its end, and while it runs every
-   * command of the runbooks.
+   * The cluster of real processes, from its start to its end, and while it runs every command of
+   * the runbooks.
    */
   @Test
-  void theReadmesClusterAndTheRunbooks() throws IOException {
-    List<String> readme =
-        commands(HOME.resolve("README.md")).stream()
+  void theClusterAndTheRunbooks() throws IOException {
+    List<String> page =
+        commands(HOME.resolve("ops/docs/cluster.md")).stream()
             .dropWhile(line -> !line.startsWith("ops/pontoon cluster start"))
             .takeWhile(line -> !line.startsWith("$"))
             .toList();
-    int stop = readme.indexOf("ops/pontoon cluster stop --dir /tmp/c");
-    assertTrue(stop > 0 && stop < readme.size() - 1, () -> "the README has changed: " + readme);
+    int stop = page.indexOf("ops/pontoon cluster stop --dir /tmp/c");
+    assertTrue(stop > 0 && stop < page.size() - 1, () -> "the page has changed: " + page);
     try (Launcher launcher = new Launcher("docs")) {
       String port = Integer.toString(Places.freePort());
-      for (String line : readme.subList(0, stop)) {
+      for (String line : page.subList(0, stop)) {
         type(launcher, port, line);
       }
       Set<String> runbooks = runbooks();
@@ -53,7 +53,8 @@ class TypedFromDocsTest {
         }
         type(launcher, port, line.replace("monday", "docs"));
       }
-      readme.subList(stop, readme.size()).forEach(line -> type(launcher, port, line));
+      page.subList(stop, page.size()).forEach(line -> type(launcher, port, line));
+      commands(HOME.resolve("ops/docs/recover.md")).forEach(line -> type(launcher, port, line));
     }
   }
 

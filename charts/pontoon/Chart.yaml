@@ -9,3 +9,7 @@ keywords: [redis, database, key-value, raft]
 annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/category: database
+  artifacthub.io/images: |
+    - {name: pontoon, image: "pontoon:0.1.0-SNAPSHOT"}
+  artifacthub.io/changes: |
+    - {kind: added, description: The first version}

@@ -127,9 +127,31 @@ networkPolicy:
 metrics:
   serviceMonitor: {enabled: false, labels: {}, interval: 15s, relabelings: []}
   # All alerts, for the operator of Prometheus. Those named in disabled are left out: [PontoonRestarts].
-  prometheusRule: {enabled: false, labels: {}, disabled: []}
+  prometheusRule:
+    enabled: false
+    labels: {}
+    disabled: []
+    thresholds:
+      latencySeconds: 0.1 # of one command in a hundred
+      backupAgeSeconds: 172800 # twice backup.schedule; two weeks at most
   # For a Grafana that looks for dashboards by a label.
   dashboards: {enabled: false, labels: {grafana_dashboard: "1"}}
+
+# A CronJob that saves all keys, as they are at one moment, on a claim of yours.
+backup:
+  enabled: false
+  schedule: "0 3 * * *"
+  keep: 7
+  existingClaim: ""
+  activeDeadlineSeconds: 21600 # one that hangs must not keep the next from starting
+  resources: {}
+  nodeSelector: {}
+  tolerations: []
+  extraInitContainers: []
+
+# Reserved: this version has neither, and refuses to pretend.
+auth: {enabled: false, existingSecret: ""}
+tls: {clients: {}, peers: {}}
 
 # Pods that only sleep, to look at their volumes.
 diagnosticMode: {enabled: false}

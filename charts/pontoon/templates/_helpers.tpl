@@ -95,12 +95,7 @@ spec:
   automountServiceAccountToken: {{ and (eq .component "node") $.Values.rbac.create }}
   # A service named pontoon-router would set PONTOON_ROUTER_PORT.
   enableServiceLinks: false
-  {{- with concat $.Values.global.imagePullSecrets }}
-  imagePullSecrets:
-    {{- range . }}
-    - name: {{ kindIs "string" . | ternary . (get . "name") }}
-    {{- end }}
-  {{- end }}
+  {{- include "pontoon.pullSecrets" $ | nindent 2 }}
   terminationGracePeriodSeconds: {{ $o.terminationGracePeriodSeconds }}
   {{- with $o.priorityClassName }}
   priorityClassName: {{ . }}
@@ -150,7 +145,8 @@ spec:
       image: {{ include "pontoon.image" $ }}
       imagePullPolicy: {{ $.Values.image.pullPolicy }}
       {{- if $.Values.diagnosticMode.enabled }}
-      command: [sleep, infinity]
+      # As process 1, sleep itself would ignore SIGTERM for the whole grace period.
+      command: [sh, -c, "trap exit TERM; sleep infinity & wait"]
       {{- else }}
       args:
         {{- toYaml .args | nindent 8 }}
@@ -214,4 +210,19 @@ spec:
   selector:
     matchLabels:
       {{- include "pontoon.selector" . | nindent 6 }}
+{{- end }}
+
+{{/* Each may be a name, or an object with one. */}}
+{{- define "pontoon.pullSecrets" -}}
+{{- with .Values.global.imagePullSecrets -}}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ if kindIs "string" . }}{{ . }}{{ else }}{{ .name }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Where clients in the namespace reach the routers. */}}
+{{- define "pontoon.address" -}}
+{{ include "pontoon.fullname" . }}:{{ .Values.routers.service.port }}
 {{- end }}

@@ -26,6 +26,8 @@ spec:
   endpoints:
     - port: http
       interval: {{ .interval }}
+      # Where a relabelling names the machine "node", ours would become exported_node.
+      honorLabels: true
       {{- with .relabelings }}
       relabelings:
         {{- toYaml . | nindent 8 }}
@@ -42,11 +44,16 @@ metadata:
 spec:
   groups:
     {{- $disabled := .disabled }}
+    {{- $thresholds := dict "PontoonSlow" .thresholds.latencySeconds "PontoonBackupOld" .thresholds.backupAgeSeconds }}
     {{- range ($.Files.Get "files/alerts.yaml" | fromYaml).groups }}
     - name: {{ .name }}
       rules:
         {{- range .rules }}
         {{- if not (has .alert $disabled) }}
+        {{- if get $thresholds .alert }}
+        {{- /* An alert's threshold is the first number that it compares with. */}}
+        {{- $_ := set . "expr" (regexReplaceAll "^(.*?) > [0-9.]+" .expr (printf "${1} > %v" (get $thresholds .alert))) }}
+        {{- end }}
         - {{- toYaml . | nindent 10 }}
         {{- end }}
         {{- end }}

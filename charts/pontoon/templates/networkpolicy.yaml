@@ -27,6 +27,11 @@ spec:
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}
+        {{- range list "test" "backup" }}
+        - podSelector:
+            matchLabels:
+              {{- include "pontoon.selector" (dict "root" $ "component" .) | nindent 14 }}
+        {{- end }}
       {{- end }}
     {{- end }}
     - ports: [{port: http}]

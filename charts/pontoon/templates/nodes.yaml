@@ -1,7 +1,4 @@
 {{- $o := .Values.nodes }}
-{{- if and (gt (int $o.replicas) 0) (lt (int $o.replicas) (int $o.founders)) }}
-{{- fail (printf "nodes.replicas is %d, but nodes.founders is %d: so many have to be there before the cluster begins. Raise the one; or lower the other, for a trial or when the cluster exists already" (int $o.replicas) (int $o.founders)) }}
-{{- end }}
 {{- $name := printf "%s-nodes" (include "pontoon.fullname" .) }}
 {{- $node := dict "root" $ "component" "node" "name" $name "options" $o }}
 apiVersion: v1
@@ -20,7 +17,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "pontoon.metadata" $node | nindent 2 }}
+  {{- /* The size as it was typed, for validate.yaml: Kubernetes rewrites quantities. */}}
+  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "pontoon.io/volume-size" $o.persistence.size)) $node) | nindent 2 }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ $o.replicas }}

@@ -7,6 +7,7 @@ spec:
   restartPolicy: Never
   enableServiceLinks: false
   automountServiceAccountToken: false
+  {{- include "pontoon.pullSecrets" . | nindent 2 }}
   {{- with .Values.routers.podSecurityContext }}
   securityContext:
     {{- toYaml . | nindent 4 }}
@@ -15,7 +16,7 @@ spec:
     - name: health
       image: {{ include "pontoon.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [health, --router, "{{ include "pontoon.fullname" . }}:{{ .Values.routers.service.port }}"]
+      args: [health, --router, {{ include "pontoon.address" . | quote }}]
       {{- with .Values.routers.securityContext }}
       securityContext:
         {{- toYaml . | nindent 8 }}

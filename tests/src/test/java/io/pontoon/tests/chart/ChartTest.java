@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,14 +63,26 @@ class ChartTest {
   /** Everything that can be switched on. */
   private static final Map<String, Object> ALL =
       Map.of(
-          "networkPolicy.enabled", true,
-          "routers.autoscaling.enabled", true,
-          "config.wal\\.fsync", "everysec",
-          "routers.service.type", "LoadBalancer",
-          "nodes.podLabels.team", "a",
-          "commonAnnotations.team", "b",
-          "global.imageRegistry", "registry.example",
-          "image.digest", "sha256:" + "0".repeat(64));
+          "networkPolicy.enabled",
+          true,
+          "backup.enabled",
+          true,
+          "backup.existingClaim",
+          "backups",
+          "routers.autoscaling.enabled",
+          true,
+          "config.wal\\.fsync",
+          "everysec",
+          "routers.service.type",
+          "LoadBalancer",
+          "nodes.podLabels.team",
+          "a",
+          "commonAnnotations.team",
+          "b",
+          "global.imageRegistry",
+          "registry.example",
+          "image.digest",
+          "sha256:" + "0".repeat(64));
 
   private static String render(String name, String version, Map<String, ?> values) {
     TemplateCommand template =
@@ -141,7 +154,7 @@ class ChartTest {
   @ValueSource(strings = {OLDEST, TODAY})
   void kubernetesTakesAllOfIt(String version) {
     assertEquals(10, objects(render("db", version, Map.of())).size());
-    assertEquals(13, objects(render("db", version, ALL)).size());
+    assertEquals(14, objects(render("db", version, ALL)).size());
   }
 
   @Test
@@ -283,10 +296,66 @@ class ChartTest {
   }
 
   @Test
+  void thresholdsOfAlertsCanBeSet() {
+    String rendered =
+        render(
+                "db",
+                TODAY,
+                Map.of(
+                    "metrics.prometheusRule.enabled",
+                    true,
+                    "metrics.prometheusRule.thresholds.latencySeconds",
+                    "0.25",
+                    "metrics.prometheusRule.thresholds.backupAgeSeconds",
+                    7200))
+            .replaceAll("\\s+", " ");
+    assertTrue(rendered.contains("> 0.25) and on"), rendered);
+    assertTrue(rendered.contains("> 7200) and on"), rendered);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"global.imagePullSecrets[0]", "global.imagePullSecrets[0].name"})
+  void everyPodCanPullFromAPrivateRegistry(String value) {
+    Map<String, Object> values = new TreeMap<>(ALL);
+    values.put(value, "private");
+    String rendered = render("db", TODAY, values);
+    assertEquals(14, objects(rendered).size());
+    // Nodes, routers and backups; the library renders no tests.
+    assertEquals(3, rendered.lines().filter(line -> line.endsWith("- name: private")).count());
+  }
+
+  @Test
+  void theChartsOwnClientsPassItsNetworkPolicy() {
+    String rendered =
+        render(
+            "db",
+            TODAY,
+            Map.of(
+                "networkPolicy.enabled",
+                true,
+                "networkPolicy.clients[0].podSelector.matchLabels.app",
+                "shop"));
+    String routers =
+        objects(rendered).stream()
+            .filter(
+                one ->
+                    one.getKind().equals("NetworkPolicy")
+                        && one.getMetadata().getName().endsWith("routers"))
+            .findFirst()
+            .get()
+            .toString();
+    for (String client : List.of("app=shop", "component=test", "component=backup")) {
+      assertTrue(routers.contains(client), routers);
+    }
+  }
+
+  @Test
   void badValuesAreRefusedWithTheReason() {
     assertTrue(refusal(Map.of("nodes.replicas", 2)).contains("nodes.founders is 3"));
     assertTrue(refusal(Map.of("nodes.founders", 2)).contains("founders"));
     assertTrue(refusal(Map.of("config.wal\\.fsynk", "os")).contains("wal.fsynk"));
+    assertTrue(refusal(Map.of("auth.enabled", true)).contains("neither passwords"));
+    assertTrue(refusal(Map.of("backup.enabled", true)).contains("backup.existingClaim"));
     assertTrue(refusal(Map.of("tls.enabled", true)).contains("tls"));
     assertTrue(refusal(Map.of("nodes.persistence.size", "much")).contains("size"));
   }

@@ -1,5 +1,7 @@
 package io.pontoon.tests.kubernetes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.InstallCommand;
 import com.marcnuri.helm.UpgradeCommand;
@@ -8,23 +10,21 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RespConnection;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The chart, installed under a name of its own in a namespace of its own. */
 final class Release {
-  static final String NAME = "pontoon";
   static final Duration PATIENCE = Duration.ofMinutes(8);
 
   /** So many that each of a few groups has some. */
@@ -33,34 +33,48 @@ final class Release {
   /** Some versions of kube-proxy take connections for a service without pods, and never answer. */
   private static final int ANSWER_MILLIS = 2_000;
 
-  private static final Path CHART = Path.of("..", "charts", "pontoon").toAbsolutePath().normalize();
-  private static final String NODES = NAME + "-nodes";
+  /** In the reply to NODES. */
+  private static final int LED_COLUMN = 6;
+
+  static final Path CHART = Path.of("..", "charts", "pontoon").toAbsolutePath().normalize();
 
   private final KubernetesClient client;
   private final Path config;
   private final String namespace;
+  private final String name;
 
   /** Values that the machine's Kubernetes needs; an empty file otherwise. */
   private final Path values;
 
-  Release(KubernetesClient client, Path config, String namespace, Path values) {
+  Release(KubernetesClient client, Path config, String namespace, String name, Path values) {
+    this.name = name;
     this.client = client;
     this.config = config;
     this.namespace = namespace;
     this.values = values;
   }
 
+  /** A release beside this one; its name contains the chart's. */
+  Release another(String otherName) {
+    return new Release(client, config, namespace, otherName, values);
+  }
+
+  private String nodes() {
+    return name + "-nodes";
+  }
+
   /** {@code helm install --wait}. */
-  void install() {
+  void install(Map<String, String> changed) {
     InstallCommand command =
         new Helm(CHART)
             .install()
-            .withName(NAME)
+            .withName(name)
             .withNamespace(namespace)
             .withKubeConfig(config)
             .withValuesFile(values)
             .waitReady()
             .withTimeout((int) PATIENCE.toSeconds());
+    changed.forEach(command::set);
     command.call();
   }
 
@@ -69,7 +83,7 @@ final class Release {
     UpgradeCommand command =
         new Helm(CHART)
             .upgrade()
-            .withName(NAME)
+            .withName(name)
             .withNamespace(namespace)
             .withKubeConfig(config)
             .withValuesFile(values);
@@ -77,30 +91,28 @@ final class Release {
     command.call();
   }
 
-  /**
-   * {@code helm rollback}, by the program itself: the library has everything but that.
-   *
-   * @throws IllegalStateException with what it says when it fails
-   */
-  void rollBack() throws IOException, InterruptedException {
-    Process helm =
-        new ProcessBuilder(
-                "helm", "rollback", NAME, "--namespace", namespace, "--kubeconfig", "" + config)
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(helm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (helm.waitFor() != 0) {
-      throw new IllegalStateException(said);
-    }
+  /** {@code helm rollback}, by the program itself: the library has everything but that. */
+  void rollBack() {
+    type("helm rollback " + name);
+  }
+
+  /** A line for {@code helm} or {@code kubectl}, as the chart's README has it; it must succeed. */
+  String type(String line) {
+    List<String> words =
+        new ArrayList<>(List.of(line.replace("charts/pontoon", CHART.toString()).split(" +")));
+    words.addAll(1, List.of("--namespace", namespace, "--kubeconfig", config.toString()));
+    Processes.Ended ended = Processes.run(PATIENCE, Map.of(), new byte[0], words);
+    assertEquals(0, ended.exit(), () -> line + ": " + ended.text());
+    return ended.out();
   }
 
   /** {@code helm test}; fails when that does. */
   void test() {
-    Helm.test(NAME).withNamespace(namespace).withKubeConfig(config).call();
+    Helm.test(name).withNamespace(namespace).withKubeConfig(config).call();
   }
 
   void uninstall() {
-    Helm.uninstall(NAME).withNamespace(namespace).withKubeConfig(config).call();
+    Helm.uninstall(name).withNamespace(namespace).withKubeConfig(config).call();
     Await.until("all pods are gone", PATIENCE, () -> pods("node").isEmpty());
   }
 
@@ -108,6 +120,7 @@ final class Release {
     return client
         .pods()
         .inNamespace(namespace)
+        .withLabel("app.kubernetes.io/instance", name)
         .withLabel("app.kubernetes.io/component", component)
         .list()
         .getItems();
@@ -124,19 +137,19 @@ final class Release {
   }
 
   void scale(int nodes) {
-    client.apps().statefulSets().inNamespace(namespace).withName(NODES).scale(nodes);
+    client.apps().statefulSets().inNamespace(namespace).withName(nodes()).scale(nodes);
   }
 
   void deleteVolume(int ordinal) {
     client
         .persistentVolumeClaims()
         .inNamespace(namespace)
-        .withName("data-" + NODES + "-" + ordinal)
+        .withName("data-" + nodes() + "-" + ordinal)
         .delete();
   }
 
   private int wanted() {
-    StatefulSet set = client.apps().statefulSets().inNamespace(namespace).withName(NODES).get();
+    StatefulSet set = client.apps().statefulSets().inNamespace(namespace).withName(nodes()).get();
     return set.getSpec().getReplicas();
   }
 
@@ -147,9 +160,9 @@ final class Release {
         PATIENCE,
         () -> {
           StatefulSet set =
-              client.apps().statefulSets().inNamespace(namespace).withName(NODES).get();
+              client.apps().statefulSets().inNamespace(namespace).withName(nodes()).get();
           var routers =
-              client.apps().deployments().inNamespace(namespace).withName(NAME + "-routers").get();
+              client.apps().deployments().inNamespace(namespace).withName(name + "-routers").get();
           boolean current =
               set.getStatus().getObservedGeneration().equals(set.getMetadata().getGeneration())
                   && set.getStatus()
@@ -193,7 +206,7 @@ final class Release {
     return client
         .services()
         .inNamespace(namespace)
-        .withName(NAME)
+        .withName(name)
         .get()
         .getSpec()
         .getPorts()
@@ -214,12 +227,17 @@ final class Release {
 
   /** The names of the nodes that the cluster itself counts. */
   Set<String> members() {
+    return groupsLed().keySet();
+  }
+
+  /** How many groups each of them leads. */
+  Map<String, String> groupsLed() {
     try (RespConnection connection =
         RespConnection.open(new InetSocketAddress(host(), port()), 10_000)) {
       return connection.call("NODES").texts().stream()
-          .map(line -> line.strip().split(" +")[0])
-          .filter(name -> name.matches("node[0-9]+"))
-          .collect(Collectors.toCollection(TreeSet::new));
+          .map(line -> line.strip().split(" +"))
+          .filter(row -> row[0].matches("node[0-9]+"))
+          .collect(Collectors.toMap(row -> row[0], row -> row[LED_COLUMN]));
     }
   }
 }

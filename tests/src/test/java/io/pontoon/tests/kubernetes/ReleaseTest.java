@@ -1,6 +1,7 @@
 package io.pontoon.tests.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -8,16 +9,22 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.SteadyLoad;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -52,10 +59,12 @@ class ReleaseTest {
   static void namespaceOfItsOwn() throws IOException {
     String config = System.getenv("KUBECONFIG");
     assertTrue(config != null, "KUBECONFIG names no Kubernetes to test on");
-    assertTrue(
-        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, "helm"))),
-        "no helm on the PATH, which takes a release back");
+    for (String program : List.of("helm", "kubectl")) {
+      assertTrue(
+          Stream.of(System.getenv("PATH").split(File.pathSeparator))
+              .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
+          "no " + program + " on the PATH");
+    }
     client = new KubernetesClientBuilder().build();
     namespace = "pontoon-test-" + Long.toString(System.currentTimeMillis() / 1000, 36);
     client
@@ -65,7 +74,7 @@ class ReleaseTest {
     Path values = Path.of("target", "kubernetes-values.yaml").toAbsolutePath();
     String own = System.getProperty("kubernetes.values", "");
     Files.writeString(values, own.isEmpty() ? valuesOfThisTest() : Files.readString(Path.of(own)));
-    release = new Release(client, Path.of(config), namespace, values);
+    release = new Release(client, Path.of(config), namespace, "pontoon", values);
     Files.writeString(
         REPORT, "| what | took | slowest command | failed |\n| --- | --- | --- | --- |\n");
   }
@@ -80,13 +89,14 @@ class ReleaseTest {
     nodes:
       resources: {requests: {cpu: 250m}, limits: {memory: 640Mi}}
       persistence: {size: 1Gi}
-      extraInitContainers:
+      extraInitContainers: &writable
         - name: volume
           image: pontoon:latest
           imagePullPolicy: IfNotPresent
           command: [chmod, "777", /data]
           securityContext: {runAsUser: 0, runAsNonRoot: false}
           volumeMounts: [{name: data, mountPath: /data}]
+    backup: {extraInitContainers: *writable}
     routers:
       service: {type: NodePort}
       resources: {requests: {cpu: 200m}, limits: {memory: 384Mi}}
@@ -141,7 +151,7 @@ class ReleaseTest {
     step(
         "`helm install --wait`, three nodes and two routers",
         () -> {
-          release.install();
+          release.install(Map.of());
           return null;
         });
     assertEquals(THREE, release.members());
@@ -210,6 +220,10 @@ class ReleaseTest {
           release.scale(5);
           whole();
           Await.until("five members", Release.PATIENCE, () -> release.members().size() == 5);
+          Await.until(
+              "each leads its share of seven groups",
+              Release.PATIENCE,
+              () -> Set.of("1", "2").containsAll(release.groupsLed().values()));
           return null;
         });
     step(
@@ -236,12 +250,106 @@ class ReleaseTest {
     assertEquals(THREE, release.members());
   }
 
+  @Test
+  @Order(7)
+  void clientsSpreadOverNewRouters() throws Exception {
+    release.upgrade(
+        Map.of(
+            "routers.extraEnv[0].name",
+            "PONTOON_ROUTER_CONNECTION_AGE_MAX",
+            "routers.extraEnv[0].value",
+            "20s"));
+    whole();
+    InetSocketAddress service = new InetSocketAddress(release.host(), release.port());
+    RespConnection[] clients = new RespConnection[400];
+    Arrays.setAll(clients, i -> RespConnection.open(service, 10_000));
+    step(
+        "from 2 to 4 routers, until each has its share of 400 clients within a quarter",
+        () -> {
+          release.type("kubectl scale deployment pontoon-routers --replicas=4");
+          Await.until(
+              "clients are spread",
+              Release.PATIENCE,
+              () ->
+                  clientsByRouter(clients, service).stream()
+                          .filter(count -> Math.abs(count - 100) <= 25)
+                          .count()
+                      == 4);
+          return null;
+        });
+    Stream.of(clients).forEach(RespConnection::close);
+    step(
+        "from 4 to 2 routers",
+        () -> {
+          release.upgrade(Map.of());
+          return whole();
+        });
+  }
+
+  /** Who was disconnected connects again, and is counted the next time. */
+  private static Collection<Integer> clientsByRouter(
+      RespConnection[] clients, InetSocketAddress service) {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (int i = 0; i < clients.length; i++) {
+      try {
+        String info = clients[i].call("CLIENT", "INFO").text();
+        counts.merge(info.replaceAll("(?s).* laddr=(\\S+).*", "$1"), 1, Integer::sum);
+      } catch (UncheckedIOException closed) {
+        clients[i].close();
+        clients[i] = RespConnection.open(service, 10_000);
+      }
+    }
+    return counts.values();
+  }
+
+  @Test
+  @Order(8)
+  void backupsAreTakenOnASchedule() throws Exception {
+    client
+        .resource(
+            """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: backups}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """)
+        .inNamespace(namespace)
+        .create();
+    step("backups are switched on, and one is taken", () -> typeFromReadme("Backups"));
+    assertTrue(release.type("kubectl logs job/backup-now").contains("read again and whole"));
+  }
+
+  @Test
+  @Order(9)
+  void anotherSizeOfVolumesIsRefusedWithTheWayToIt() throws Exception {
+    String refusal =
+        assertThrows(
+                IllegalStateException.class,
+                () -> release.upgrade(Map.of("nodes.persistence.size", "16Gi")))
+            .getMessage();
+    assertTrue(refusal.contains("Volumes that are too small"), refusal);
+    step(
+        "the StatefulSet is replaced for larger volumes",
+        () -> {
+          typeFromReadme("Volumes that are too small");
+          return whole();
+        });
+  }
+
+  /** Types the commands that the chart's README has under this heading. */
+  private static Object typeFromReadme(String heading) throws IOException {
+    String readme = Files.readString(Release.CHART.resolve("README.md"));
+    String block = readme.substring(readme.indexOf("## " + heading)).split("```")[1];
+    block.strip().lines().forEach(release::type);
+    return null;
+  }
+
   /**
    * Nobody is there for a while. What counts is for how long a client that connects anew cannot
    * write. The application rests from here on: its client waits up to half a minute between tries.
    */
   @Test
-  @Order(7)
+  @Order(10)
   void allPodsAreKilledAtOnce() throws Exception {
     assertEquals(0, load.lost(release.host(), release.port()), "keys that are not as written");
     List<Pod> killed = new ArrayList<>(release.pods("node"));
@@ -259,7 +367,7 @@ class ReleaseTest {
   }
 
   @Test
-  @Order(8)
+  @Order(11)
   void itReturnsOnItsOldVolumes() throws Exception {
     assertEquals(0, load.lost(release.host(), release.port()), "keys that are not as written");
     load.failures();
@@ -267,9 +375,57 @@ class ReleaseTest {
         "uninstall, and install again on the old volumes",
         () -> {
           release.uninstall();
-          release.install();
+          release.install(Map.of());
           return null;
         });
     assertEquals(0, load.lost(release.host(), release.port()), "keys lost with the release");
+  }
+
+  @Test
+  @Order(12)
+  void itReturnsFromNoNodesAtAll() throws Exception {
+    step(
+        "`kubectl scale` from 3 to 0 nodes and back",
+        () -> {
+          release.scale(0);
+          Await.until("no node is left", Release.PATIENCE, () -> release.pods("node").isEmpty());
+          release.scale(3);
+          release.awaitWhole("");
+          return null;
+        });
+    assertEquals(THREE, release.members());
+    assertEquals(0, load.lost(release.host(), release.port()));
+  }
+
+  /** The new release begins as a trial does, with one node, and grows afterwards. */
+  @Test
+  @Order(13)
+  void twoOfThreeVolumesAreLost() throws Exception {
+    release.deleteVolume(1);
+    release.deleteVolume(2);
+    release.type("kubectl delete pod pontoon-nodes-1 pontoon-nodes-2 --grace-period=1");
+    Release second = release.another("pontoon-2");
+    step(
+        "two of three volumes lost: recovered into a new release",
+        () -> {
+          second.install(
+              Map.of(
+                  "config.cluster\\.name", "second", "nodes.founders", "1", "nodes.replicas", "1"));
+          return typeFromReadme("A majority of volumes is lost");
+        });
+    release.uninstall();
+    step(
+        "`kubectl scale` from 1 to 3 nodes",
+        () -> {
+          second.scale(3);
+          second.awaitWhole("");
+          Await.until(
+              "each leads its share",
+              Release.PATIENCE,
+              () -> Set.of("2", "3").containsAll(second.groupsLed().values()));
+          return null;
+        });
+    second.test();
+    assertEquals(0, load.lost(second.host(), second.port()));
   }
 }

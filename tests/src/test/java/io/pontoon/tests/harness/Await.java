@@ -15,6 +15,7 @@ public final class Await {
   public static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final long POLL_NANOS = 5_000_000;
+  private static final long POLL_NANOS_MAX = 500_000_000;
 
   private Await() {}
 
@@ -28,12 +29,14 @@ public final class Await {
   }
 
   public static void until(Supplier<String> what, Duration deadline, BooleanSupplier condition) {
-    long end = Clock.system().monotonicNanos() + deadline.toNanos();
+    long begun = Clock.system().monotonicNanos();
     while (!condition.getAsBoolean()) {
-      if (Clock.system().monotonicNanos() - end > 0) {
+      long waited = Clock.system().monotonicNanos() - begun;
+      if (waited > deadline.toNanos()) {
         throw new AssertionError("not within " + deadline.toSeconds() + " s: " + what.get());
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      // Ever more rarely: each question takes processor time from what is awaited.
+      LockSupport.parkNanos(Math.clamp(waited / 50, POLL_NANOS, POLL_NANOS_MAX));
     }
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.tests.harness;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.time.Duration;
@@ -112,8 +113,12 @@ public final class SteadyLoad implements AutoCloseable {
     try (StatefulRedisConnection<String, String> connection = reader.connect()) {
       long lost = 0;
       for (int number = 0; number < CLIENTS; number++) {
+        List<RedisFuture<String>> values = new ArrayList<>();
         for (long at = 0; at < written.get(number).get(); at++) {
-          lost += ("v" + at).equals(connection.sync().get(key(number, at))) ? 0 : 1;
+          values.add(connection.async().get(key(number, at)));
+        }
+        for (int at = 0; at < values.size(); at++) {
+          lost += ("v" + at).equals(values.get(at).toCompletableFuture().join()) ? 0 : 1;
         }
       }
       return lost;

@@ -164,7 +164,7 @@ final class Release {
           var routers =
               client.apps().deployments().inNamespace(namespace).withName(name + "-routers").get();
           boolean current =
-              set.getStatus().getObservedGeneration().equals(set.getMetadata().getGeneration())
+              set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration())
                   && set.getStatus()
                       .getUpdateRevision()
                       .equals(set.getStatus().getCurrentRevision())

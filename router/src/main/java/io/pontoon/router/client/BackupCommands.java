@@ -12,6 +12,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.transaction.Endings;
 import java.nio.ByteBuffer;
 
 /**
@@ -32,9 +33,9 @@ final class BackupCommands {
   private final RouterLoop loop;
   private final BackupCut cut;
 
-  BackupCommands(CommandTable table, RouterLoop loop, TransactionCoordinator coordinator) {
+  BackupCommands(CommandTable table, RouterLoop loop, Endings endings) {
     this.loop = loop;
-    this.cut = new BackupCut(table, loop, coordinator);
+    this.cut = new BackupCut(table, loop, endings);
   }
 
   /** Carries out a command, whose arguments begin with the subcommand. */

@@ -15,6 +15,7 @@ import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.transaction.Endings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,15 +57,15 @@ final class BackupCut {
   }
 
   private final RouterLoop loop;
-  private final TransactionCoordinator coordinator;
+  private final Endings endings;
   private final CompoundCommand compound;
   private final CommandSpec release;
   private final CommandSpec dbsize;
   private final ClientReads own = new ClientReads();
 
-  BackupCut(CommandTable table, RouterLoop loop, TransactionCoordinator coordinator) {
+  BackupCut(CommandTable table, RouterLoop loop, Endings endings) {
     this.loop = loop;
-    this.coordinator = coordinator;
+    this.endings = endings;
     this.compound = new CompoundCommand(table);
     this.release = table.internal("release");
     this.dbsize = table.find("dbsize");
@@ -153,7 +154,7 @@ final class BackupCut {
     private final Backup of;
     private final int[] groups;
     private final List<Integer> all = new ArrayList<>();
-    private final long number = coordinator.open();
+    private final long number = endings.open();
     private final long begun = loop.clockNow();
 
     /** Those that were asked for their keys. */
@@ -202,7 +203,7 @@ final class BackupCut {
       int flags = PartHeader.HOLDS | PartHeader.ALL_KEYS | (waits ? PartHeader.WAITS : 0);
       GroupLink link = cluster().link(group);
       long known = link == null ? 0 : link.knownIndex();
-      PartHeader header = new PartHeader(flags, coordinator.self(), number, known, 0, 0, all);
+      PartHeader header = new PartHeader(flags, endings.self(), number, known, 0, 0, all);
       byte[] encoded = header.encode();
       Args args = new Args();
       args.reset(Arrays.copyOf(encoded, encoded.length + 1));
@@ -265,7 +266,7 @@ final class BackupCut {
           .askForBackup(
               cluster().leader(group),
               group,
-              coordinator.self(),
+              endings.self(),
               number,
               BackupRequest.Kind.TAKE,
               0,
@@ -298,7 +299,7 @@ final class BackupCut {
       send(
           release,
           group,
-          coordinator.name(number),
+          endings.name(number),
           new Answer() {
             @Override
             void replied(byte[] reply) {
@@ -325,9 +326,9 @@ final class BackupCut {
           again("TRYAGAIN no backup: slots are on the move", PAUSE_NANOS);
         } else {
           over = true;
-          coordinator.giveUp(number, asked);
+          endings.abort(number, asked);
           long heldNanos = loop.clockNow() - begun;
-          of.receiver.taken(new Cut(coordinator.self(), number, heldNanos, whole));
+          of.receiver.taken(new Cut(endings.self(), number, heldNanos, whole));
         }
       }
     }
@@ -353,9 +354,9 @@ final class BackupCut {
     /** Lets go of everything. */
     private void stop() {
       over = true;
-      coordinator.giveUp(number, asked);
+      endings.abort(number, asked);
       for (BackupPart part : parts.values()) {
-        end(coordinator.self(), number, part.group(), part.node());
+        end(endings.self(), number, part.group(), part.node());
       }
     }
   }

@@ -8,6 +8,9 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Consistency;
+import io.pontoon.router.transaction.ElementPlan;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.TransactionParts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -215,15 +218,13 @@ final class BlockedAcross implements BlockedClient.Waiting {
   }
 
   private void later(long nanos, Runnable then) {
-    loop.scheduler()
-        .schedule(
-            () -> {
-              loop.wake();
-              if (!over) {
-                then.run();
-              }
-            },
-            nanos);
+    loop.later(
+        nanos,
+        () -> {
+          if (!over) {
+            then.run();
+          }
+        });
   }
 
   private void foundNothing() {

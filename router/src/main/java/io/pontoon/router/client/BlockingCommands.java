@@ -11,6 +11,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;

@@ -18,6 +18,7 @@ import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.FanOut;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
+import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -90,7 +91,7 @@ final class Dispatcher {
     this.levels = new ConsistencyCommand(loop);
     this.transactions = new Transactions(table, this, randomness);
     this.coordinator = new TransactionCoordinator(table, loop, randomness);
-    this.backups = new BackupCommands(table, loop, coordinator);
+    this.backups = new BackupCommands(table, loop, coordinator.endings());
     this.snapshotReads = new SnapshotReads(table, loop, this);
     this.late = new LateCommands(table, loop, randomness);
     this.blocking = new BlockingCommands(table, loop, this, late, coordinator, randomness);
@@ -266,12 +267,12 @@ final class Dispatcher {
         client.afterAll(
             pendingReply,
             () -> {
-              coordinator.sendCommits();
+              coordinator.endings().sendCommits();
               handler.run(client, session, spec, own, pendingReply);
             });
         return;
       }
-      coordinator.sendCommits();
+      coordinator.endings().sendCommits();
     }
     handler.run(client, session, spec, args, pendingReply);
   }

@@ -12,6 +12,8 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.transaction.ElementPlan;
+import io.pontoon.router.transaction.NumberedWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -14,6 +14,7 @@ import io.pontoon.router.cluster.OutcomeToken.OfCommand;
 import io.pontoon.router.cluster.OutcomeToken.OfTransaction;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.transaction.TransactionParts;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Rerouter;
 import io.pontoon.router.command.FanOut;
 import io.pontoon.router.command.Submitter;
+import io.pontoon.router.transaction.TransactionCoordinator;
 
 /**
  * Sends commands of moved slots to the groups that have them now, split if their keys are in

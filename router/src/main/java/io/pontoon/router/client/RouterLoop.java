@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
+import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.Map;
  * turn of the loop is followed by one tick: batches are sent to the nodes and replies to the
  * clients, with one write for each socket. Used on the loop's thread only.
  */
-final class RouterLoop {
+final class RouterLoop implements TransactionLoop {
   private static final int SCRATCH = 64 << 10;
   private static final int GATHER = 32 << 10;
   private static final int ARGS_KEPT = 4096;
@@ -299,8 +300,18 @@ final class RouterLoop {
     return clock.monotonicNanos();
   }
 
-  /** The time of this turn, monotonic nanoseconds. */
-  long now() {
+  @Override
+  public void later(long nanos, Runnable work) {
+    loop.schedule(
+        () -> {
+          wake();
+          work.run();
+        },
+        nanos);
+  }
+
+  @Override
+  public long now() {
     return now;
   }
 
@@ -324,7 +335,8 @@ final class RouterLoop {
     return counters;
   }
 
-  ClusterClient clusterClient() {
+  @Override
+  public ClusterClient clusterClient() {
     return clusterClient;
   }
 

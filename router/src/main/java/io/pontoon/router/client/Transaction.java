@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.router.transaction.CommandList;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.pontoon.router.client;
 
+import static io.pontoon.router.transaction.TransactionCoordinator.ABORTED_BY;
+
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
@@ -29,7 +31,7 @@ final class Transactions {
   static final String ONE_LEVEL =
       "ERR a transaction has one level, that of its client; its commands have none of their own;"
           + " not queued";
-  static final String ABORTED_BY = "EXECABORT Transaction discarded because of: ";
+
   private static final String ABORTED =
       "EXECABORT Transaction discarded because of previous errors.";
   private static final byte[] QUEUED = "+QUEUED\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -245,6 +245,16 @@ class LawsTest {
           .resideInAPackage("io.pontoon.node.server..");
 
   @ArchTest
+  static final ArchRule TRANSACTIONS_KNOW_NO_CONNECTION =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pontoon.router.transaction..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.pontoon.router.client..")
+          .because("a transaction comes to its end whatever becomes of its client");
+
+  @ArchTest
   static final ArchRule READ_SEES_NO_OTHER_ROOM_OF_THE_ROUTER =
       classes()
           .that()

@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
@@ -15,7 +15,10 @@ import java.util.List;
  * @param session by which nodes know the client's session
  * @param args are slices of what was read
  */
-record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec, Args args) {
+public record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec, Args args) {
+  /** In the place of a reply that is not known yet. */
+  static final byte[] UNKNOWN = {};
+
   /** A longer reply is not kept. */
   private static final int REPLY_MAX = 256 << 10;
 
@@ -27,7 +30,7 @@ record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec, Args 
    * Fills {@code into} with a command that one group can carry out once; returns false when it is
    * larger than a command may be.
    */
-  static boolean write(
+  public static boolean write(
       CompoundCommand compound,
       byte[] session,
       WriteNumber number,

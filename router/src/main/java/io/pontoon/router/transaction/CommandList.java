@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Args;
@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Commands that are to travel within another, see {@link CompoundCommand}. */
-final class CommandList {
+public final class CommandList {
   /** One after the other as {@link CommandCodec} writes them. */
   private final ByteWriter bytes = new ByteWriter(0);
 
@@ -20,12 +20,12 @@ final class CommandList {
   private int count;
   private boolean writes;
 
-  int count() {
+  public int count() {
     return count;
   }
 
   /** Whether one of them is a write. */
-  boolean writes() {
+  public boolean writes() {
     return writes;
   }
 
@@ -35,7 +35,7 @@ final class CommandList {
   }
 
   /** {@code flags}: of {@link CommandCodec}. */
-  boolean add(CommandSpec spec, int flags, Args args) {
+  public boolean add(CommandSpec spec, int flags, Args args) {
     long bound = (long) bytes.length() + CommandCodec.sizeBound(args);
     if (bound > ClientBatch.COMMAND_MAX) {
       return false;
@@ -57,7 +57,7 @@ final class CommandList {
     bytes.truncate(count == 0 ? 0 : ends[count - 1]);
   }
 
-  void clear() {
+  public void clear() {
     bytes.clear();
     count = 0;
     writes = false;
@@ -70,7 +70,7 @@ final class CommandList {
    * @param compound knows their rows
    * @param more keys beside those of the commands
    */
-  void write(CompoundCommand compound, byte[] id, List<byte[]> more, Args into) {
+  public void write(CompoundCommand compound, byte[] id, List<byte[]> more, Args into) {
     int[] keys = new int[2 * count + 2 * more.size()];
     int length = 0;
     for (int i = 0, from = 0; i < count; i++) {

@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;

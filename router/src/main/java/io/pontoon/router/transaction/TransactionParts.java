@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
@@ -35,11 +35,11 @@ import java.util.TreeSet;
  * and how the whole reply is made of theirs. A command whose keys are in several groups is split by
  * key.
  */
-final class TransactionParts {
+public final class TransactionParts {
   /** What one group does. */
-  static final class Part {
-    final int group;
-    final CommandList commands = new CommandList();
+  public static final class Part {
+    public final int group;
+    public final CommandList commands = new CommandList();
 
     /** All keys of the commands in this group. */
     private final TreeSet<ByteBuffer> keys = new TreeSet<>();
@@ -48,7 +48,7 @@ final class TransactionParts {
     final List<byte[]> watched = new ArrayList<>();
 
     /** The replies to its commands, in an array. */
-    byte[] replies;
+    public byte[] replies;
 
     /** Where the reply begins that was not taken yet. */
     private int at;
@@ -163,7 +163,7 @@ final class TransactionParts {
   }
 
   /** The parts of one command, or of a transaction that holds several; none concerns all keys. */
-  static TransactionParts of(
+  public static TransactionParts of(
       CommandSpec spec, Args args, CompoundCommand compound, RouteTable table) {
     TransactionParts made = none(table, table.groups());
     made.join(spec, 0, args, compound);
@@ -202,7 +202,7 @@ final class TransactionParts {
    * What is to be asked of each group for a command that waits for several streams. XREADGROUP
    * takes what it reads: for that the groups are asked to say when something new comes.
    */
-  static List<Args> streams(CommandSpec spec, Args args, RouteTable table) {
+  public static List<Args> streams(CommandSpec spec, Args args, RouteTable table) {
     KeyCursor keys = new KeyCursor();
     TreeMap<Integer, List<Integer>> byGroup = new TreeMap<>();
     int count = 0;
@@ -404,12 +404,12 @@ final class TransactionParts {
   }
 
   /** Whether no part is larger than a command may be. */
-  boolean fits() {
+  public boolean fits() {
     return fits;
   }
 
   /** Whether a command needs in one group what another one holds; then there are no parts yet. */
-  boolean carriesData() {
+  public boolean carriesData() {
     return carriesData;
   }
 
@@ -589,7 +589,7 @@ final class TransactionParts {
   }
 
   /** Ascending by group. */
-  Collection<Part> parts() {
+  public Collection<Part> parts() {
     return parts.values();
   }
 
@@ -602,7 +602,7 @@ final class TransactionParts {
    * Writes the replies to the commands of the next transaction, now that all parts have theirs. The
    * first time for the first one.
    */
-  void write(boolean inArray, Randomness randomness, RespWriter to) {
+  public void write(boolean inArray, Randomness randomness, RespWriter to) {
     if (written == 0) {
       beginReplies();
     }
@@ -718,7 +718,8 @@ final class TransactionParts {
   }
 
   /** Writes the reply that {@link #recipe} tells of; false when it tells none. */
-  static boolean compose(byte[] recipe, List<byte[]> replies, CommandTable table, RespWriter to) {
+  public static boolean compose(
+      byte[] recipe, List<byte[]> replies, CommandTable table, RespWriter to) {
     if (recipe.length == 0) {
       return false;
     }

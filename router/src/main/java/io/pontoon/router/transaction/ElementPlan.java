@@ -1,12 +1,12 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.client.TransactionParts.Part;
 import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ import java.util.List;
  * Commands over several groups that take single elements, so that no whole value need travel: the
  * groups hold the keys and are asked a question each, and the answers tell what is to be done.
  */
-final class ElementPlan {
+public final class ElementPlan {
   private final CommandTable table;
   private final KeyCursor keys = new KeyCursor();
 
@@ -34,7 +34,7 @@ final class ElementPlan {
   }
 
   /** Words of a command, one after the other. */
-  static Args args(List<byte[]> words) {
+  public static Args args(List<byte[]> words) {
     int length = 0;
     for (byte[] word : words) {
       length += word.length;
@@ -139,7 +139,7 @@ final class ElementPlan {
   }
 
   /** The command with one key in the place of all of its keys. */
-  static Args only(CommandSpec spec, Args args, byte[] key) {
+  public static Args only(CommandSpec spec, Args args, byte[] key) {
     List<byte[]> words = new ArrayList<>();
     for (int i = 0; i < args.count(); i++) {
       words.add(args.bytes(i));

@@ -1,10 +1,10 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.router.client.TransactionQueue.Batch;
+import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

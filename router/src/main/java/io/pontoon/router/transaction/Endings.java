@@ -1,0 +1,203 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Numbers the attempts of one loop, and tells the groups how each has ended until all have heard
+ * it. With each end they learn below which number all are settled, and may forget those.
+ */
+public final class Endings {
+  private static final long AGAIN_NANOS = 500_000_000;
+
+  /** For so long a commit waits for something that leaves with it. */
+  private static final long COMMIT_NANOS = 1_000_000;
+
+  /** Gets the replies of parts that are carried out only when they are committed. */
+  interface Listener {
+    void carriedOut(int group, byte[] replies);
+
+    /** The group does not tell what it has answered. */
+    void isSilent(int group);
+  }
+
+  private final TransactionContext context;
+  private final CommandSpec commit;
+  private final CommandSpec abort;
+  private final CommandSpec resolve;
+  private final long self;
+  private final Args args = new Args();
+  private long numbers;
+
+  /** Those of which not all groups are known to have heard the end. */
+  private final TreeSet<Long> unsettled = new TreeSet<>();
+
+  /** Commits that the groups have not been sent yet. */
+  private final List<Ending> commits = new ArrayList<>();
+
+  private boolean commitsPlanned;
+
+  Endings(CommandTable table, TransactionContext context) {
+    this.context = context;
+    this.commit = table.internal("commit");
+    this.abort = table.internal("abort");
+    this.resolve = table.internal("resolve");
+    this.self = context.randomness.nextLong();
+  }
+
+  /** By this the groups know the loop. */
+  public long self() {
+    return self;
+  }
+
+  /** Begins an attempt, which must be ended here; returns its number. */
+  public long open() {
+    unsettled.add(++numbers);
+    return numbers;
+  }
+
+  /** A group has not granted its part and never will: these are told to do nothing. */
+  public void abort(long number, List<Integer> groups) {
+    new Ending(abort, number, groups, null).send();
+  }
+
+  /** It is not known whether all groups have granted their parts: they are told to find out. */
+  void resolve(long number, List<Integer> groups) {
+    new Ending(resolve, number, groups, null).send();
+  }
+
+  /** All groups have granted their parts, and the replies are yet to come. */
+  void commit(long number, List<Integer> groups, Listener listener) {
+    new Ending(commit, number, groups, listener).send();
+  }
+
+  /**
+   * All groups have granted their parts. Nobody waits for this: it leaves with the next command.
+   */
+  void commitSoon(long number, List<Integer> groups) {
+    commits.add(new Ending(commit, number, groups, null));
+    if (!commitsPlanned) {
+      commitsPlanned = true;
+      context.loop.later(
+          COMMIT_NANOS,
+          () -> {
+            commitsPlanned = false;
+            sendCommits();
+          });
+    }
+  }
+
+  /**
+   * Sends the commits that wait. Called before a client's next command is sent: so the groups write
+   * both to disk at once, and that command finds no key held by what was answered before it.
+   */
+  public void sendCommits() {
+    for (int i = 0; i < commits.size(); i++) {
+      commits.get(i).send();
+    }
+    commits.clear();
+  }
+
+  /** The arguments of rows that end a part. */
+  public Args name(long number) {
+    ByteBuffer id = ByteBuffer.allocate(3 * Long.BYTES).putLong(self).putLong(number);
+    args.reset(id.putLong(unsettled.first()).array());
+    args.add(0, 2 * Long.BYTES);
+    args.add(2 * Long.BYTES, Long.BYTES);
+    return args;
+  }
+
+  /** Tells the groups how a transaction has ended, until all have heard it. */
+  private final class Ending {
+    private final CommandSpec how;
+    private final long number;
+    private final List<Integer> groups;
+
+    /** Who is told what the groups answer; null when nobody is. */
+    private final Listener listener;
+
+    Ending(CommandSpec how, long number, List<Integer> groups, Listener listener) {
+      this.listener = listener;
+      this.how = how;
+      this.number = number;
+      this.groups = new ArrayList<>(groups);
+    }
+
+    void send() {
+      List.copyOf(groups).forEach(this::send);
+      settle();
+    }
+
+    private void send(int group) {
+      GroupLink link = context.link(group);
+      if (link == null) {
+        heard(group);
+        return;
+      }
+      Heard heard = new Heard(this, group);
+      if (!context.send(link, how, false, name(number), heard)) {
+        sendLater(group);
+      }
+    }
+
+    private void sendLater(int group) {
+      context.loop.later(AGAIN_NANOS, () -> send(group));
+    }
+
+    private void heard(int group) {
+      groups.remove((Integer) group);
+      settle();
+    }
+
+    private void settle() {
+      if (groups.isEmpty()) {
+        unsettled.remove(number);
+      }
+    }
+  }
+
+  /** A group has heard how a transaction has ended, or perhaps not. */
+  private record Heard(Ending ending, int group) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (ending.listener != null) {
+        if (from[offset] == '*') {
+          ending.listener.carriedOut(group, Arrays.copyOfRange(from, offset, offset + length));
+        } else {
+          ending.listener.isSilent(group);
+        }
+      }
+      if (from[offset] != ':') {
+        ending.heard(group);
+      } else {
+        ending.sendLater(group); // its part has not ended yet
+      }
+    }
+
+    @Override
+    public void onError(String text) {
+      if (ending.listener != null) {
+        ending.listener.isSilent(group);
+      }
+      ending.sendLater(group);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+
+    @Override
+    public void onMoved() {
+      ending.send(group); // the group has taken back all that was not sent to it yet
+    }
+  }
+}

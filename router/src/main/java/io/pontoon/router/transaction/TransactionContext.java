@@ -1,0 +1,69 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+
+/** What the transactions of one loop share: the way to the groups, rows, and scratch buffers. */
+final class TransactionContext {
+  final TransactionLoop loop;
+  final Randomness randomness;
+  final CompoundCommand compound;
+  final ElementPlan plan;
+  final CommandSpec fetch;
+  final CommandSpec evaluate;
+  final CommandSpec assign;
+  final CommandSpec del;
+
+  /** Valid until it is filled again. */
+  final Args args = new Args();
+
+  private final RespWriter writer = new RespWriter(512);
+  private final ClientReads noReads = new ClientReads();
+
+  TransactionContext(CommandTable table, TransactionLoop loop, Randomness randomness) {
+    this.loop = loop;
+    this.compound = new CompoundCommand(table);
+    this.plan = new ElementPlan(table);
+    this.fetch = table.internal("fetch");
+    this.evaluate = table.internal("evaluate");
+    this.assign = table.internal("assign");
+    this.del = table.find("del");
+    this.randomness = randomness;
+  }
+
+  /** An empty writer, valid until the next call. */
+  RespWriter writer(boolean resp3) {
+    writer.truncate(0);
+    return writer.protocol(resp3);
+  }
+
+  RouteTable routes() {
+    return loop.clusterClient().table();
+  }
+
+  /** Null when the map has no such group. */
+  GroupLink link(int group) {
+    return loop.clusterClient().link(group);
+  }
+
+  /** Whether no leader of this group is known: it may have none for long. */
+  boolean isLeaderless(int group) {
+    GroupLink link = link(group);
+    return link != null && link.leader() == 0;
+  }
+
+  /** Adds a write to a group's next batch; returns false when too much waits there. */
+  boolean send(GroupLink link, CommandSpec spec, boolean resp3, Args command, ReplySink sink) {
+    int flags = resp3 ? CommandCodec.RESP3 : 0;
+    return link.add(spec.id(), flags, true, noReads, command, sink, loop.now());
+  }
+}

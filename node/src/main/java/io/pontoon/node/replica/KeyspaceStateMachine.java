@@ -431,7 +431,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
-      if ((redirected || looks) && isRedirected(spec, flags)
+      if ((redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
           || locks && waits(spec, flags, now, i)) {
         replies.add(reply);
         continue;
@@ -468,6 +468,14 @@ public final class KeyspaceStateMachine implements StateMachine {
     }
   }
 
+  /**
+   * Whether the current command may have found its group by an older map than its batch names: the
+   * parts of a transaction are made at its beginning, and some are sent rounds later.
+   */
+  private boolean isRoutedEarlier(CommandSpec spec) {
+    return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args());
+  }
+
   private String outOfMemory(CommandSpec spec) {
     boolean aborts = compound.isTransaction(spec, execution.args());
     return aborts ? ABORTED + OUT_OF_MEMORY : OUT_OF_MEMORY;
@@ -482,7 +490,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /** Whether the current command waits for a transaction; its reply then says so. */
   private boolean waits(CommandSpec spec, int flags, long now, int place) {
-    if (transactions.locks().isIdle()) {
+    if (transactions.locks().isIdle() && !compound.isPart(spec)) {
       return false;
     }
     long id = session == 0 ? 0 : mix(session + mix(seq * 0x9e3779b97f4a7c15L + place)) | 1;

@@ -371,6 +371,25 @@ class PreparedPartsTest {
   }
 
   @Test
+  void aSlotLeavesThoughOneTransactionFollowsTheOther() {
+    SlotChange leaves = new SlotChange.Freeze(Slots.of(PartCommand.bytes("k")), 2, 9);
+    group.write(prepare(1, 0, "incr k"));
+    group.change(leaves);
+    group.write(commit(1));
+    assertEquals("LOCKED", group.write(prepare(2, WAITS, "incr k")), "though no key is held");
+    group.change(leaves);
+    assertEquals("MOVED", group.write(prepare(3, WAITS, "incr k")));
+  }
+
+  @Test
+  void aPartForASlotThatHasLeftIsRefusedThoughItsRouterKnowsThatByNow() {
+    int slot = Slots.of(PartCommand.bytes("k"));
+    group.change(new SlotChange.Freeze(slot, 2, 1));
+    group.change(new SlotChange.Gone(slot, 1, 1)); // in the epoch that all batches name
+    assertEquals("MOVED", group.write(prepare(1, WAITS, "incr k")));
+  }
+
+  @Test
   void keysAreHeldUntilItIsKnownWhatIsToBeDoneToThem() {
     group.write("set k v");
     String values = group.write(hold(1, "k", "none"));

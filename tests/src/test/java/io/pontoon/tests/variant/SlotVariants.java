@@ -33,7 +33,7 @@ final class SlotVariants {
           Variant.of(
                   "commands are carried out wherever their slot is",
                   NODE + "replica/KeyspaceStateMachine.java",
-                  "if ((redirected || looks) && isRedirected(spec, flags)",
+                  "if ((redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)",
                   "if (redirected && isRedirected(spec, flags)",
                   50,
                   SEEN)

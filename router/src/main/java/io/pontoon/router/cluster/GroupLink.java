@@ -369,7 +369,7 @@ public final class GroupLink {
 
           @Override
           public void needsOrder(MovedCommand command) {
-            groupQueue.addFirst(command, now);
+            groupQueue.addFirst(command, batch.epoch, now);
           }
         });
   }

@@ -189,12 +189,15 @@ final class GroupQueue {
   /**
    * Adds a read that must have its place in the log, before all that was never sent: some of that
    * may be a write of the same client that came behind it.
+   *
+   * @param routedBy the epoch of the map by which it was sent here: its slot may have left since
    */
-  void addFirst(MovedCommand read, long now) {
+  void addFirst(MovedCommand read, long routedBy, long now) {
     Args args = new Args();
     read.args(args);
     Batch first = open(true, now);
     first.afterReads = 0;
+    first.epoch = routedBy;
     first.deadline = read.deadline();
     int flags = read.flags() | CommandCodec.ORDERED_READ;
     first.add(read.id(), flags, args, CommandCodec.sizeBound(args), read.sink());

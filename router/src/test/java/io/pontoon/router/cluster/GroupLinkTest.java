@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.LockWait;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -494,5 +495,20 @@ class GroupLinkTest {
             assertTrue(times == 1 ? seen == own : seen < own, answer);
           }
         });
+  }
+
+  @Test
+  void aReadThatMetALockIsSentAgainUnderTheEpochByWhichItWasRouted() {
+    world.link.onLeaderInfo(1, 1, world.now);
+    world.link.mapChanged(new int[] {1, 2, 3}, 1);
+    world.add("r", false, false);
+    world.flush();
+    world.link.mapChanged(new int[] {1, 2, 3}, 2);
+    byte[] reply = {1, LockWait.ORDER[0]};
+    long request = world.requests.poll().requestId();
+    world.link.onReply(1, new GroupReply(request, Status.OK, 1, 1, 0, 1, reply, 0, 2), world.now);
+    world.flush();
+    assertEquals(1, world.requests.poll().seq());
+    assertEquals(1, world.sentEpoch);
   }
 }

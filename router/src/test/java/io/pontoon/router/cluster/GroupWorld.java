@@ -85,6 +85,7 @@ final class GroupWorld implements NodeSender {
   long now = -1_000_000_000_000L;
 
   int sent;
+  long sentEpoch;
   Status refuseAll;
 
   GroupWorld(long seed, ClientSettings settings) {
@@ -106,6 +107,7 @@ final class GroupWorld implements NodeSender {
       return Sent.DOWN;
     }
     sent++;
+    sentEpoch = batch.epoch;
     requests.add(
         new Request(
             node,

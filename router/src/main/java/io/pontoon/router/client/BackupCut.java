@@ -40,6 +40,7 @@ final class BackupCut {
   private static final long ASK_AGAIN_NANOS = 2_000_000;
   private static final long PAUSE_NANOS = 100_000_000;
   private static final int ATTEMPTS = 20;
+  private static final String MOVING = "TRYAGAIN no backup: slots are on the move";
 
   /**
    * What was taken.
@@ -90,8 +91,7 @@ final class BackupCut {
           new Answer() {
             @Override
             void replied(byte[] reply) {
-              silent.remove(group);
-              if (silent.isEmpty()) {
+              if (silent.remove(group) && silent.isEmpty()) {
                 backup.begin();
               }
             }
@@ -156,6 +156,7 @@ final class BackupCut {
     private final List<Integer> all = new ArrayList<>();
     private final long number = endings.open();
     private final long begun = loop.clockNow();
+    private final long epoch = cluster().table().slotsEpoch();
 
     /** Those that were asked for their keys. */
     private final List<Integer> asked = new ArrayList<>();
@@ -198,6 +199,10 @@ final class BackupCut {
 
     /** Asks a group for all its keys. */
     private void hold(int group) {
+      if (cluster().table().slotsEpoch() != epoch) {
+        again(MOVING, PAUSE_NANOS); // perhaps to a group that is not asked
+        return;
+      }
       asked.add(group);
       boolean waits = of.inOrder || asked.size() == groups.length;
       int flags = PartHeader.HOLDS | PartHeader.ALL_KEYS | (waits ? PartHeader.WAITS : 0);
@@ -323,7 +328,7 @@ final class BackupCut {
       } else if (open.isEmpty()) {
         List<BackupPart> whole = withSlots(List.copyOf(parts.values()));
         if (whole == null) {
-          again("TRYAGAIN no backup: slots are on the move", PAUSE_NANOS);
+          again(MOVING, PAUSE_NANOS);
         } else {
           over = true;
           endings.abort(number, asked);

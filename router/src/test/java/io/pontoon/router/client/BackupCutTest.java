@@ -1,11 +1,13 @@
 package io.pontoon.router.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.config.RouterConfig;
@@ -161,5 +163,19 @@ class BackupCutTest {
     assertEquals(0, found.get(0).held().length, "it has arrived");
     assertEquals(Slots.COUNT, BitSet.valueOf(found.get(1).held()).cardinality());
     assertNull(BackupCut.withSlots(List.of(part(1, false, false), part(2, false, false))));
+  }
+
+  /** Its second reply would go to whichever client had the pooled place of the first by then. */
+  @Test
+  void aBackupThatHasFailedIsNotTakenWhenAnotherGroupAnswersAfterAll() {
+    world.sizesAreInternal();
+    answers.put("dbsize 1", "");
+    answers.put("dbsize 2", new String(LockWait.reply(9), StandardCharsets.ISO_8859_1));
+    answers.put("unblock 2", ":0\r\n");
+    client.send(BEGIN);
+    world.pass(10);
+    assertTrue(client.replies().startsWith("-CLUSTERDOWN no backup without group 1: "));
+    assertTrue(heard.contains("unblock 2"), heard::toString);
+    assertFalse(heard.contains("prepare 1"), heard::toString);
   }
 }

@@ -105,6 +105,8 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   private boolean answering = true;
   private int carriedOut;
   private int turns;
+  private boolean sizesAreInternal;
+  private long index = 1;
   private long now = 1;
   private Internal internal =
       (group, name, args) -> {
@@ -150,6 +152,16 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
 
   void backups(Backups replies) {
     backups = replies;
+  }
+
+  /** The index of their logs that the groups name in their replies from now on. */
+  void index(long reached) {
+    index = reached;
+  }
+
+  /** What the groups answer to DBSIZE is up to {@link Internal}, too. */
+  void sizesAreInternal() {
+    sizesAreInternal = true;
   }
 
   /** A client connects. */
@@ -199,6 +211,11 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   /** How often the thread has had nothing else to do, and so could read other sockets. */
   int turns() {
     return turns;
+  }
+
+  /** How many are set. */
+  int timers() {
+    return timers.size();
   }
 
   void pass(long seconds) {
@@ -342,7 +359,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
           batch.requestId(),
           ReplyBatch.Status.OK,
           1,
-          1,
+          index,
           0,
           0,
           true,
@@ -364,7 +381,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       CommandSpec spec = CommandTable.standard().byId(CommandCodec.id(commands, at));
       at = CommandCodec.readArgs(commands, at, commands.length, args);
       byte[] reply =
-          spec.isInternal()
+          spec.isInternal() || sizesAreInternal && spec.name().equals("dbsize")
               ? internal.reply(group, spec.name(), args)
               : reply(spec.name(), args).getBytes(StandardCharsets.ISO_8859_1);
       if (reply == null) {

@@ -26,8 +26,8 @@ import java.util.List;
 final class SnapshotReads {
   private static final int TRIES = 3;
 
-  /** The clocks of two machines may differ by this part in how fast they go. */
-  private static final int DRIFT_PART = 100;
+  /** Two clocks may differ by this part in their rates: well above the default of leases. */
+  private static final int DRIFT_PART = 4;
 
   private final RouterLoop loop;
   private final Dispatcher dispatcher;
@@ -132,6 +132,10 @@ final class SnapshotReads {
     }
 
     void begin(TransactionParts all) {
+      if (all.carriesData() || !all.fits()) { // slots have moved since the last attempt
+        dispatcher.lock(session, spec, command, pendingReply);
+        return;
+      }
       parts = all;
       missing = all.parts().size();
       for (Part part : List.copyOf(all.parts())) {

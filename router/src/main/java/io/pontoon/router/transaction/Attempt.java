@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * One attempt of a transaction, with a number of its own. Each group is asked to prepare its part;
@@ -41,8 +40,11 @@ final class Attempt implements Endings.Listener {
   /** Those that were not asked yet. */
   private final ArrayDeque<Part> left = new ArrayDeque<>();
 
-  /** Of each group an index of its log that is older than its part. */
-  private final TreeMap<Integer, Long> known = new TreeMap<>();
+  /**
+   * Of each group an index of its log from before any was asked. A leader may have it give up the
+   * attempt before its part is sent; by this it refuses the part though it has forgotten that.
+   */
+  private final List<Long> known = new ArrayList<>();
 
   /** Those that were, and have not refused. */
   private final List<Integer> asked = new ArrayList<>();
@@ -77,7 +79,11 @@ final class Attempt implements Endings.Listener {
     this.of = of;
     this.parts = parts;
     left.addAll(parts.parts());
-    left.forEach(part -> groups.add(part.group));
+    for (Part part : left) {
+      GroupLink link = context.link(part.group);
+      groups.add(part.group);
+      known.add(link == null ? 0 : link.knownIndex());
+    }
     holds = parts.carriesData();
     held = holds || isNumbered();
     remembers = !isNumbered();
@@ -107,12 +113,15 @@ final class Attempt implements Endings.Listener {
   }
 
   private void askAll() {
-    while (!over && !left.isEmpty()) {
+    while (!left.isEmpty()) {
       ask(left.poll());
     }
   }
 
   private void ask(Part part) {
+    if (over) {
+      return; // the one before was refused at once
+    }
     if (parts.needsAllKeys() && (holds || !held) && parts.isOutdated(context.routes())) {
       refused(part, Refusal.MOVED); // a slot could be counted in two groups, or in none
       return;
@@ -126,8 +135,7 @@ final class Attempt implements Endings.Listener {
     if (part.hasSession()) {
       flags |= finishes ? PartHeader.AS_HELD : remembers ? 0 : PartHeader.HOLDS;
     }
-    long index = link == null ? 0 : link.knownIndex();
-    known.putIfAbsent(part.group, index);
+    long index = known.get(groups.indexOf(part.group));
     long watch = part.watched.isEmpty() ? 0 : of.first().watch();
     PartHeader header =
         new PartHeader(flags, endings.self(), number, index, watch, part.watched.size(), groups);
@@ -330,23 +338,16 @@ final class Attempt implements Endings.Listener {
     }
   }
 
-  /** An index of a group's log that is older than its part, should there be one. */
-  private long known(int group) {
-    GroupLink link = context.link(group);
-    return known.getOrDefault(group, link == null ? 0 : link.knownIndex());
-  }
-
   /** It is not known whether a group has granted its part: the groups find out. */
   private void unknown(String error) {
     over = true;
     endings.resolve(number, asked);
-    List<Long> indexes = groups.stream().map(this::known).toList();
     for (int i = 0; i < of.members().size(); i++) {
       ClientTransaction each = of.members().get(i);
       byte[] recipe = holds ? NumberedWrite.UNKNOWN : parts.recipe(i, each.isExec(), reply);
       boolean resp3 = each.session.resp3();
       OutcomeToken token =
-          new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups, indexes, recipe);
+          new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups, known, recipe);
       each.failed(token.error(OutcomeToken.text(error)));
     }
     of.end();

@@ -194,4 +194,43 @@ class TransactionCoordinatorTest {
     assertTrue(
         reply.startsWith("-INDETERMINATE the transaction is carried out, but group 2"), reply);
   }
+
+  @Test
+  void aPartThatIsSentLateNamesAnIndexFromBeforeItsAttempt() {
+    client.send(MSET);
+    List<Long> known = new ArrayList<>();
+    world.internal(
+        (group, name, args) -> {
+          if (name.equals("prepare") && group == 3) {
+            known.add(PartHeader.read(args).known());
+          }
+          return answer(group, name, args);
+        });
+    next("prepare 2", refusal(Refusal.LOCKED));
+    next("prepare 2", silentFor(1_000));
+    client.send(MSET);
+    world.pass(1);
+    world.index(50);
+    world.client().send("DBSIZE\r\n");
+    answers.clear();
+    world.pass(3);
+    assertEquals("+OK|+OK|", client.replies());
+    assertEquals(List.of(1L, 1L), known);
+  }
+
+  @Test
+  void readsAreOfOneMomentThoughAClockIsATenthFaster() {
+    List<Integer> asked = new ArrayList<>();
+    world.internal(
+        (group, name, args) -> {
+          asked.add(group);
+          return "*2\r\n:105000000\r\n*1\r\n:1\r\n".getBytes(StandardCharsets.US_ASCII);
+        });
+    world.answering(false);
+    client.send("EXISTS a b c d e f g h\r\n");
+    world.passMillis(100);
+    world.answering(true);
+    assertEquals(":3|", client.replies());
+    assertEquals(6, asked.size(), "105 ms of rest may have been less than these 100");
+  }
 }

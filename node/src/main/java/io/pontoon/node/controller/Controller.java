@@ -231,6 +231,23 @@ public final class Controller {
         emptySince.putIfAbsent(group.id(), now);
       }
     }
+    if (!emptySince.isEmpty() && !map.groups().stream().allMatch(this::hasMajority)) {
+      // It may hold a part of a transaction, and must ask the others for its end when it is back.
+      emptySince.replaceAll((group, since) -> now);
+    }
+  }
+
+  private boolean hasMajority(GroupInfo group) {
+    int surplus = 0;
+    for (GroupInfo.ReplicaInfo replica : group.replicas()) {
+      if (replica.role() != GroupInfo.Role.JOINING) {
+        surplus +=
+            replica.node() == GroupInfo.ReplicaInfo.NOWHERE || deadSince.containsKey(replica.node())
+                ? -1
+                : 1;
+      }
+    }
+    return surplus > 0;
   }
 
   private long deadMillis(int node) {

@@ -277,4 +277,19 @@ class ControllerTest {
   private long departed() {
     return around.requested.stream().filter(MapChange.Depart.class::isInstance).count();
   }
+
+  @Test
+  void anEmptyGroupStaysWhileAnotherCannotAskItHowTransactionsHaveEnded() {
+    around.map =
+        MapChange.applyAll(
+            around.map, List.of(new MapChange.AddGroup(3, List.of(1)), new MapChange.Weigh(3, 0)));
+    dead.addAll(List.of(2, 3, 4));
+    pass(1);
+    pass(60_000);
+    dead.clear();
+    pass(1);
+    assertFalse(around.requested.contains(new MapChange.RemoveGroup(3)));
+    pass(60_000);
+    assertTrue(around.requested.contains(new MapChange.RemoveGroup(3)));
+  }
 }

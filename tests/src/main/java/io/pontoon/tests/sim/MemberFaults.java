@@ -45,9 +45,12 @@ final class MemberFaults {
   /** Mostly those in which there is something. */
   private void slots(ClusterMap map, SimRandom chance) {
     List<String> keys = List.copyOf(world.journal().keys());
+    List<String> together = world.keysUsedTogether();
     for (int i = (int) chance.magnitude(1, 12); i > 0; i--) {
       int slot = chance.below(Slots.COUNT);
-      if (!keys.isEmpty() && chance.chance(0.9)) {
+      if (!together.isEmpty() && chance.chance(0.8)) {
+        slot = Slots.of(chance.pick(together).getBytes(StandardCharsets.US_ASCII));
+      } else if (!keys.isEmpty() && chance.chance(0.9)) {
         // The newest ones are those in use.
         int back = (int) Math.min(keys.size(), chance.magnitude(1, keys.size()));
         slot = Slots.of(keys.get(keys.size() - back).getBytes(StandardCharsets.US_ASCII));

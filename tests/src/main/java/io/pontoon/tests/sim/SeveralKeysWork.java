@@ -21,7 +21,7 @@ final class SeveralKeysWork implements Work {
 
   SeveralKeysWork(SimWorld world, Spread spread) {
     this.world = world;
-    boolean backups = spread == Spread.ALL_GROUPS && Boolean.getBoolean("sim.backups");
+    boolean backups = spread == Spread.ALL_GROUPS;
     this.severalKeys = new SeveralKeys(spread, History.ofOneThread(world::now), backups);
   }
 
@@ -31,6 +31,10 @@ final class SeveralKeysWork implements Work {
       clients.add(new SimClient(world, FIRST_CLIENT + i, this, 0, world.plan().thinkNanos()));
     }
     return clients;
+  }
+
+  List<String> keys() {
+    return severalKeys.keys();
   }
 
   long carriedOut() {

@@ -393,6 +393,11 @@ final class SimWorld {
     return workload;
   }
 
+  /** Keys that clients use together; none in most worlds. */
+  List<String> keysUsedTogether() {
+    return severalKeys.keys();
+  }
+
   long commands() {
     return workload.asked() + severalKeys.carriedOut();
   }

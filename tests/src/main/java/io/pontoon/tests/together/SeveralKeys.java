@@ -48,6 +48,11 @@ public final class SeveralKeys {
     this.tasks = List.copyOf(all);
   }
 
+  /** Keys that are in use. */
+  public List<String> keys() {
+    return tasks.stream().flatMap(task -> task.last().stream()).map(read -> read[1]).toList();
+  }
+
   /** How many backups were fetched, and judged. */
   public int backups() {
     return backups.audited();

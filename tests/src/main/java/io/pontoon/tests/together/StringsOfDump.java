@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps the strings that a dump holds, and passes over all else. */
+/**
+ * Keeps the strings that a dump holds, those of other databases than 0 behind its number, and
+ * passes over all else.
+ */
 record StringsOfDump(Map<String, String> strings)
     implements RdbReader.Content, ValueVisitor, StreamVisitor {
   private static final String OPEN = "";
@@ -18,7 +21,7 @@ record StringsOfDump(Map<String, String> strings)
 
   @Override
   public ValueVisitor keyBegins(long database, byte[] key, long expireAt) {
-    strings.put(OPEN, text(key));
+    strings.put(OPEN, database == 0 ? text(key) : database + "/" + text(key));
     return this;
   }
 

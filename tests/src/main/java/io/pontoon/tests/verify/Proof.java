@@ -135,9 +135,10 @@ final class Proof {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "several keys together, in %,d commands: nothing done by halves, lost, twice or seen"
-                  + " too early",
-              severalKeys.carriedOut()));
+              "several keys together, in %,d commands and %,d backups: nothing done by halves,"
+                  + " lost, twice or seen too early",
+              severalKeys.carriedOut(),
+              severalKeys.backups()));
     }
   }
 

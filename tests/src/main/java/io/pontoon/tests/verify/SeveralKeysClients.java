@@ -48,7 +48,8 @@ final class SeveralKeysClients {
   SeveralKeysClients(Supplier<List<InetSocketAddress>> addresses, int answerMillis, Spread spread) {
     this.addresses = addresses;
     this.answerMillis = answerMillis;
-    this.severalKeys = new SeveralKeys(spread, History.ofThreads(Clock.system()::monotonicNanos));
+    History clock = History.ofThreads(Clock.system()::monotonicNanos);
+    this.severalKeys = new SeveralKeys(spread, clock, spread == Spread.ALL_GROUPS);
   }
 
   void start(SplittableRandom random) {
@@ -68,6 +69,11 @@ final class SeveralKeysClients {
         throw new IllegalStateException(e);
       }
     }
+  }
+
+  /** How many backups were read back and audited. */
+  int backups() {
+    return severalKeys.backups();
   }
 
   /** How many commands were surely carried out. */

@@ -9,8 +9,8 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.transaction.ElementPlan;
+import io.pontoon.router.transaction.StreamParts;
 import io.pontoon.router.transaction.TransactionCoordinator;
-import io.pontoon.router.transaction.TransactionParts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,6 +56,9 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
+  /** The XREAD of each group, in which its call replaces {@code $} by the id that it stood for. */
+  private List<Args> streams;
+
   /** What is being tried just now; null for nothing. */
   private Turn tried;
 
@@ -90,15 +93,16 @@ final class BlockedAcross implements BlockedClient.Waiting {
     this.session = session;
     this.spec = spec;
     this.command = command;
+    this.streams = List.of(command);
     this.numbered = numbered;
     this.pendingReply = pendingReply;
   }
 
   void begin() {
     blocking.count(1);
-    if (isRead()) {
-      await(); // it takes nothing: whichever group has something first may answer
-    } else if (isStream() || numbered != null) {
+    if (isRead() && StreamParts.wantsOnlyNew(spec, command)) {
+      await();
+    } else if (isStream() || numbered != null || !ElementPlan.isWellFormed(spec, command)) {
       take(FIRST);
     } else {
       look();
@@ -178,7 +182,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     Args wanted = one ? ElementPlan.only(spec, command, turn.key()) : command;
     if (numbered != null) {
       numbered.accept(wanted, new Taken());
-    } else if (one) {
+    } else if (one || isRead()) {
       PendingReply part = new PendingReply();
       part.partOf(client, pendingReply, new Taken());
       dispatcher.byKeys(client, session, spec, wanted, part);
@@ -207,7 +211,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       if (over) {
         blocking.endTurn(BlockedAcross.this);
       } else if (isBusy && end != null) {
-        reply(end, 0, end.length);
+        gotNothing();
       } else if (isBusy && ++refusals <= REFUSALS_MAX) {
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
@@ -233,7 +237,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     refusals = 0;
     blocking.endTurn(this);
     if (end != null) {
-      reply(end, 0, end.length);
+      gotNothing();
       return;
     }
     if (calls.contains(last.at())) {
@@ -243,7 +247,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       take(turns.poll());
     } else if (calls.isEmpty()) {
       await();
-      if (isStream()) { // something may have come before the groups began to watch
+      if (isStream() && !isRead()) { // something may have come before the groups began to watch
         later(AGAIN_NANOS, this::wakened);
       }
     }
@@ -276,6 +280,11 @@ final class BlockedAcross implements BlockedClient.Waiting {
     }
   }
 
+  private void gotNothing() {
+    client.waitedInVain(pendingReply);
+    reply(end, 0, end.length);
+  }
+
   private void reply(byte[] from, int offset, int length) {
     left();
     client.answer(pendingReply, from, offset, length);
@@ -286,7 +295,12 @@ final class BlockedAcross implements BlockedClient.Waiting {
   private void await() {
     if (isStream()) {
       RouteTable table = loop.clusterClient().table();
-      TransactionParts.streams(spec, command, table).forEach(each -> call(xread, each));
+      List<Args> wanted = isRead() ? streams : List.of(StreamParts.forNewEntries(spec, command));
+      streams =
+          wanted.stream()
+              .flatMap(each -> StreamParts.byGroup(xread, each, table).stream())
+              .toList();
+      streams.forEach(each -> call(xread, each));
     } else {
       questions().forEach(each -> call(await, each));
     }
@@ -370,9 +384,8 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   /** A group has told for how long the client wants to wait; 0: without end. */
   void waits(long timeoutMillis) {
-    long left = timeoutMillis - (loop.now() - pendingReply.since) / 1_000_000;
-    if (!timed && timeoutMillis > 0 && left < Long.MAX_VALUE / 1_000_000) {
-      later(Math.max(0, left) * 1_000_000, () -> end(null));
+    if (!timed && timeoutMillis > 0) {
+      blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !over, () -> end(null));
     }
     timed = true;
   }
@@ -388,7 +401,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     }
     end = nil.toBytes();
     if (tried == null && !over) {
-      reply(end, 0, end.length);
+      gotNothing();
     }
   }
 

@@ -11,10 +11,12 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.transaction.StreamParts;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Commands that may wait for their keys (BLPOP). A group that has nothing for one keeps it in its
@@ -24,6 +26,9 @@ import java.util.function.BiConsumer;
 final class BlockingCommands {
   /** For so long the others wait for one that tries again. */
   private static final long TURN_NANOS = 100_000_000;
+
+  /** A timer cannot be cancelled: for so long at most it keeps a command that has its reply. */
+  private static final long TIMER_MILLIS = 5_000;
 
   private final RouterLoop loop;
   private final Dispatcher dispatcher;
@@ -81,6 +86,7 @@ final class BlockingCommands {
     Call call = call(client, session, spec, command.copy(), pendingReply, null);
     client.blocked().await(call);
     call.send();
+    client.endWaitIfLeft();
   }
 
   private void runAcross(
@@ -105,6 +111,20 @@ final class BlockingCommands {
             pendingReply);
     client.blocked().await(call);
     call.begin();
+    client.endWaitIfLeft();
+  }
+
+  /** Runs {@code then} when a command has waited for so long since it came, if it still does. */
+  void afterTimeout(long since, long millis, BooleanSupplier waits, Runnable then) {
+    long left = Math.max(0, millis - (loop.now() - since) / 1_000_000);
+    Runnable next = left > TIMER_MILLIS ? () -> afterTimeout(since, millis, waits, then) : then;
+    loop.later(
+        Math.min(left, TIMER_MILLIS) * 1_000_000,
+        () -> {
+          if (waits.getAsBoolean()) {
+            next.run();
+          }
+        });
   }
 
   /** So many clients more or less are blocked. */
@@ -183,18 +203,7 @@ final class BlockingCommands {
   /** Whether the command may have to wait for its keys. */
   boolean waits(CommandSpec spec, Args command) {
     return spec.has(CommandSpec.Flag.BLOCKING)
-        && (!spec.group().equals("stream") || wantsToWait(command));
-  }
-
-  /** Whether XREAD or XREADGROUP has the option BLOCK. */
-  private static boolean wantsToWait(Args command) {
-    for (int i = 0; i < command.count() && !command.is(i, "STREAMS"); i++) {
-      if (command.is(i, "BLOCK")) {
-        return true;
-      }
-      i += command.is(i, "GROUP") ? 2 : command.is(i, "COUNT") ? 1 : 0;
-    }
-    return false;
+        && (!spec.group().equals("stream") || StreamParts.block(command) >= 0);
   }
 
   /** One client's command. */
@@ -212,6 +221,12 @@ final class BlockingCommands {
     private byte[] nil;
 
     private boolean timed;
+
+    /** The client waits no longer. */
+    private boolean ends;
+
+    /** What it gets then in the place of nil; null for none. */
+    private String endError;
 
     /** The group has been told that the client waits no longer; its reply decides. */
     private boolean givesUp;
@@ -264,7 +279,10 @@ final class BlockingCommands {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       if (!Blocked.is(from, offset)) {
-        if (isOpen()) {
+        if (isOpen() && Blocked.is(Blocked.AGAIN, from, offset, length)) {
+          close();
+          sendAnew();
+        } else if (isOpen()) {
           reply(from, offset, length);
         }
         return;
@@ -283,12 +301,11 @@ final class BlockingCommands {
       long timeout = Blocked.timeoutMillis(from, offset);
       if (of != null) {
         of.waits(timeout);
+      } else if (ends) {
+        giveUp();
       } else if (timeout > 0 && !timed) {
         timed = true;
-        long left = timeout - (loop.now() - pendingReply.since) / 1_000_000;
-        if (left < Long.MAX_VALUE / 1_000_000) {
-          loop.scheduler().schedule(this::giveUp, Math.max(0, left) * 1_000_000);
-        }
+        afterTimeout(pendingReply.since, timeout, this::isOpen, () -> end(null));
       }
     }
 
@@ -343,6 +360,9 @@ final class BlockingCommands {
         send();
       } else if (of == null) {
         runAcross(client, session, spec, command, null, pendingReply);
+        if (ends && client.blocked().waiting() != null) {
+          client.blocked().waiting().end(endError);
+        }
       } else {
         of.keysHaveMoved();
       }
@@ -380,12 +400,9 @@ final class BlockingCommands {
     /** The client's time is up: it gets nil, unless the group has given it something already. */
     private void giveUp() {
       loop.wake();
-      if (!isOpen()) {
-        return;
-      }
-      if (nil == null) {
-        loop.scheduler().schedule(this::giveUp, 10_000_000); // it is being sent just now
-        return;
+      ends = true;
+      if (!isOpen() || nil == null) {
+        return; // while it is being sent, the group's reply leads here again
       }
       givesUp = late.end(group, id, new Ending(this));
       if (!givesUp) {
@@ -395,10 +412,19 @@ final class BlockingCommands {
 
     @Override
     public void end(String text) {
-      if (text != null && nil != null) {
-        nil = ("-" + text + "\r\n").getBytes(java.nio.charset.StandardCharsets.US_ASCII);
+      if (!ends) {
+        endError = text;
+        giveUp();
       }
-      giveUp();
+    }
+
+    private void gotNothing() {
+      client.waitedInVain(pendingReply);
+      if (endError == null) {
+        reply(nil, 0, nil.length);
+      } else {
+        sendError(endError);
+      }
     }
 
     @Override
@@ -442,7 +468,7 @@ final class BlockingCommands {
       }
       if (Blocked.is(Blocked.ENDED, from, offset, length)
           || Blocked.is(Blocked.AGAIN, from, offset, length)) {
-        call.reply(call.nil, 0, call.nil.length);
+        call.gotNothing();
       } else {
         call.reply(from, offset, length);
       }

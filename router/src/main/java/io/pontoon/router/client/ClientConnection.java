@@ -239,14 +239,34 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     }
     gracefulClose.inputEnded();
     context.channel().config().setAutoRead(false);
-    if (gracefulClose.isLingering()
-        || blocked.waiting() != null // perhaps it has left, and would be given what others want
-        || replies.size() == 0 && !paused && output.unsent() == 0) {
+    if (gracefulClose.isLingering() || replies.size() == 0 && !paused && output.unsent() == 0) {
+
       context.close();
     } else if (!paused && !closing) {
       closeWhenWritten();
     } else {
       loop.leaving(this);
+      endWaitIfLeft();
+    }
+  }
+
+  /**
+   * A client that sends nothing more may be gone, and what it is given would be lost. As in Redis,
+   * it gets what is there already, and waits for nothing.
+   */
+  void endWaitIfLeft() {
+    if (blocked.waiting() != null && (closed || gracefulClose.isInputEnded())) {
+      blocked.waiting().end(null);
+    }
+  }
+
+  /**
+   * A wait ends with nothing; if by {@link #endWaitIfLeft}, the connection ends before this reply.
+   */
+  void waitedInVain(PendingReply pendingReply) {
+    if (!closed && gracefulClose.isInputEnded()) {
+      pendingReply.silent = true;
+      closeWhenWritten();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -59,6 +60,7 @@ final class Dispatcher {
   private final ReadingForms readingForms;
   private final KeyNames keyNames = new KeyNames();
   private final CommandSpec get;
+  private final CommandSpec block;
   private final CommandSpec consistency;
   private final ConsistencyCommand levels;
   private final Transactions transactions;
@@ -87,6 +89,7 @@ final class Dispatcher {
     this.redirects = redirects;
     this.readingForms = new ReadingForms(table);
     this.get = table.find("get");
+    this.block = table.internal("block");
     this.consistency = table.find("consistency");
     this.levels = new ConsistencyCommand(loop);
     this.transactions = new Transactions(table, this, randomness);
@@ -353,6 +356,8 @@ final class Dispatcher {
       hold(client, session, spec, args.copy(), pendingReply);
     } else if (group != KeyGroups.SEVERAL) {
       send(client, session, group, spec, args, pendingReply);
+    } else if (spec == block && knowsTransactions()) { // its keys have parted while it was held
+      client.answer(pendingReply, Blocked.AGAIN, 0, Blocked.AGAIN.length);
     } else if (isTransaction(spec)) {
       runAcross(client, session, spec, args, pendingReply);
     } else if (snapshotReads.takes(spec, session, clusterClient.table())) {

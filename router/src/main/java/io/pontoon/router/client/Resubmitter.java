@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -58,6 +59,9 @@ final class Resubmitter implements Rerouter, Submitter {
       if (refused != null) {
         command.sink().onError(refused);
       }
+    } else if (spec == compound.block()
+        && isTransaction(spec)) { // it has to wait in each of the groups now
+      command.sink().onReply(Blocked.AGAIN, 0, Blocked.AGAIN.length);
     } else if (current.mode() == null && isTransaction(spec)) {
       boolean resp3 = resp3();
       coordinator.run(new Rerouted(clusterClient, resp3), spec, args.copy(), now, command.sink());

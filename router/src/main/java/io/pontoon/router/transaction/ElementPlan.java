@@ -11,12 +11,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Commands over several groups that take single elements, so that no whole value need travel: the
  * groups hold the keys and are asked a question each, and the answers tell what is to be done.
  */
 public final class ElementPlan {
+  private static final Pattern TIMEOUT =
+      Pattern.compile("[0-9]{1,10}(\\.[0-9]{0,20})?([eE]-?[0-4])?");
+  private static final Pattern COUNT = Pattern.compile("[1-9][0-9]{0,17}");
+
   private final CommandTable table;
   private final KeyCursor keys = new KeyCursor();
 
@@ -53,7 +58,9 @@ public final class ElementPlan {
 
   /** Whether the command is one of these, and written so that it can be carried out. */
   boolean takes(CommandSpec spec, Args args) {
-    return isPop(spec) || spec.name().equals("smove") || from(spec, args) != null;
+    return isPop(spec)
+        || spec.name().equals("smove")
+        || from(spec, args) != null && isWellFormed(spec, args);
   }
 
   /** Whether the command pops from the first of its keys that is there. */
@@ -120,16 +127,14 @@ public final class ElementPlan {
   private byte[] pop(CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
     byte[] found = null;
     byte[] first = null;
-    int last = 0;
     for (keys.reset(spec, args); keys.next(); ) {
-      last = keys.index();
       byte[] key = args.bytes(keys.index());
       boolean there = parts.partOf(key).next()[1] != '0';
       found = found == null && there ? key : found;
       first = first == null ? key : first;
     }
     parts.clearCommands();
-    if (found == null && isPlain(spec, args, last)) {
+    if (found == null && isWellFormed(spec, args)) {
       writer.nilArray();
       return writer.toBytes();
     }
@@ -151,15 +156,32 @@ public final class ElementPlan {
     return args(words);
   }
 
-  /** Whether nothing can be wrong with what stands behind the last key. */
-  private static boolean isPlain(CommandSpec spec, Args args, int lastKey) {
-    if (!spec.name().endsWith("mpop")) {
-      return true; // a timeout, which is looked at when the client begins to wait
+  /**
+   * Whether surely nothing is wrong with the arguments of a pop or a move beside its keys. Others a
+   * group must see as they are, for it to answer Redis's error.
+   */
+  public static boolean isWellFormed(CommandSpec spec, Args args) {
+    boolean counted = spec.name().endsWith("mpop");
+    if (spec.has(CommandSpec.Flag.BLOCKING)
+        && !TIMEOUT.matcher(args.text(counted ? 0 : args.count() - 1)).matches()) {
+      return false;
     }
-    boolean sorted = spec.name().contains("zm");
-    return args.count() == lastKey + 2
-        && (args.is(lastKey + 1, sorted ? "MIN" : "LEFT")
-            || args.is(lastKey + 1, sorted ? "MAX" : "RIGHT"));
+    if (!counted) {
+      return isPop(spec) || from(spec, args) != null;
+    }
+    KeyCursor keys = new KeyCursor();
+    int end = args.count();
+    for (keys.reset(spec, args); keys.next(); ) {
+      end = keys.index() + 1;
+    }
+    boolean hasCount =
+        args.count() == end + 3
+            && args.is(end + 1, "COUNT")
+            && COUNT.matcher(args.text(end + 2)).matches();
+    return (hasCount || args.count() == end + 1)
+        && (spec.name().contains("zm")
+            ? args.is(end, "MIN") || args.is(end, "MAX")
+            : isEnd(args, end));
   }
 
   private byte[] moveElement(

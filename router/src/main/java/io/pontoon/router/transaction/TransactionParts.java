@@ -198,42 +198,6 @@ public final class TransactionParts {
     }
   }
 
-  /**
-   * What is to be asked of each group for a command that waits for several streams. XREADGROUP
-   * takes what it reads: for that the groups are asked to say when something new comes.
-   */
-  public static List<Args> streams(CommandSpec spec, Args args, RouteTable table) {
-    KeyCursor keys = new KeyCursor();
-    TreeMap<Integer, List<Integer>> byGroup = new TreeMap<>();
-    int count = 0;
-    int first = 0;
-    for (keys.reset(spec, args); keys.next(); count++) {
-      first = count == 0 ? keys.index() : first;
-      byGroup.computeIfAbsent(table.groupOf(keys.slot()), none -> new ArrayList<>()).add(count);
-    }
-    List<Args> all = new ArrayList<>();
-    for (List<Integer> places : byGroup.values()) {
-      List<byte[]> words = new ArrayList<>();
-      boolean reads = spec.name().equals("xread");
-      for (int i = 0; i < first; i++) {
-        if (reads || args.is(i, "STREAMS")) {
-          words.add(args.bytes(i));
-        } else if (args.is(i, "BLOCK")) {
-          words.add(args.bytes(i));
-          words.add(args.bytes(i + 1));
-        }
-      }
-      for (int place : places) {
-        words.add(args.bytes(first + place));
-      }
-      for (int place : places) {
-        words.add(reads ? args.bytes(first + count + place) : new byte[] {'$'});
-      }
-      all.add(ElementPlan.args(words));
-    }
-    return all;
-  }
-
   private Part part(int group) {
     return parts.computeIfAbsent(group, Part::new);
   }
@@ -272,8 +236,8 @@ public final class TransactionParts {
       fits &= of.getFirst().commands.add(spec, args);
       commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.name().equals("xread") || spec.name().equals("xreadgroup")) {
-      List<byte[]> streams = splitStreams(spec, args, of, partOfKey, count);
-      commands.add(new Shared(spec, of, Arrays.copyOf(partOfKey, count), streams));
+      int[] order = Arrays.copyOf(partOfKey, count);
+      commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && isOfNewKeys(spec)) {
       int[] order = Arrays.copyOf(partOfKey, count);
@@ -286,63 +250,15 @@ public final class TransactionParts {
   }
 
   /** Behind the names of all streams stands what is wanted of each. Returns the names. */
-  private List<byte[]> splitStreams(
-      CommandSpec spec, Args args, List<Part> of, int[] partOfKey, int count) {
+  private List<byte[]> splitStreams(CommandSpec spec, Args args, List<Part> of, int[] order) {
     List<byte[]> streams = new ArrayList<>();
     for (keys.reset(spec, args); keys.next(); ) {
       streams.add(args.bytes(keys.index()));
     }
-    int first = args.count() - 2 * count;
     for (int i = 0; i < of.size(); i++) {
-      Args some = new Args();
-      some.reset(args.array());
-      for (int at = 0; at < args.count(); at++) {
-        if (at < first || partOfKey[(at - first) % count] == i) {
-          some.add(args.offset(at), args.length(at));
-        }
-      }
-      fits &= of.get(i).commands.add(spec, some);
+      fits &= of.get(i).commands.add(spec, StreamParts.only(args, order, i));
     }
     return streams;
-  }
-
-  /** Writes what several groups have answered of streams, in the order in which they were named. */
-  private static void writeStreams(Shared read, byte[][] replies, RespWriter to) {
-    int[] at = new int[replies.length];
-    int found = 0;
-    for (int i = 0; i < replies.length; i++) {
-      boolean none = replies[i][0] == '_' || replies[i][1] == '-';
-      at[i] = none ? replies[i].length : ReplyScan.afterLine(replies[i], 0);
-      found += none ? 0 : (int) ReplyScan.number(replies[i], 0);
-    }
-    if (found == 0) {
-      to.nilArray();
-      return;
-    }
-    if (to.resp3()) {
-      to.map(found);
-    } else {
-      to.array(found); // each with its name in an array
-    }
-    for (int i = 0; i < read.streams().size(); i++) {
-      int part = read.partOfKey()[i];
-      byte[] reply = replies[part];
-      if (at[part] < reply.length && isOf(read.streams().get(i), reply, at[part])) {
-        int end = ReplyScan.after(reply, at[part]);
-        end = to.resp3() ? ReplyScan.after(reply, end) : end;
-        to.raw(reply, at[part], end - at[part]);
-        at[part] = end;
-      }
-    }
-  }
-
-  /** Whether what is answered at {@code at} is of this stream. */
-  private static boolean isOf(byte[] stream, byte[] reply, int at) {
-    int name = reply[at] == '*' ? ReplyScan.afterLine(reply, at) : at;
-    int from = ReplyScan.afterLine(reply, name);
-    int prefix = Database.prefixLength(stream, 0, stream.length);
-    return Arrays.equals(
-        stream, prefix, stream.length, reply, from, from + (int) ReplyScan.number(reply, name));
   }
 
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
@@ -626,7 +542,7 @@ public final class TransactionParts {
       } else if (each.partOfKey() == null) {
         to.raw(replies.getFirst());
       } else if (!each.streams().isEmpty()) {
-        writeStreams(each, replies.toArray(byte[][]::new), to);
+        StreamParts.write(each.streams(), each.partOfKey(), replies.toArray(byte[][]::new), to);
       } else {
         CombinedReply.write(each.spec(), replies.toArray(byte[][]::new), each.partOfKey(), to);
       }

@@ -1,0 +1,117 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.ReplyScan;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** XREAD and XREADGROUP with streams in several groups: what each is asked, and the whole reply. */
+public final class StreamParts {
+  private StreamParts() {}
+
+  /** Which argument is the option BLOCK; -1 when none is. */
+  public static int block(Args args) {
+    for (int i = 0; i < args.count() && !args.is(i, "STREAMS"); i++) {
+      if (args.is(i, "BLOCK")) {
+        return i;
+      }
+      i += args.is(i, "GROUP") ? 2 : args.is(i, "COUNT") ? 1 : 0;
+    }
+    return -1;
+  }
+
+  /** How many streams are named; the last arguments are their names, and then an id for each. */
+  private static int count(CommandSpec spec, Args args) {
+    KeyCursor keys = new KeyCursor();
+    int count = 0;
+    for (keys.reset(spec, args); keys.next(); ) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Whether all ids are {@code $}, so that nothing can be there yet. */
+  public static boolean wantsOnlyNew(CommandSpec spec, Args args) {
+    return IntStream.range(args.count() - count(spec, args), args.count())
+        .allMatch(i -> args.is(i, "$"));
+  }
+
+  /** An XREAD that waits for as long as this XREADGROUP, at the same streams, and takes nothing. */
+  public static Args forNewEntries(CommandSpec spec, Args args) {
+    int count = count(spec, args);
+    int block = block(args);
+    List<byte[]> words = new ArrayList<>(List.of(args.bytes(block), args.bytes(block + 1)));
+    for (int i = args.count() - 2 * count - 1; i < args.count(); i++) {
+      words.add(i < args.count() - count ? args.bytes(i) : new byte[] {'$'});
+    }
+    return ElementPlan.args(words);
+  }
+
+  /** The same command for each group, with its own streams alone. */
+  public static List<Args> byGroup(CommandSpec spec, Args args, RouteTable table) {
+    int[] groups = new int[count(spec, args)];
+    int first = args.count() - 2 * groups.length;
+    Arrays.setAll(groups, i -> table.groupOf(Slots.of(args.bytes(first + i))));
+    return IntStream.of(groups).distinct().mapToObj(group -> only(args, groups, group)).toList();
+  }
+
+  /** The command with those of its streams for which {@code owners} has this number. */
+  static Args only(Args args, int[] owners, int owner) {
+    int first = args.count() - 2 * owners.length;
+    Args some = new Args();
+    some.reset(args.array());
+    for (int at = 0; at < args.count(); at++) {
+      if (at < first || owners[(at - first) % owners.length] == owner) {
+        some.add(args.offset(at), args.length(at));
+      }
+    }
+    return some;
+  }
+
+  /** Writes what several groups have answered of streams, in the order in which they were named. */
+  static void write(List<byte[]> streams, int[] partOfKey, byte[][] replies, RespWriter to) {
+    int[] at = new int[replies.length];
+    int found = 0;
+    for (int i = 0; i < replies.length; i++) {
+      boolean none = replies[i][0] == '_' || replies[i][1] == '-';
+      at[i] = none ? replies[i].length : ReplyScan.afterLine(replies[i], 0);
+      found += none ? 0 : (int) ReplyScan.number(replies[i], 0);
+    }
+    if (found == 0) {
+      to.nilArray();
+      return;
+    }
+    if (to.resp3()) {
+      to.map(found);
+    } else {
+      to.array(found); // each with its name in an array
+    }
+    for (int i = 0; i < streams.size(); i++) {
+      int part = partOfKey[i];
+      byte[] reply = replies[part];
+      if (at[part] < reply.length && isOf(streams.get(i), reply, at[part])) {
+        int end = ReplyScan.after(reply, at[part]);
+        end = to.resp3() ? ReplyScan.after(reply, end) : end;
+        to.raw(reply, at[part], end - at[part]);
+        at[part] = end;
+      }
+    }
+  }
+
+  /** Whether what is answered at {@code at} is of this stream. */
+  private static boolean isOf(byte[] stream, byte[] reply, int at) {
+    int name = reply[at] == '*' ? ReplyScan.afterLine(reply, at) : at;
+    int from = ReplyScan.afterLine(reply, name);
+    int prefix = Database.prefixLength(stream, 0, stream.length);
+    return Arrays.equals(
+        stream, prefix, stream.length, reply, from, from + (int) ReplyScan.number(reply, name));
+  }
+}

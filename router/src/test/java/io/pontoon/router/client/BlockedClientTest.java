@@ -1,0 +1,94 @@
+package io.pontoon.router.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.Blocked;
+import io.pontoon.common.config.RouterConfig;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How waits end, at three groups whose keys stay empty. */
+class BlockedClientTest {
+  private static final byte[] NIL = bytes("*-1\r\n");
+  private static final long HOUR = 3_600;
+
+  private final RouterWorld world = new RouterWorld(RouterConfig.defaults(), 3);
+  private final FrontClient client = world.client();
+
+  /** Commands that wait at the groups. */
+  private int waiting;
+
+  BlockedClientTest() {
+    world.internal(this::answer);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private byte[] answer(int group, String name, Args args) {
+    return switch (name) {
+      case "block" -> {
+        waiting++;
+        yield Blocked.reply(HOUR * 1_000, null, NIL, 0, NIL.length);
+      }
+      case "unblock" -> {
+        waiting -= args.count();
+        yield Blocked.ENDED;
+      }
+      case "await" -> NIL;
+      case "late" -> bytes("*0\r\n");
+      default -> bytes("*1\r\n+OK\r\n");
+    };
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET k v\r\nBLPOP a 3600",
+        "SET k v\r\nBLPOP a b c d e f 3600",
+        "MSET a 1 b 2 c 3 d 4 e 5 f 6\r\nBLPOP k 3600"
+      })
+  void whoHasLeftBeforeItsWaitBeganIsGivenNothing(String pipeline) {
+    world.answering(false);
+    client.send(pipeline + "\r\nPING\r\n").endInput();
+    world.answering(true);
+    assertEquals("+OK|", client.replies());
+    assertFalse(client.isOpen());
+    assertEquals(0, waiting);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "a b c d e f"})
+  void aLongWaitEndsOnTime(String keys) {
+    client.send("BLPOP " + keys + " 3600\r\n");
+    world.pass(HOUR - 1);
+    assertEquals("", client.replies());
+    world.pass(1);
+    assertEquals("*-1|", client.replies());
+  }
+
+  @Test
+  void waitsThatAreOverLeaveNoTimersBehind() {
+    for (int i = 0; i < 100; i++) {
+      world.client().send("BLPOP a 3600\r\n").close();
+    }
+    world.pass(10);
+    assertTrue(world.timers() < 10, () -> world.timers() + " timers");
+  }
+
+  @Test
+  void whoIsUnblockedBeforeItsGroupHasAnsweredGetsTheError() {
+    String id = client.send("CLIENT ID\r\n").replies().replaceAll("\\D", "");
+    world.answering(false);
+    client.send("BLPOP a 3600\r\n");
+    assertEquals(":1|", world.client().send("CLIENT UNBLOCK " + id + " ERROR\r\n").replies());
+    world.answering(true);
+    assertEquals("-UNBLOCKED client unblocked via CLIENT UNBLOCK|", client.replies());
+  }
+}

@@ -1,0 +1,239 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.harness.TestSeed;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Clients wait in every way there is, and the leader of their keys' group is killed just before or
+ * after something comes for them. Each gets exactly its own, in its turn, and no error.
+ */
+@Tag("integration")
+final class BlockedRoundsTest {
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
+
+  private final List<Asked> asked = new ArrayList<>();
+  private SimWorld world;
+  private SimRandom chance;
+  private int names;
+
+  static LongStream twentyWorlds() {
+    return LongStream.range(TestSeed.FIRST_WORLD, TestSeed.FIRST_WORLD + 20);
+  }
+
+  @Test
+  void twoRounds() {
+    start(TestSeed.FIRST_WORLD);
+    round(false);
+    round(true);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("twentyWorlds")
+  void tenRoundsInEachWorld(long seed) {
+    start(seed);
+    for (int round = 0; round < 10; round++) {
+      round(round % 2 == 1);
+    }
+  }
+
+  /** Some of these commands are on their way to one group when their keys come to lie in two. */
+  @Test
+  void whoBeginsToWaitWhileItsKeysPartWaitsInBothGroups() {
+    start(TestSeed.FIRST_WORLD);
+    String stays = key(1);
+    String leaves = key(1);
+    ask("BLPOP " + key(1) + " 60", null); // the router knows the leader, and has no cause to ask it
+    pass(SECOND);
+    move(leaves);
+    int clients = 0;
+    for (; groupOf(leaves) == 1; clients++) {
+      ask("BLPOP " + stays + " " + leaves + " 0", "[$" + leaves + ", $x]");
+      pass(world.plan().latency() + world.plan().syncNanos());
+    }
+    pass(SECOND);
+    ask("RPUSH " + leaves + " x".repeat(clients), ":" + clients);
+    judge();
+  }
+
+  @Test
+  void whatNeedNotWaitIsAnsweredAsByRedis() {
+    start(TestSeed.FIRST_WORLD);
+    String streams = key(1) + " " + key(2);
+    String list = key(1);
+    List<String> entries = new ArrayList<>();
+    for (String stream : streams.split(" ")) {
+      ask("XADD " + stream + " 1-1 f v", "$1-1");
+      entries.add("[$" + stream + ", [[$1-1, [$f, $v]]]]");
+    }
+    ask("RPUSH " + list + " x", ":1");
+    judge();
+    ask("XREAD BLOCK 0 STREAMS " + streams + " 0 0", entries.toString());
+    ask("BLMOVE " + list + " " + key(2) + " LEFT LEFT -1", "-ERR timeout is negative");
+    ask("BLMPOP 0 2 " + key(1) + " " + key(2) + " UP", "-ERR syntax error");
+    judge();
+  }
+
+  private void start(long seed) {
+    Plan plan = Plan.draw(seed, new Settings(3, 2, 1, 3, SECOND, EnumSet.noneOf(FaultKind.class)));
+    RouterConfig patient = plan.routerConfig().with(RouterConfig.DEADLINE, 5_000);
+    plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
+    world =
+        new SimWorld(
+            plan.with(plan.nodeConfig().with(NodeConfig.SESSION_EXPIRY, 3_600_000)),
+            new Trace(false));
+    chance = world.chance().stream("rounds");
+    world.nodes().forEach(SimNode::start);
+    world.routers().forEach(SimRouter::start);
+    pass(3 * SECOND);
+    world.nemesis().calm(); // a slot stays where it is sent
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  /** All is brought to keys of one slot of group 1, beside which clients name empty ones. */
+  private void round(boolean slotMoves) {
+    String slot = "{" + key(1) + "}";
+    String near = key(1);
+    String far = key(2);
+    String target = key(2);
+    String farStream = key(2);
+    String entry = "[[$1-1, [$f, $v]]]";
+    ask("XGROUP CREATE " + slot + "log g $ MKSTREAM", "+OK");
+    ask("XGROUP CREATE " + farStream + " g $ MKSTREAM", "+OK");
+    judge();
+    for (int place = 0; place < 3; place++) {
+      String keys = (place == 1 ? far + " " : "") + slot + "queue";
+      // Those of a slot that moves come to its new group in the order of their routers' arrival.
+      ask("BLPOP " + keys + " 0", "[$" + slot + "queue, $" + (slotMoves ? 0 : place) + "]");
+      pass(SECOND / 5);
+    }
+    ask("BRPOP " + near + " " + slot + "list 60", "[$" + slot + "list, $x]");
+    ask("BLMOVE " + slot + "source " + target + " LEFT LEFT 0", "$x");
+    ask("BZPOPMIN " + far + " " + slot + "ranks 0", "[$" + slot + "ranks, $x, $1]");
+    String read = "[[$" + slot + "log, " + entry + "]]";
+    ask("XREAD BLOCK 0 STREAMS " + near + " " + far + " " + slot + "log $ $ $", read);
+    ask("XREADGROUP GROUP g c BLOCK 0 STREAMS " + farStream + " " + slot + "log > >", read);
+    pass(SECOND);
+
+    await("a leader", () -> world.watch().leaderOf(1) != null);
+    SimNode leader = world.watch().leaderOf(1);
+    long write = 4 * world.plan().latency() + 2 * world.plan().syncNanos();
+    leader.downFor(SECOND);
+    world.after(chance.between(0, 6 * write), () -> leader.die(SimProcess.End.KILLED));
+    if (slotMoves) {
+      move(slot);
+    }
+    pass(chance.between(0, 6 * write));
+    ask("RPUSH " + slot + "list x", ":1");
+    ask("RPUSH " + slot + "source x", ":1");
+    ask("ZADD " + slot + "ranks 1 x", ":1");
+    ask("XADD " + slot + "log 1-1 f v", "$1-1");
+    for (int place = 0; place < 3; place++) {
+      ask("RPUSH " + slot + "queue " + (slotMoves ? 0 : place), null);
+      pass(SECOND);
+    }
+    judge();
+    ask("EXISTS %1$squeue %1$slist %1$ssource %1$sranks".formatted(slot), ":0");
+    ask("LRANGE " + target + " 0 -1", "[$x]");
+    judge();
+  }
+
+  private static int slotOf(String key) {
+    return Slots.of(key.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private int groupOf(String key) {
+    return world.watch().map().slots().of(slotOf(key));
+  }
+
+  /** A new one in this group. */
+  private String key(int group) {
+    String key;
+    do {
+      key = "key" + ++names;
+    } while (groupOf(key) != group);
+    return key;
+  }
+
+  private void move(String key) {
+    world.nemesis().request(new MapChange.Depart(slotOf(key), 1, 2));
+  }
+
+  private void pass(long nanos) {
+    world.until(world.time() + nanos);
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    long deadline = world.time() + 10 * SECOND;
+    while (!condition.getAsBoolean()) {
+      assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
+      pass(10 * MILLI);
+    }
+  }
+
+  /** A new client says this at one of the routers; {@code expected}: null when it is not judged. */
+  private void ask(String line, String expected) {
+    SimClient client = new SimClient(world, 100 + ++names, world.workload(), 0, SECOND);
+    Asked command = new Asked(line, expected);
+    client.rest();
+    client.askAt(world.router(chance), List.of(command), client::hangUp);
+    if (expected != null) {
+      asked.add(command);
+    }
+  }
+
+  private void judge() {
+    for (Asked each : asked) {
+      await("a reply to " + each, () -> each.reply != null);
+      assertEquals(each.expected, each.reply, "world " + world.plan().seed() + ": " + each);
+    }
+    asked.clear();
+  }
+
+  private static final class Asked extends PendingCommand {
+    private final String expected;
+    private String reply;
+
+    Asked(String line, String expected) {
+      super(line.split(" "));
+      this.expected = expected;
+    }
+
+    @Override
+    void sent() {
+      // only its reply is judged
+    }
+
+    @Override
+    void replied(Reply heard) {
+      reply = heard.toString();
+    }
+
+    @Override
+    void lost() {
+      reply = "a lost connection";
+    }
+  }
+}

@@ -1,6 +1,7 @@
 package io.pontoon.node.transaction;
 
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /**
  * For how long keys have not changed at this replica: what several leaders answer was true at one
@@ -21,6 +22,7 @@ public final class RestTimes {
   /** When the latest cycles began, monotonic nanoseconds. */
   private final long[] began = new long[CYCLES];
 
+  private final CRC32C hash = new CRC32C();
   private long cycle;
 
   /** A duty cycle begins. */
@@ -38,12 +40,11 @@ public final class RestTimes {
     return (int) (cycle % CYCLES);
   }
 
-  private static int stripe(byte[] key, int offset, int length) {
-    int hash = length;
-    for (int i = Math.max(offset, offset + length - 8); i < offset + length; i++) {
-      hash = hash * 31 + key[i];
-    }
-    return (hash ^ hash >>> 8) & STRIPES - 1;
+  /** By all of its bytes: an application's keys often differ in the middle alone. */
+  private int stripe(byte[] key, int offset, int length) {
+    hash.reset();
+    hash.update(key, offset, length);
+    return (int) hash.getValue() & STRIPES - 1;
   }
 
   public void changed(byte[] key, int offset, int length) {

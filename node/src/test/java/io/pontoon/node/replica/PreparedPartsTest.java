@@ -220,6 +220,14 @@ class PreparedPartsTest {
     assertEquals("*2 :0 *1 $1 w", group.read(snapshotRead("get k")));
   }
 
+  @Test
+  void aKeyRestsThoughAnotherWithTheSameEndChanges() {
+    group.machine.begin(1_000);
+    group.machine.begin(5_000);
+    group.write("set user:1:balance 7");
+    assertEquals("*2 :4000 *1 $-1", group.read(snapshotRead("get user:2:balance")));
+  }
+
   /** Also when the last command before that was one that only tried. */
   @Test
   void aCommitIsAChangeForThoseWhoWatchWhoeverSaysIt() {

@@ -80,7 +80,7 @@ public final class CompoundCommand {
 
   /** Whether a command is such a part, and needs all keys of its group. */
   public boolean isOfAllKeys(CommandSpec spec, Args args) {
-    return spec == prepare && PartHeader.read(args).has(PartHeader.ALL_KEYS);
+    return spec == prepare && PartHeader.has(args, PartHeader.ALL_KEYS);
   }
 
   /** The row for a transaction that changes something, or nothing. */

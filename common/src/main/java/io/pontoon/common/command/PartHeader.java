@@ -1,7 +1,6 @@
 package io.pontoon.common.command;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -52,6 +51,11 @@ public record PartHeader(
     return (flags & flag) != 0;
   }
 
+  /** Whether the header that argument 0 holds has this flag. */
+  public static boolean has(Args args, int flag) {
+    return (args.array()[args.offset(0)] & flag) != 0;
+  }
+
   public byte[] encode() {
     ByteBuffer to = ByteBuffer.allocate(FIXED + Integer.BYTES * groups.size());
     to.put((byte) flags).putLong(loop).putLong(number).putLong(known);
@@ -74,10 +78,10 @@ public record PartHeader(
     long known = from.getLong();
     long watch = from.getLong();
     int watched = from.getInt();
-    List<Integer> groups = new ArrayList<>();
-    while (from.hasRemaining()) {
-      groups.add(from.getInt());
+    Integer[] groups = new Integer[from.remaining() / Integer.BYTES];
+    for (int i = 0; i < groups.length; i++) {
+      groups[i] = from.getInt();
     }
-    return new PartHeader(flags, loop, number, known, watch, watched, groups);
+    return new PartHeader(flags, loop, number, known, watch, watched, List.of(groups));
   }
 }

@@ -39,7 +39,7 @@ public final class LockedKeys {
     }
     LockRequest request = new LockRequest();
     boolean ofPart = compound.isPart(spec);
-    boolean changes = !ofPart || PartHeader.read(args).has(PartHeader.HOLDS);
+    boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS);
     addKeys(spec, args, changes, request);
     if (ofPart) {
       Args held = new Args();
@@ -84,7 +84,7 @@ public final class LockedKeys {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (session == 0) {
       x.reply.raw(LockWait.ORDER);
-    } else if (ofPart && !PartHeader.read(x.args).has(PartHeader.WAITS)) {
+    } else if (ofPart && !PartHeader.has(x.args, PartHeader.WAITS)) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (spec == compound.block()) {
       long loop = java.nio.ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
@@ -125,6 +125,9 @@ public final class LockedKeys {
       return spec.isWrite() ? locks.mustWait(LockRequest.ofEverything()) : locks.hasHolders();
     }
     if (compound.isPart(spec)) {
+      if (isUncontended(x)) {
+        return false;
+      }
       PartHeader header = PartHeader.read(args);
       Transactions.Id id = new Transactions.Id(header.loop(), header.number());
       LockRequest keys = of(spec, args);
@@ -145,6 +148,26 @@ public final class LockedKeys {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether nobody else wants any key of this part, as mostly: then it is all one how it needs
+   * them.
+   */
+  private boolean isUncontended(Execution x) {
+    LockTable locks = x.transactions.locks();
+    Args args = x.args;
+    if (locks.isEverythingTaken()
+        || x.transactions.isAnySlotLeaving()
+        || PartHeader.has(args, PartHeader.ALL_KEYS)) {
+      return false;
+    }
+    for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {
+      if (locks.mustWait(args.array(), args.offset(i), args.length(i), true)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Internal rows that use keys, besides those that hold commands. */

@@ -16,9 +16,10 @@ import java.util.Map;
  */
 public final class LockRequest {
   /** Whether the key is to be changed, by its name without a database. */
-  private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
+  private final Map<ByteBuffer, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
 
   private boolean everything;
+  private int bytes = 64;
 
   /** Needs all keys of the group, to change them. */
   public static LockRequest ofEverything() {
@@ -40,10 +41,15 @@ public final class LockRequest {
     if (before == null) {
       byte[] own = new byte[name.remaining()];
       name.get(own);
-      keys.put(ByteBuffer.wrap(own), changes);
+      put(own, changes);
     } else if (changes && !before) {
       keys.replace(name, true);
     }
+  }
+
+  private void put(byte[] name, boolean changes) {
+    keys.put(ByteBuffer.wrap(name), changes);
+    bytes += name.length + 150;
   }
 
   Map<ByteBuffer, Boolean> keys() {
@@ -62,10 +68,6 @@ public final class LockRequest {
 
   /** Bytes on the heap, about. */
   int bytes() {
-    int bytes = 64;
-    for (ByteBuffer key : keys.keySet()) {
-      bytes += key.limit() + 150;
-    }
     return bytes;
   }
 
@@ -87,7 +89,7 @@ public final class LockRequest {
       int at = from.skip(length);
       byte[] own = new byte[length];
       System.arraycopy(encoded, at, own, 0, length);
-      request.keys.put(ByteBuffer.wrap(own), changes);
+      request.put(own, changes);
     }
     return request;
   }

@@ -24,7 +24,7 @@ public final class LockTable {
   private static final class Lock {
     private boolean changing;
     private int readers;
-    private final ArrayDeque<Waiter> queue = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> queue = new ArrayDeque<>(0);
 
     private boolean takes(boolean changes) {
       return !changing && (!changes || readers == 0);

@@ -371,6 +371,10 @@ public final class Transactions {
     return true;
   }
 
+  public boolean isAnySlotLeaving() {
+    return !closing.isEmpty();
+  }
+
   /** Whether one of these keys is in a slot that is about to leave. */
   public boolean isLeaving(LockRequest keys, long now) {
     if (closing.isEmpty()) {

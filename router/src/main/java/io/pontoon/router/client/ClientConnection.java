@@ -192,7 +192,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
         .setAutoRead(
             !closing
                 && !gracefulClose.isInputEnded()
-                && (!paused || !takesReplies() || blocked.waiting() != null));
+                && (!paused || !takesReplies() || blocked.waiting() != null || isHeldAndSilent()));
+  }
+
+  /**
+   * Most send nothing behind a transaction: to stop reading and begin again is two system calls.
+   */
+  private boolean isHeldAndSilent() {
+    return blocked.isHeld() && input.waitingBytes() == 0;
   }
 
   /**

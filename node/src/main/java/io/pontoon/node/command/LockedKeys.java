@@ -134,15 +134,13 @@ public final class LockedKeys {
       return x.transactions.part(id) == null
           && (locks.mustWait(keys) || x.transactions.isLeaving(keys, now));
     }
-    if (locks.isEverythingTaken()) {
-      return true;
-    }
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
       int offset = args.offset(keys.index());
       int length = args.length(keys.index());
       boolean changes = spec.isWrite() && keys.spec().isWritten();
-      if (locks.mustWait(args.array(), offset, length, changes)
+      if (locks.isEverythingTaken()
+          || locks.mustWait(args.array(), offset, length, changes)
           || !changes && isExpiring(x, now, args.array(), offset, length)) {
         return true;
       }

@@ -109,6 +109,9 @@ public final class LockTable {
 
   /** Whether one who needs all of this has to wait. */
   public boolean mustWait(LockRequest request) {
+    if (request.keys().isEmpty() && !request.isEverything()) {
+      return false; // it would stand in no key's queue, and its turn would never come
+    }
     if (isEverythingTaken()
         || request.isEverything() && !(holders.isEmpty() && waiters.isEmpty())) {
       return true;

@@ -398,6 +398,16 @@ class PreparedPartsTest {
   }
 
   @Test
+  void whatNamesNoKeyWaitsForNobody() {
+    group.write(prepare(1, PartHeader.ALL_KEYS, "dbsize"));
+    group.write(abort(2));
+    assertEquals("ENDED", group.write(prepare(2, WAITS)));
+    assertEquals("-ERR numkeys should be greater than 0", group.write("lmpop 0 k left"));
+    group.write(commit(1));
+    assertEquals("*0", group.write(prepare(3, PartHeader.ALL_KEYS | WAITS, "dbsize")));
+  }
+
+  @Test
   void keysAreHeldUntilItIsKnownWhatIsToBeDoneToThem() {
     group.write("set k v");
     String values = group.write(hold(1, "k", "none"));

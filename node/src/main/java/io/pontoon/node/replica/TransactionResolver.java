@@ -49,6 +49,9 @@ public final class TransactionResolver {
   /** When old commits were last looked for. */
   private long settledAt = Long.MIN_VALUE / 2;
 
+  /** When parts that wait were last looked through. */
+  private long gaveUpAt = Long.MIN_VALUE / 2;
+
   private static final class Asked {
     private final TreeMap<Integer, Says> answers = new TreeMap<>();
     private long at = Long.MIN_VALUE / 2;
@@ -97,6 +100,20 @@ public final class TransactionResolver {
           || transactions.isLeftToGroups(part)
           || age > GONE_MILLIS && !machine().isHeard(part.id().loop(), now)) {
         resolve(part, map);
+        giveUpWaiting(transactions, now);
+      }
+    }
+  }
+
+  /** Parts of routers that are gone would get the keys one after the other, each for a while. */
+  private void giveUpWaiting(Transactions transactions, long now) {
+    if (replica.now() - gaveUpAt < AGAIN_NANOS) {
+      return;
+    }
+    gaveUpAt = replica.now();
+    for (Id id : List.copyOf(transactions.waiting())) {
+      if (!machine().isHeard(id.loop(), now)) {
+        propose(id, TransactionEnd.NEVER);
       }
     }
   }

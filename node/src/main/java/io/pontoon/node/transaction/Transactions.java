@@ -214,6 +214,11 @@ public final class Transactions {
     return unresolved.contains(part.id());
   }
 
+  /** The transactions whose parts wait for keys. */
+  public Collection<Id> waiting() {
+    return waiting.keySet();
+  }
+
   /** All parts that hold keys, the oldest first. */
   public Collection<Part> parts() {
     return parts.values();

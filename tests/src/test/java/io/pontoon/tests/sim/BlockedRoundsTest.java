@@ -58,7 +58,7 @@ final class BlockedRoundsTest {
   /** Some of these commands are on their way to one group when their keys come to lie in two. */
   @Test
   void whoBeginsToWaitWhileItsKeysPartWaitsInBothGroups() {
-    start(TestSeed.FIRST_WORLD);
+    start(1);
     String stays = key(1);
     String leaves = key(1);
     ask("BLPOP " + key(1) + " 60", null); // the router knows the leader, and has no cause to ask it
@@ -76,7 +76,7 @@ final class BlockedRoundsTest {
 
   @Test
   void whatNeedNotWaitIsAnsweredAsByRedis() {
-    start(TestSeed.FIRST_WORLD);
+    start(1);
     String streams = key(1) + " " + key(2);
     String list = key(1);
     List<String> entries = new ArrayList<>();
@@ -90,6 +90,21 @@ final class BlockedRoundsTest {
     ask("BLMOVE " + list + " " + key(2) + " LEFT LEFT -1", "-ERR timeout is negative");
     ask("BLMPOP 0 2 " + key(1) + " " + key(2) + " UP", "-ERR syntax error");
     judge();
+  }
+
+  /** Transactions that need all keys wait for each other at the groups, not in their router. */
+  @Test
+  void nothingStaysLockedForASecondBehindADeadRouter() {
+    start(1);
+    for (int i = 0; i < 20; i++) {
+      ask(world.routers().getFirst(), "FLUSHDB", null);
+    }
+    pass(12 * world.plan().latency() + 6 * world.plan().syncNanos());
+    world.routers().getFirst().die(SimProcess.End.KILLED);
+    long died = world.time();
+    ask(world.routers().getLast(), "MSET " + key(1) + " 1 " + key(2) + " 2", "+OK");
+    judge();
+    assertTrue(world.time() - died < SECOND, () -> world.time() - died + " simulated ns");
   }
 
   private void start(long seed) {
@@ -195,10 +210,14 @@ final class BlockedRoundsTest {
 
   /** A new client says this at one of the routers; {@code expected}: null when it is not judged. */
   private void ask(String line, String expected) {
+    ask(world.router(chance), line, expected);
+  }
+
+  private void ask(SimRouter router, String line, String expected) {
     SimClient client = new SimClient(world, 100 + ++names, world.workload(), 0, SECOND);
     Asked command = new Asked(line, expected);
     client.rest();
-    client.askAt(world.router(chance), List.of(command), client::hangUp);
+    client.askAt(router, List.of(command), client::hangUp);
     if (expected != null) {
       asked.add(command);
     }

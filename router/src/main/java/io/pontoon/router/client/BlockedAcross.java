@@ -133,6 +133,9 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
+      if (from[offset] == '-' && !over && !hasTime()) {
+        reply(from, offset, length);
+      }
       found |= from[offset] == '$' || from[offset] == '-'; // then the command will tell, too
       if (--missing == 0 && !over) {
         if (found) {
@@ -161,6 +164,11 @@ final class BlockedAcross implements BlockedClient.Waiting {
           .add(command.bytes(keys.index()));
     }
     return byGroup;
+  }
+
+  /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
+  private boolean hasTime() {
+    return timed || loop.now() - pendingReply.since < loop.clusterClient().deadline();
   }
 
   private boolean isRead() {
@@ -212,7 +220,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
         blocking.endTurn(BlockedAcross.this);
       } else if (isBusy && end != null) {
         gotNothing();
-      } else if (isBusy && ++refusals <= REFUSALS_MAX) {
+      } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
         byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
@@ -341,7 +349,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
         return; // another group was first
       }
       boolean isBusy = from[offset] == '-' && from[offset + 1] == 'B' && from[offset + 2] == 'U';
-      if (isBusy && ++refusals <= REFUSALS_MAX) {
+      if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
         leave();
         later(PAUSE_NANOS, this::again);
       } else if (isRead() || from[offset] == '-') {

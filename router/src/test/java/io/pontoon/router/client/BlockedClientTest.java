@@ -91,4 +91,13 @@ class BlockedClientTest {
     world.answering(true);
     assertEquals("-UNBLOCKED client unblocked via CLIENT UNBLOCK|", client.replies());
   }
+
+  @Test
+  void whoCannotBeginToWaitIsToldSoAtTheDeadline() {
+    world.answering(false);
+    client.send("BLPOP a b c d e f 3600\r\n");
+    world.pass(6);
+    String reply = client.replies();
+    assertTrue(reply.startsWith("-CLUSTERDOWN"), reply);
+  }
 }

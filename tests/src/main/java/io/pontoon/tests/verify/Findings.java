@@ -56,7 +56,9 @@ final class Findings {
     indeterminate = operations - acknowledged - refused;
   }
 
-  private void reason(String why) {
+  private void reason(String error) {
+    // Without the token, which is another one each time.
+    String why = error == null ? null : error.replaceFirst("^(INDETERMINATE) \\S{20,}", "$1");
     if (why != null && (reasons.size() < REASONS_MAX || reasons.containsKey(why))) {
       reasons.merge(why, 1L, Long::sum);
     }

@@ -27,7 +27,7 @@ class BlockedClientsTest {
   /** They lie in all groups, so whichever node is killed leads some. */
   private static final int CLIENTS = 40;
 
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = 20;
 
   @Test
   void eachGetsItsElementThoughALeaderIsKilled(TestCluster cluster) {
@@ -39,7 +39,10 @@ class BlockedClientsTest {
   void eachGetsItsElementThoughSlotsMoveToo() {
     try (TestCluster cluster = TestCluster.start(3, 3)) {
       for (int round = 0; round < ROUNDS; round++) {
-        round(cluster, round, other -> other.call("SHARDS", "ADD", "1"));
+        round(
+            cluster,
+            round,
+            round % 2 == 0 ? other -> other.call("SHARDS", "ADD", "1") : other -> {});
       }
     }
   }
@@ -50,7 +53,11 @@ class BlockedClientsTest {
     try (RespConnection other = cluster.connect()) {
       for (int i = 0; i < CLIENTS; i++) {
         RespConnection client = cluster.connect();
-        client.send("BLPOP", "queue" + i, "0");
+        if (i % 2 == 0) {
+          client.send("BLPOP", "queue" + i, "0");
+        } else {
+          client.send("BLPOP", "empty" + i, "queue" + i, "0"); // mostly in two groups
+        }
         waiting.add(client);
       }
       Await.until("all wait", Await.PATIENCE, () -> blocked(other) == CLIENTS);

@@ -111,6 +111,11 @@ public final class BlockedCommands {
       return reply;
     }
 
+    /** What its reply counts for, the same on all replicas. */
+    int charge() {
+      return charge;
+    }
+
     /** What its router is to be told; null for nothing. */
     public byte[] told() {
       return reply == null ? turn : reply;

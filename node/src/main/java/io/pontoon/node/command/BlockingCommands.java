@@ -143,19 +143,20 @@ final class BlockingCommands {
    * is not known may have been carried out.
    */
   private static void unblock(Execution x) {
-    byte[] reply = Blocked.ENDED;
+    BlockedCommands.Command command = null;
     for (int i = 0; i < x.args.count(); i++) {
-      BlockedCommands.Command command = x.blocked.find(id(x.args, i, 0));
+      command = x.blocked.find(id(x.args, i, 0));
       x.transactions.remove(id(x.args, i, 0));
-      reply =
-          command == null
-              ? Blocked.AGAIN
-              : command.reply() == null ? Blocked.ENDED : command.reply();
       if (command != null) {
         x.blocked.remove(command);
       }
     }
-    x.reply.raw(reply);
+    if (command == null || command.reply() == null) {
+      x.reply.raw(command == null ? Blocked.AGAIN : Blocked.ENDED);
+    } else {
+      x.reply.raw(command.reply());
+      x.repliedAs(command);
+    }
   }
 
   /** For each command its id and its reply, as one string. */

@@ -645,6 +645,15 @@ public final class Execution {
     ownBytes += reply.length() - before;
   }
 
+  /**
+   * The reply holds that of a command which has waited, and may be another one on another replica.
+   * It counts for as much as that did.
+   */
+  void repliedAs(BlockedCommands.Command waited) {
+    ownBytes = reply.length() - replyStart - waited.charge();
+    inAnyOrder = true;
+  }
+
   /** Another replica may answer the same in another order. */
   void repliedInAnyOrder() {
     inAnyOrder = true;

@@ -69,6 +69,7 @@ final class OutcomeCommands {
       x.blocked.reply(command, Blocked.ENDED, x.now);
     }
     done(x, command.reply());
+    x.repliedAs(command);
   }
 
   private static void keep(Execution x) {

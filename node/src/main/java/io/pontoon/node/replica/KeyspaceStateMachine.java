@@ -22,9 +22,12 @@ import io.pontoon.node.command.LockedKeys;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.store.Digest;
+import io.pontoon.node.store.DigestChain;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -149,6 +152,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   private void freshReply() {
+
     reply = new RespWriter(REPLY_BYTES);
     execution = new Execution(keyspace, reply, limits, watches, blocked, transactions);
     execution.outcomes(outcomes);
@@ -163,6 +167,15 @@ public final class KeyspaceStateMachine implements StateMachine {
     CRC32C crc = new CRC32C();
     crc.update(slots.table().write());
     return (int) crc.getValue();
+  }
+
+  /** A digest of all but the keys: sessions, locks, and who watches and waits; for tests. */
+  public Digest bookkeepingDigest() {
+    DigestChain chain = new DigestChain();
+    List<byte[]> encoded = new ArrayList<>(parts(false));
+    sessions.digest(chain, encoded);
+    encoded.forEach(chain::add);
+    return chain.digest();
   }
 
   /** Sets who is told of the slot changes that the log makes. */
@@ -228,6 +241,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     boolean asksDigest = false;
     for (int section = 0; reader.next(); section++) {
       BatchOrigin batchOrigin = origins == null ? null : origins[section];
+      execution.unixAhead(reader.unixAhead()); // any section may carry out what has waited
       switch (reader.kind()) {
         case LogPayload.BATCH -> applyBatch(index, section, batchOrigin);
         case LogPayload.SWEEP -> sweep(payload);
@@ -244,6 +258,7 @@ public final class KeyspaceStateMachine implements StateMachine {
                 "section of kind " + reader.kind() + " in a data group's log");
       }
     }
+    execution.unixAhead(reader.unixAhead());
     sessions.expire(stamp);
     blocked.expire(stamp);
     wake(mix(reader.seed()));
@@ -343,7 +358,6 @@ public final class KeyspaceStateMachine implements StateMachine {
     epoch = reader.epoch();
     session = inSession ? reader.session() : 0;
     seq = reader.seq();
-    execution.unixAhead(reader.unixAhead());
     if (inSession && sessions.isGivenUp(session, seq)) {
       refuse(reader.commands().count());
     } else {

@@ -13,9 +13,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.SlotChange;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -405,6 +407,28 @@ class PreparedPartsTest {
     assertEquals("-ERR numkeys should be greater than 0", group.write("lmpop 0 k left"));
     group.write(commit(1));
     assertEquals("*0", group.write(prepare(3, PartHeader.ALL_KEYS | WAITS, "dbsize")));
+  }
+
+  @Test
+  void replicasStayAlikeWhenALateReplyThatDiffersIsAcknowledged() {
+    group.machine.begin(1_000);
+    group.machine.begin(5_000); // the other replica's keys have not rested
+    group.write(prepare(1, 0, "set k v"));
+    assertEquals(TwoReplicas.WAITS, group.write(snapshotRead("get k")));
+    group.write(abort(1));
+    byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(group.waiting).array();
+    byte[] unblock = PartCommand.encode(CommandTable.standard().internal("unblock"), id);
+    assertEquals("*2 :4000 *1 $-1", group.write(unblock));
+  }
+
+  @Test
+  void whatHasWaitedGoesByTheUnixTimeOfTheLogAndNotOfTheLastRead() {
+    group.write(prepare(1, 0, "del k"));
+    assertEquals(TwoReplicas.WAITS, group.write("xadd k * f v"));
+    group.unixAhead = 500;
+    group.read("get other");
+    group.end(1, TransactionEnd.ABORT);
+    assertEquals(List.of("$9 1000000-0"), group.late());
   }
 
   @Test

@@ -38,6 +38,12 @@ final class TwoReplicas implements AutoCloseable {
   long now = 1_000_000;
   long seed = 42;
 
+  /** How far Unix time is ahead for plain reads, which the first replica alone serves. */
+  long unixAhead;
+
+  /** The id of the last command that had to wait for a transaction. */
+  long waiting;
+
   private static KeyspaceStateMachine machine(long seed) {
     return new KeyspaceStateMachine(
         TABLE, COMMANDS, new Keyspace(seed), Limits.STANDARD, 100_000, 3_600_000, true);
@@ -104,7 +110,8 @@ final class TwoReplicas implements AutoCloseable {
 
   private String read(byte[] command, boolean locks) {
     answers.clear();
-    machine.read(new EncodedCommands(command, 0, command.length, 1), now, 0, locks, origin());
+    machine.read(
+        new EncodedCommands(command, 0, command.length, 1), now, unixAhead, locks, origin());
     return answers.getFirst();
   }
 
@@ -146,6 +153,9 @@ final class TwoReplicas implements AutoCloseable {
     for (int i = 0; i < reply.count(); i++) {
       int size = reader.nextLength();
       int at = reader.skip(size);
+      if (!isLate && LockWait.is(reply.bytes(), at, size)) {
+        waiting = LockWait.id(reply.bytes(), at);
+      }
       int id = isLate ? Long.BYTES : 0;
       (isLate ? late : answers).add(text(reply.bytes(), at + id, size - id));
     }

@@ -2,7 +2,9 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.tests.together.Spread;
 import java.util.Arrays;
 
 /** One replica as it was last seen, from the start of its node on. */
@@ -157,7 +159,12 @@ final class ReplicaWatch {
   }
 
   void checkState() {
-    truth.state(node, applied, Watch.digest(replica));
+    String digest = Watch.digest(replica);
+    if (world.plan().spread() != Spread.NONE
+        && replica.machine() instanceof KeyspaceStateMachine machine) {
+      digest += " " + machine.bookkeepingDigest();
+    }
+    truth.state(node, applied, digest);
   }
 
   private void lookAtStanding() {

@@ -53,6 +53,8 @@ public record Plan(
           "2s",
           "rebalance.group-lingers",
           "1s",
+          "rebalance.slots-per-group",
+          "32",
           "rebalance.slots-per-second",
           "1000");
 

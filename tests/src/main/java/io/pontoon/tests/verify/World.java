@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The cluster under test, and the hand that breaks it. All faults in force end together. One
@@ -268,7 +269,8 @@ final class World implements AutoCloseable {
 
   /**
    * Kills all processes and has the nodes' data examined by {@code pontoon check}. Answers what is
-   * damaged: a node that dies may leave a torn tail, and nothing else.
+   * damaged: a node that dies may leave a torn tail, and nothing else. Nor may it ever have found
+   * that its checksums differ from another's.
    */
   List<String> examine() throws StartupException {
     members.values().forEach(Member::killed);
@@ -283,6 +285,11 @@ final class World implements AutoCloseable {
         String data = process.home().resolve("data").toString();
         try {
           Commands.run(List.of(LocalProcess.launcher(), "check", "--data", data));
+          try (Stream<String> log = Files.lines(process.home().resolve("log"))) {
+            log.filter(line -> line.contains("have different data"))
+                .findFirst()
+                .ifPresent(damaged::add);
+          }
         } catch (IOException e) {
           damaged.add(e.getMessage());
         }

@@ -29,7 +29,7 @@ final class VariantsPage {
       shows sooner than among all faults. Where none are, the simulation chooses.
 
       This page was written by the test itself:
-      `mvn verify -Dtest=VariantsTest -Dpontoon.docs.write=true`.
+      `mvn verify -Plong -Dtest=VariantsTest -Dpontoon.docs.write=true`.
       """;
 
   private VariantsPage() {}

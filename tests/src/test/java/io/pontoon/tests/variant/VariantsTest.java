@@ -55,13 +55,15 @@ class VariantsTest {
   private static final String SLOTS = "The whole cluster while slots move";
 
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
+  private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
   /** By what runs them, in the order of the tables. */
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
       new TreeMap<>(
           Comparator.comparing(
-              List.of(CORE, MEMBERSHIP, CLUSTER, SLOTS, TRANSACTIONS, READS)::indexOf));
+              List.of(CORE, MEMBERSHIP, CLUSTER, SLOTS, TRANSACTIONS, READS, OVER_GROUPS)
+                  ::indexOf));
 
   private static Level level;
 
@@ -104,6 +106,12 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofReadsAtLevelsAreCaught() {
     return hunts(READS, ReadVariants.SIMULATION, ReadVariants.ALL);
+  }
+
+  @Tag("long")
+  @TestFactory
+  Stream<DynamicTest> ofTransactionsOverGroupsAreCaught() {
+    return hunts(OVER_GROUPS, TransactionVariants.SIMULATION, TransactionVariants.OVER_GROUPS);
   }
 
   private static List<Variant> inTurn(List<Variant> variants) {
@@ -172,6 +180,7 @@ class VariantsTest {
             ClusterVariants.ALL,
             SlotVariants.ALL,
             TransactionVariants.ALL,
+            TransactionVariants.OVER_GROUPS,
             ReadVariants.ALL)
         .flatMap(List::stream)
         .forEach(variant -> variant.applyTo(Build.read(variant)));

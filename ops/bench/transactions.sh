@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # What transactions over several groups cost, beside single commands and beside redis-server (appendonly yes, appendfsync always), in one run:
-#   ops/bench/transactions.sh [--seconds N] [--rounds N] [--keys N] [--connections "N…"] [--set NAME=VALUE]…
+#   ops/bench/transactions.sh [--seconds N] [--rounds N] [--keys N] [--connections "N…"] [--set NAME=VALUE]… [--before DIR]
 # Starts three nodes with six groups and a router in a temporary directory. MSET, MGET and MULTI take three keys of 64 bytes anywhere. Prints medians.
+# With --before, what needs one group is also measured on another version, built in DIR.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon
-seconds=4 rounds=5 keys=10000 connections="1 50"
+seconds=4 rounds=5 keys=10000 connections="1 50" before=""
 settings=()
 while [ $# -gt 0 ]; do
   case "$1" in
@@ -15,7 +16,8 @@ while [ $# -gt 0 ]; do
     --keys) keys=$2; shift 2 ;;
     --connections) connections=$2; shift 2 ;;
     --set) settings+=(--set "$2"); shift 2 ;;
-    -h | --help) sed -n '2,4s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    --before) before=$2/ops/pontoon; shift 2 ;;
+    -h | --help) sed -n '2,5s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "unknown: $1; see --help" >&2; exit 2 ;;
   esac
 done
@@ -25,6 +27,7 @@ jdk=$(find_jdk) || no_jdk
 work=$(mktemp -d)
 redis_pid=""
 finish() {
+  [ -z "$before" ] || "$before" cluster stop --dir "$work/before" >/dev/null 2>&1 || true
   "$pontoon" cluster stop --dir "$work/cluster" >/dev/null 2>&1 || true
   [ -z "$redis_pid" ] || kill "$redis_pid" 2>/dev/null || true
   [ -z "$redis_pid" ] || wait "$redis_pid" 2>/dev/null || true
@@ -36,6 +39,7 @@ trap 'exit 130' INT TERM
 "$jdk/bin/javac" -d "$work/classes" "$here/Transactions.java"
 "$pontoon" cluster start --dir "$work/cluster" --nodes 3 --shards 6 --port 0 ${settings[@]+"${settings[@]}"} >"$work/started"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
+[ -z "$before" ] || before_port=$("$before" cluster start --dir "$work/before" --nodes 3 --shards 6 --port 0 ${settings[@]+"${settings[@]}"} | sed -n 's/^ready: redis-cli -p //p')
 redis_port=$((30000 + RANDOM % 2000))
 mkdir "$work/redis"
 redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work/redis" --save '' --appendonly yes --appendfsync always --logfile log &
@@ -52,12 +56,16 @@ measure() {
 median() { awk -v c="$2" '{ print $c }' "$work/$1" | sort -g | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
 
 tests="set mset exec exec-one-slot get mget"
-for each in $tests transfer; do measure warm "$port" 50 "$each"; done
+one_group=${before:+set exec-one-slot get}
+# Four JVMs compile for half a minute of processor time.
+for each in $tests transfer mset transfer; do seconds=5 measure warm "$port" 50 "$each"; done
+for each in $one_group $one_group; do seconds=5 measure warm "$before_port" 50 "$each"; done
 for round in $(seq "$rounds"); do
   echo "round $round of $rounds" >&2
   for count in $connections; do
     for each in $tests; do measure pontoon "$port" "$count" "$each"; done
   done
+  for each in $one_group; do measure before "$before_port" 50 "$each"; done
   for each in transfer hot; do
     measure pontoon "$port" 50 "$each"
     measure redis "$redis_port" 50 "$each"
@@ -84,3 +92,4 @@ for who in pontoon redis; do
   row 50 "$who: transfers" "$who" transfer redis-50-transfer
   row 50 "$who: two hot counters" "$who" hot redis-50-hot
 done
+for each in $one_group; do row 50 "before: $each" before "$each" "before-50-$each"; done

@@ -50,7 +50,8 @@ public final class PlacementConfig {
           "rebalance.group-lingers",
           duration("0s", "1h"),
           "30s",
-          "how long a group without slots stays before it is removed, for those who still ask it");
+          "how long a group without slots stays before it is removed, for those who still ask it;"
+              + " keep it above the 10 s after which groups ask how a transaction has ended");
 
   static final List<Setting<?>> ALL =
       List.of(

@@ -100,7 +100,7 @@ public final class SlotStateMachine {
         return piece(p);
       }
       case SlotChange.Clear c -> {
-        if (!table.isVisible(c.slot()) && !table.incoming().containsKey(c.slot())) {
+        if (isLeftOver(c.slot())) {
           SlotKeyCodec.read(c.keys(), c.slot(), keyspace);
           keyspace.hide(c.slot(), keyspace.slotEntries(c.slot()) > 0);
         }
@@ -109,6 +109,16 @@ public final class SlotStateMachine {
     return Long.MIN_VALUE;
   }
 
+  /** Whether nobody needs what is here of a slot: it has gone, or its move here was broken off. */
+  private boolean isLeftOver(int slot) {
+    SlotOwnership.Incoming in = table.incoming().get(slot);
+    return !table.isVisible(slot) && (in == null || in.next() == SlotOwnership.Incoming.BROKEN);
+  }
+
+  /**
+   * Removes all of a slot or nothing. Each replica has its entries in another order, so a part of
+   * them must be named by the leader.
+   */
   private void empty(int slot) {
     if (keyspace.slotEntries(slot) <= CLEAR_AT_ONCE) {
       keyspace.clearSlot(slot, CLEAR_AT_ONCE + 1);
@@ -123,11 +133,10 @@ public final class SlotStateMachine {
     }
     if (piece.number() == 0) {
       // What an earlier attempt, or the slot's last stay here, left. When that is much, the source
-      // is asked to begin again, and each time some of it goes.
-      keyspace.clearSlot(slot, CLEAR_AT_ONCE);
+      // is asked to begin again, until enough of it has gone by nextClear.
+      empty(slot);
       if (keyspace.slotEntries(slot) > 0) {
         table.breakOff(slot);
-        keyspace.hide(slot, true);
         return Long.MIN_VALUE;
       }
     }
@@ -148,18 +157,21 @@ public final class SlotStateMachine {
     SlotKeyCodec.read(piece.keys(), piece.slot(), null);
   }
 
-  /** The next bit of a slot that has gone and is not empty yet; null when there is none. */
+  /** The next bit of what is left over of a slot; null when there is none. */
   public SlotChange.Clear nextClear() {
     int slot = keyspace.nextHidden(0);
-    while (slot >= 0 && (table.incoming().containsKey(slot) || table.isVisible(slot))) {
+    while (slot >= 0 && !isLeftOver(slot)) {
       slot = keyspace.nextHidden(slot + 1);
     }
     if (slot < 0) {
       return null;
     }
     SlotKeyCodec keys = new SlotKeyCodec();
-    keyspace.scanEntries(
-        slot, 0, CLEAR_AT_ONCE / 4, entry -> keys.gone(SlotKeyCodec.name(keyspace, entry)));
+    Keyspace.EntryVisitor naming = entry -> keys.gone(SlotKeyCodec.name(keyspace, entry));
+    long cursor = 0;
+    do { // a step may find nothing: the first one never gets as far as the pages
+      cursor = keyspace.scanEntries(slot, cursor, CLEAR_AT_ONCE / 4, naming);
+    } while (cursor != 0 && keys.length() == 0);
     // Without keys too, when the sweep has taken the last of them: then the slot is done with.
     return new SlotChange.Clear(slot, keys.take());
   }

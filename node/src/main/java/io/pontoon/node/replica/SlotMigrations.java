@@ -252,6 +252,12 @@ public final class SlotMigrations implements KeyChangeListener {
       SlotStateMachine.check(piece);
       sources.put(piece.slot(), source);
       propose(piece);
+      // An attempt fails while much is left of the one before, and the next follows at once: each
+      // takes some of that away.
+      SlotChange.Clear clear = piece.number() == 0 ? slots.nextClear() : null;
+      if (clear != null) {
+        propose(clear);
+      }
     }
   }
 

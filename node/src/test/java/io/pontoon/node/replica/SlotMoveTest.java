@@ -334,6 +334,31 @@ class SlotMoveTest {
   }
 
   @Test
+  void aLargeCollectionMovesWhileItIsWrittenAndLeavesNoPageBehind() {
+    String page = "x".repeat(700);
+    int members = 0;
+    while (members < 4_000) {
+      world.write(giver, before, "zadd {a} " + members + " " + members++ + page);
+    }
+    world.depart(SLOT, taker);
+    at(giver).cycle();
+    while (at(taker).machine.keyspace().slotEntries(SLOT) < 5_000) {
+      deliver();
+      assertEquals(":1", world.write(giver, before, "zadd {a} 7 " + members++ + page));
+    }
+    for (int round = 0; round < 200; round++) {
+      world.tell();
+      at(giver).tick(1);
+      at(taker).cycle();
+      deliverAll();
+    }
+    assertEquals(":" + members, world.read(taker, world.map.epoch(), "zintercard 2 {a} {a}"));
+    assertEquals(0, at(giver).machine.keyspace().slotEntries(SLOT));
+    assertEquals(-1, at(giver).machine.keyspace().nextHidden(0), "nothing is left to be done");
+    assertTrue(at(giver).replicasAgree() && at(taker).replicasAgree());
+  }
+
+  @Test
   void whatAnEarlierAttemptLeftGoesBitByBit() {
     for (int key = 0; key < 20_000; key++) {
       world.write(giver, before, "set {a}" + key + " x");
@@ -347,10 +372,13 @@ class SlotMoveTest {
     world.write(giver, before + 1, "set {a}last x");
     int most = 0;
     for (int left = at(taker).machine.keyspace().slotSize(SLOT); left > 1; ) {
-      at(giver).tick(400);
+      if (world.letters.isEmpty()) {
+        at(giver).tick(400);
+      }
       deliver();
       int now = at(taker).machine.keyspace().slotSize(SLOT);
       most = Math.max(most, left - now);
+      assertTrue(now == left || at(taker).replicasAgree(), "each replica has lost the same keys");
       left = now;
     }
     assertTrue(most <= 4_096, most + " went with one entry of the log");

@@ -84,12 +84,7 @@ public final class Streams {
 
   /** Makes a key an empty stream and opens that. */
   public Streams create(byte[] name, int offset, int length) {
-    int slot = Slots.of(name, offset, length);
-    byte[] empty = new byte[HEAD];
-    stream =
-        keyspace
-            .writer()
-            .put(ValueType.STREAM, slot, name, offset, length, empty, 0, HEAD, Keyspace.NO_EXPIRY);
+    stream = keyspace.create(ValueType.STREAM, name, offset, length, new byte[HEAD]);
     return this;
   }
 

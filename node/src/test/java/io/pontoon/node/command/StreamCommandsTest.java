@@ -3,6 +3,7 @@ package io.pontoon.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.node.store.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,19 @@ class StreamCommandsTest {
     assertEquals(bulk(now + 10 + "-0"), store.run("xadd", "s", "*", "a", "b"));
     store.run("xtrim", "s", "maxlen", "0");
     assertEquals(bulk(now + 10 + "-1"), store.run("xadd", "s", "*", "a", "b"));
+  }
+
+  @Test
+  void aNewStreamFreesThePagesOfTheKeyThatHasExpiredInItsPlace() {
+    for (int i = 0; i < 1_000; i++) {
+      store.run("xadd", "s", "*", "a", "b");
+    }
+    store.run("pexpire", "s", "1");
+    store.now += 2;
+    store.run("xadd", "s", "*", "a", "b");
+    store.run("del", "s");
+    store.keyspace.freePages(1_000, slot -> true);
+    assertEquals(new Digest(0, 0), store.keyspace.digest());
   }
 
   @Test

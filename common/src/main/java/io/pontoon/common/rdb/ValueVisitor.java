@@ -17,13 +17,8 @@ public interface ValueVisitor {
   /** A field of a hash. */
   void field(byte[] name, byte[] value);
 
-  /**
-   * A field that expires, at {@code expireAt} (ms since 1970). Who cannot keep its time refuses the
-   * value: without it the field would stay for ever.
-   */
-  default void field(byte[] name, byte[] value, long expireAt) {
-    throw new RdbException("fields that expire are not taken here");
-  }
+  /** A field that expires, at {@code expireAt} (ms since 1970). */
+  void field(byte[] name, byte[] value, long expireAt);
 
   /** A member of a sorted set; the score is a number. */
   void scored(byte[] member, double score);

@@ -348,6 +348,22 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
     }
   }
 
+  /** A command of its own sets value and time at once, so that it may be sent again. */
+  @Override
+  public void field(byte[] name, byte[] content, long time) {
+    if (adds == null) {
+      field(name, content); // RESTORE takes no empty hash
+    }
+    if (adds == null && !isIgnored) {
+      sendFirstPiece("HSET");
+    }
+    if (!isIgnored) {
+      CommandBytes set = new CommandBytes().begin(8).add("HSETEX").add(key);
+      set.add("PXAT").add(Long.toString(time)).add("FIELDS").add("1").add(name).add(content);
+      sendPart(set, true);
+    }
+  }
+
   @Override
   public void scored(byte[] member, double score) {
     if (isIgnored) {

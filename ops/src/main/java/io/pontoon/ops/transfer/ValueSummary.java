@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueReader;
@@ -83,6 +84,14 @@ final class ValueSummary implements ValueVisitor {
   @Override
   public void field(byte[] name, byte[] value) {
     add("hash", hash(hash(3, name), value));
+  }
+
+  /** That it expires counts, not when: the cluster has a clock of its own. */
+  @Override
+  public void field(byte[] name, byte[] value, long expireAt) {
+    if (expireAt >= Clock.system().wallMillis()) {
+      add("hash", hash(hash(5, name), value));
+    }
   }
 
   @Override

@@ -44,9 +44,10 @@ final class WriteStream {
       case "PUBLISH", "SPUBLISH" -> {
         // nothing is kept, and who listens to the source has heard it
       }
-      case "SWAPDB", "FUNCTION", "SCRIPT" -> report.notTaken("commands " + name, null);
+      case "FLUSHALL", "SWAPDB" -> send(name, words); // whichever database is selected
+      case "FUNCTION", "SCRIPT" -> report.notTaken("commands " + name, null);
       default -> {
-        if (isForUs || name.equals("FLUSHALL")) {
+        if (isForUs) {
           send(name, words);
         } else {
           report.notTaken("commands for databases above 15: there are none here", name);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.Endpoint;
@@ -16,12 +17,16 @@ import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.harness.TestCluster;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** What a redis-server holds comes into a cluster: by a file, and while clients write to it. */
@@ -83,6 +88,28 @@ class ImportTest {
     }
   }
 
+  /** The file is a backup, since Redis knows such fields only from 7.4 on. */
+  @Test
+  void fieldsThatExpireAreTaken(TestCluster target, @TempDir Path directory) throws IOException {
+    Destination cluster = new Destination(at(target), 2);
+    Path file = directory.resolve("dump.rdb");
+    try (RespConnection ours = target.connect()) {
+      ours.call("HSET", "hash", "a", "1", "b", "2", "c", "3");
+      ours.call("HEXPIREAT", "hash", "4102444800", "FIELDS", "2", "a", "c");
+      new BackupFile(at(target), file).save();
+      ours.call("DEL", "hash");
+
+      TransferReport report = new TransferReport();
+      new FileImport(file, report).run(cluster, false);
+      new Comparison(report).withFile(file, cluster);
+      assertTrue(report.isWhole(), () -> shown(report));
+      assertEquals(List.of("1", "2", "3"), ours.call("HMGET", "hash", "a", "b", "c").texts());
+      assertEquals(
+          List.of("4102444800", "-1", "4102444800"),
+          ours.call("HEXPIRETIME", "hash", "FIELDS", "3", "a", "b", "c").texts());
+    }
+  }
+
   @Test
   void aServerIsFollowedWhileItIsWrittenTo(Target target) throws InterruptedException {
     Destination cluster = new Destination(at(target), 2);
@@ -99,6 +126,9 @@ class ImportTest {
         source.call("RENAME", "import:small", "import:small2");
         source.call("RENAME", "import:small2", "import:small");
       }
+      Await.until(
+          () -> shown(report), Await.PATIENCE, () -> !thread.isAlive() || !isBehind(following));
+      source.call("SWAPDB", "3", "4");
       source.call("SADD", "import:a", "1", "2");
       source.call("SADD", "import:b", "2", "3");
       source.call("SUNIONSTORE", "import:union", "import:a", "import:b");

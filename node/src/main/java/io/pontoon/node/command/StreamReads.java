@@ -308,9 +308,10 @@ final class StreamReads {
       return begin(part) && readAgain(part, stream) ? 1 : -1;
     }
     StreamId last = part.group.lastId;
-    if (!stream.lastId().isAfter(last) || !stream.lastEntryId().isAfter(last)) {
+    if (!stream.lastId().isAfter(last)) {
       return 0;
     }
+    int before = x.reply.length();
     part.lag = new StreamLag(stream);
     if (!begin(part)) {
       return -1;
@@ -328,6 +329,10 @@ final class StreamReads {
           fits[0] = StreamCommands.replyEntry(x, entry);
           return fits[0] && part.delivered.size() < most;
         });
+    if (part.delivered.isEmpty()) {
+      x.reply.truncate(before); // all that was new has been deleted
+      return 0;
+    }
     return fits[0] && bringCount(part.delivered.size(), start) ? 1 : -1;
   }
 

@@ -150,13 +150,13 @@ final class ScoreTree {
       long at = keyspace.valueAddress(page) + entries(level);
       long next = at + entryLength(at);
       while (next < end) {
-        members.read(next + KEY, end);
+        long behind = members.read(next + KEY, end);
         if (members.compare(score, member, offset, count) > 0) {
           break;
         }
         before += NativeMemory.getLong(at + ELEMENTS);
         at = next;
-        next = at + entryLength(at);
+        next = behind;
       }
       goDown(level, at);
     }

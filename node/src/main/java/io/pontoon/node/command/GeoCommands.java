@@ -51,7 +51,8 @@ final class GeoCommands {
   }
 
   private static String sixDigits(double value) {
-    return Double.isInfinite(value) ? Doubles.text(value) : fixed(value, 6);
+    String sign = Math.copySign(1, value) < 0 ? "-" : ""; // as in C, also before a zero
+    return Double.isInfinite(value) ? Doubles.text(value) : sign + fixed(Math.abs(value), 6);
   }
 
   /** Metres in the unit that an argument names; 0 when the error is the reply. */

@@ -224,13 +224,17 @@ final class StreamGroupCommands {
   private static void pending(Execution x) {
     Args args = x.args;
     boolean summary = args.count() == 2;
+    if (!summary && (args.count() < 5 || args.count() > 8)) {
+      x.reply.error(Errors.SYNTAX);
+      return;
+    }
     int start = 2;
     long idle = 0;
     if (!summary && args.is(2, "IDLE")) {
-      if (args.count() > 3 && !x.integer(3)) {
+      if (!x.integer(3)) {
         return;
       }
-      if (args.count() < 7 || args.count() > 8) {
+      if (args.count() < 7) {
         x.reply.error(Errors.SYNTAX);
         return;
       }
@@ -241,10 +245,6 @@ final class StreamGroupCommands {
     StreamId to = null;
     long count = 0;
     if (!summary) {
-      if (args.count() < start + 3) {
-        x.reply.error(Errors.SYNTAX);
-        return;
-      }
       if (!x.integer(start + 2)) {
         return;
       }

@@ -23,6 +23,7 @@ class RestoreCommandTest {
   private static final String BAD = "-ERR Bad data format";
 
   private static final String LONG = "x".repeat(65);
+  private static final int DAMAGED = Integer.getInteger("hostile.inputs", 5_000);
 
   /** One of each form. */
   private static final List<String> DUMPED =
@@ -250,14 +251,14 @@ class RestoreCommandTest {
   void damagedPayloadsChangeNothing() {
     Random random = new Random(11);
     store.run("SET", "other", "x");
+    Digest before = store.keyspace.digest();
     int restored = 0;
-    for (int i = 0; i < 5_000; i++) {
+    for (int i = 0; i < DAMAGED; i++) {
       byte[] dumped = HexFormat.of().parseHex(DUMPED.get(random.nextInt(DUMPED.size())));
       byte[] value = Arrays.copyOf(dumped, dumped.length - 10 - random.nextInt(2));
       for (int damages = random.nextInt(4); damages >= 0; damages--) {
         value[random.nextInt(value.length)] = (byte) random.nextInt();
       }
-      Digest before = store.keyspace.digest();
       String reply = restore(sealed(value, 11));
       if (reply.equals(OK)) {
         restored++;
@@ -265,7 +266,9 @@ class RestoreCommandTest {
         store.keyspace.freePages(1_000, slot -> true);
       }
       assertTrue(reply.equals(OK) || reply.startsWith("-ERR "), reply);
-      assertEquals(before, store.keyspace.digest());
+      if (i < 5_000 || (DAMAGED - i) % 1_000 == 1) { // it walks all slots, and a change would stay
+        assertEquals(before, store.keyspace.digest());
+      }
     }
     assertTrue(restored > 100, "some damage only changes what a value holds");
   }

@@ -31,7 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class ConformanceTest {
-  private static final int COMMANDS = 12_000;
+  /** For each seed. */
+  private static final int COMMANDS = Integer.getInteger("conformance.commands", 12_000);
+
   private static final int WATCHED = 600;
 
   @ParameterizedTest(name = "RESP{0}, seed {1}")
@@ -1037,6 +1039,7 @@ class ConformanceTest {
       # places
       GEOADD {geo}s 13.361389 38.115556 Palermo 15.087269 37.502669 Catania
       GEOADD {geo}s 200 1 x
+      GEOADD {geo}s 200 -0 x
       GEOADD {geo}s 1 2
       GEOADD {geo}s NX XX 1 2 x
       GEOADD {geo}s abc 2 x
@@ -1414,6 +1417,8 @@ class ConformanceTest {
       XPENDING {x}s g IDLE 1000000 - + 10
       XPENDING {x}s g - + 10 none
       XPENDING {x}s g - +
+      XPENDING {x}s g IDLE x
+      XPENDING {x}s g - + 10 a b c d
       XCLAIM {x}s g d 0 1-1 JUSTID
       XCLAIM {x}s g d 0 1-1 9-9 RETRYCOUNT 5 FORCE
       XCLAIM {x}s g d 0 1-1 WHAT

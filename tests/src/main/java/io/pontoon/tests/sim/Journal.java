@@ -64,6 +64,9 @@ final class Journal {
     if (key.startsWith(LIST)) {
       return onList(client, key, action, argument);
     }
+    if (ElementWork.has(key)) {
+      return onElement(client, key, action, argument);
+    }
     int field = key.indexOf(FIELD);
     List<String> words = new ArrayList<>();
     words.add(field < 0 ? action.name() : "H" + action.name());
@@ -77,6 +80,16 @@ final class Journal {
       @Override
       void answered(Reply reply) {
         calls.getFirst().answered(countsFields ? "OK" : reply.text());
+      }
+    };
+  }
+
+  private PendingCommand onElement(int client, String key, Action action, String value) {
+    String[] command = ElementWork.words(key, action, value);
+    return new Recorded(client, List.of(new Part(key, action, value)), command) {
+      @Override
+      void answered(Reply reply) {
+        calls.getFirst().answered(ElementWork.answer(command[0], reply));
       }
     };
   }

@@ -19,7 +19,8 @@ import java.util.List;
  * @param levels whether some clients choose how strong their reads are
  * @param lookers those of these that do nothing but read
  * @param nodesServe whether nodes, too, take clients, on the threads that own the keys
- * @param expiring whether there are clients more, that use keys which expire
+ * @param expiring whether there are clients more, that use keys which expire, and elements of
+ *     collections
  * @param spread whether there are clients more, that work on several keys at once, and where
  */
 record Plan(

@@ -11,8 +11,8 @@ import java.util.Set;
  * @param levels whether some clients choose how strong their reads are; all else of a world, and
  *     its whole history when this is off, is the same as without
  * @param nodesServe whether nodes, too, take clients, on the threads that own the keys
- * @param expiring whether there are clients more, that use keys which expire; when this is off, all
- *     is the same as without
+ * @param expiring whether there are clients more, that use keys which expire, and elements of
+ *     collections; when this is off, all is the same as without
  * @param spread whether there are clients more, that work on several keys at once; likewise
  */
 public record Settings(
@@ -70,7 +70,7 @@ public record Settings(
         nodes, routers, clients, groups, safetyNanos, faults, levels, true, expiring, spread);
   }
 
-  /** The same, and some clients more that use keys which expire. */
+  /** The same, and some clients more that use keys which expire, and elements of collections. */
   public Settings withExpiring() {
     return new Settings(
         nodes, routers, clients, groups, safetyNanos, faults, levels, nodesServe, true, spread);

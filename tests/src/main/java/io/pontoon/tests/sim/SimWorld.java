@@ -78,6 +78,10 @@ final class SimWorld {
       for (int i = 0; i < ExpiringWork.CLIENTS; i++) {
         clients.add(new SimClient(this, plan.clients() + i, expiring, 0.7, 20 * MILLI));
       }
+      Work elements = new ElementWork(journal);
+      for (int i = 0; i < ElementWork.CLIENTS; i++) {
+        clients.add(new SimClient(this, clients.size(), elements, 0.3, 20 * MILLI));
+      }
     }
     this.severalKeys = new SeveralKeysWork(this, plan.spread());
     clients.addAll(severalKeys.clients());

@@ -41,6 +41,9 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jedis.version>7.0.0</jedis.version>
     <lettuce.version>7.0.0.RELEASE</lettuce.version>
+    <redisson.version>4.1.0</redisson.version>
+    <spring-data.version>4.0.9</spring-data.version>
+    <spring-session.version>4.0.6</spring-session.version>
     <helm.version>0.0.19</helm.version>
     <kubernetes-client.version>7.5.2</kubernetes-client.version>
     <testcontainers.version>2.0.3</testcontainers.version>
@@ -124,6 +127,12 @@
       <!-- Unmodified Redis clients, run against the router. -->
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version><scope>test</scope></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version><scope>test</scope></dependency>
+      <!-- Java's collections on a Redis, run against the router. -->
+      <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version><scope>test</scope></dependency>
+      <!-- Spring's templates and transactions, run against the router. -->
+      <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data.version}</version><scope>test</scope></dependency>
+      <!-- Sessions of web applications, kept in a cluster while it changes. -->
+      <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version><scope>test</scope></dependency>
       <!-- Helm itself, as a library: the chart's tests need no program beside Maven. -->
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm.version}</version><scope>test</scope></dependency>
       <!-- What Kubernetes takes, as types; and a client for the tests on a real one. -->

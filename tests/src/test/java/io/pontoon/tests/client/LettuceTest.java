@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class LettuceTest {
-  private static void with(Target target, ProtocolVersion version, Consumer<RedisClient> use) {
+  static void with(Target target, ProtocolVersion version, Consumer<RedisClient> use) {
     RedisClient client =
         RedisClient.create(
             RedisURI.builder()

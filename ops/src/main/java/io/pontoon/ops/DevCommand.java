@@ -89,6 +89,7 @@ final class DevCommand implements Callable<Integer> {
       shutdown.closeAll();
       throw e;
     }
+    IdleMemory.start();
     shutdown.serveUntilAsked();
     return 0;
   }

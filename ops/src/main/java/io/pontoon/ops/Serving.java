@@ -29,6 +29,7 @@ enum Serving {
       Components.RunningNode node = shutdown.closing(Components.node(config, shutdown::fail));
       NodeDeparture departure = new NodeDeparture(config, node.node(), pod, shutdown);
       departure.stayIfLeaving();
+      IdleMemory.start();
       return new Started(
           node,
           config.get(NodeConfig.METRICS_BIND),

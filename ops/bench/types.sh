@@ -1,17 +1,21 @@
 #!/usr/bin/env bash
 # What an item of each data type takes in memory, beside redis-server:
-#   ops/bench/types.sh [--large N] [CASE…]
+#   ops/bench/types.sh [--large N] [--at-rest] [CASE…]
 # For each case a cluster of one node and a redis-server start anew, both get the same commands, and the growth of their resident memory is divided
 # by the number of items: the JVM's heap and the log's buffers are in it. --large: members of the large collections (5000000).
+# Memory is read right after the start, and five seconds after the last write; the JVM holds garbage at both moments. With --at-rest each reading is
+# the lowest of an idle minute, and the same data is then written once more, to another database: "again" is without what a process pays only once.
 set -euo pipefail
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 large=5000000
+at_rest=""
 cases=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --large) large=$2; shift 2 ;;
-    -h | --help) sed -n '2,5s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    --at-rest) at_rest=yes; shift ;;
+    -h | --help) sed -n '2,7s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) cases+=("$1"); shift ;;
   esac
 done
@@ -87,9 +91,31 @@ items() {
 
 resident() { awk '/^Pss:/ { print $2 * 1024 }' "/proc/$1/smaps_rollup"; }
 
+# read_memory: sets ours and theirs.
+read_memory() {
+  if [ -n "$at_rest" ]; then
+    ours=$(for _ in {1..60}; do sleep 1; resident "$node"; done | sort -n | sed -n 1p)
+  else
+    ours=$(resident "$node")
+  fi
+  theirs=$(resident "$redis_pid")
+}
+
+# measure NAME CASE DATABASE: fills both, and prints by how much they have grown.
+measure() {
+  local our_before=$ours their_before=$theirs to
+  for to in "$port" "$redis_port"; do
+    commands "$2" | redis-cli -p "$to" -n "$3" --pipe | grep -q 'errors: 0' || { echo "$2: not all commands were taken" >&2; exit 1; }
+  done
+  sleep 5
+  read_memory
+  awk -v name="$1" -v n="$(items "$2")" -v a="$((ours - our_before))" -v b="$((theirs - their_before))" \
+    'BEGIN { printf "%-11s %10.1f %10.1f %6.2f\n", name, a / n, b / n, a / b }'
+}
+
 printf '%-11s %10s %10s %6s\n' "bytes/item" Pontoon redis ratio
 for case in "${cases[@]}"; do
-  "$pontoon" cluster start --dir "$work/cluster" --nodes 1 --shards 1 --port 0 >"$work/started"
+  "$pontoon" cluster start --dir "$work/cluster" --nodes 1 --shards 1 --port 0 --set router.deadline=60s >"$work/started"
   port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
   node=$(cat "$work/cluster/node1/pid")
   mkdir "$work/redis"
@@ -97,13 +123,8 @@ for case in "${cases[@]}"; do
   redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work/redis" --save '' --logfile log &
   redis_pid=$!
   until redis-cli -p "$redis_port" ping 2>/dev/null | grep -q PONG; do sleep 0.1; done
-  ours=$(resident "$node")
-  theirs=$(resident "$redis_pid")
-  for to in "$port" "$redis_port"; do
-    commands "$case" | redis-cli -p "$to" --pipe | grep -q 'errors: 0' || { echo "$case: not all commands were taken" >&2; exit 1; }
-  done
-  sleep 5
-  awk -v name="$case" -v n="$(items "$case")" -v a="$(($(resident "$node") - ours))" -v b="$(($(resident "$redis_pid") - theirs))" \
-    'BEGIN { printf "%-11s %10.1f %10.1f %6.2f\n", name, a / n, b / n, a / b }'
+  read_memory
+  measure "$case" "$case" 0
+  [ -z "$at_rest" ] || measure "  again" "$case" 1
   finish
 done

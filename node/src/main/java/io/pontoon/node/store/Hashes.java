@@ -716,10 +716,8 @@ public final class Hashes {
     }
     long id = NativeMemory.getLong(keyspace.valueAddress(hash) + ID);
     int pages = pages(hash);
-    // Rejection sampling: a field behind so many others in its page would never be chosen. That is
-    // more than six standard deviations above the mean of the pages that are not split yet.
-    long mean = size / Integer.highestOneBit(pages) + 1;
-    long most = mean + 6 * (long) Math.sqrt(mean) + 12;
+    // A page with more than so many would be chosen too seldom; hardly any has.
+    long most = 4 * (size / pages + 4);
     long chance = random;
     for (int i = 0; i < PICKS_BY_CHANCE; i++) {
       chance = KeyHash.mix(chance + 1);

@@ -64,7 +64,7 @@
     <tests.left.out>long</tests.left.out>
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
-    <variants.turns>6</variants.turns>
+    <variants.turns>12</variants.turns>
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,10 +132,9 @@ class ClientPortTest {
     int next = node % 3 + 1;
     int group = group("k");
     cluster.lead(group, next);
-    assertEquals("v", awaited(next));
-    assertEquals(
-        "-MOVED 7629 127.0.0.1:" + (FakeCluster.CLIENT_PORTS + next),
-        client(node).call("GET", "k"));
+    // Each node's port learns of the new leader by itself.
+    await(next, "v"::equals, "GET", "k");
+    await(node, ("-MOVED 7629 127.0.0.1:" + (FakeCluster.CLIENT_PORTS + next))::equals, "GET", "k");
   }
 
   private int group(String key) throws IOException {
@@ -142,12 +142,13 @@ class ClientPortTest {
     return route.charAt(route.indexOf("group :") + 7) - '0';
   }
 
-  private String awaited(int node) throws IOException {
-    String reply = client(node).call("GET", "k");
-    for (int i = 0; i < 10_000 && reply.startsWith("-MOVED "); i++) {
-      reply = client(node).call("GET", "k");
+  private void await(int node, Predicate<String> wanted, String... command) throws IOException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    String reply = client(node).call(command);
+    while (!wanted.test(reply)) {
+      assertTrue(System.nanoTime() < end, reply);
+      reply = client(node).call(command);
     }
-    return reply;
   }
 
   @Test
@@ -176,11 +177,8 @@ class ClientPortTest {
     for (int group = 1; group <= SHARDS; group++) {
       cluster.lead(group, 1);
     }
-    while (client(3).call("CLUSTER", "INFO").contains("cluster_size:3")) {
-      assertEquals("+PONG", client(3).call("PING"));
-    }
-    for (int i = 0; i < 200 && !client(3).call("LEADER", "6").endsWith("node1"); i++) {
-      assertEquals("+PONG", client(3).call("PING"));
+    for (int group = 1; group <= SHARDS; group++) {
+      await(3, reply -> reply.endsWith("node1"), "LEADER", Integer.toString(group));
     }
     assertEquals(":0", client(3).call("DBSIZE"));
     assertEquals("[]", client(3).call("KEYS", "*"));

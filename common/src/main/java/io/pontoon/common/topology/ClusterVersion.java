@@ -13,6 +13,7 @@ package io.pontoon.common.topology;
  * 3  streams, bits, HyperLogLogs, SORT, DUMP, fields that expire, databases beside number 0,
  *    eviction
  * 4  transactions over several groups
+ * 5  scripts, messages, settings of the whole cluster
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -22,7 +23,7 @@ public final class ClusterVersion {
   public static final int FIRST = 1;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 4;
+  public static final int CURRENT = 5;
 
   /** From here on keys of databases beside number 0 are understood. */
   public static final int DATABASES = 3;

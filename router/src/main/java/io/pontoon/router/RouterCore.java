@@ -130,7 +130,8 @@ public final class RouterCore {
         clientGateway::silenceMax,
         this::clusterLines,
         status -> new GossipHealth(status, membership.members()),
-        metrics);
+        metrics,
+        clientGateway::settings);
   }
 
   private String clusterLines() {

@@ -7,6 +7,7 @@ import io.protostuff.Schema;
 import io.protostuff.WireFormat;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -124,8 +125,32 @@ final class RecordSchema implements Schema<Object[]> {
           (out, n, v) -> out.writeByteArray(n, ((Packed) v).pack(), false),
           (in, b) -> make(unpack, in.readByteArray()));
     }
-    RecordSchema schema = of(plain);
-    return new Form(null, schema::write, (in, b) -> schema.read(in));
+    return nested(of(plain), whenAbsent(plain));
+  }
+
+  private static Form nested(RecordSchema schema, Object absent) {
+    return new Form(
+        absent,
+        (out, number, value) -> {
+          if (!value.equals(absent)) {
+            schema.write(out, number, value);
+          }
+        },
+        (in, b) -> schema.read(in));
+  }
+
+  /** The constant that is marked {@link WhenAbsent}; null when there is none. */
+  private static Object whenAbsent(Class<?> type) {
+    for (Field field : type.getFields()) {
+      if (field.isAnnotationPresent(WhenAbsent.class)) {
+        try {
+          return field.get(null);
+        } catch (IllegalAccessException never) {
+          throw new IllegalStateException(never);
+        }
+      }
+    }
+    return null;
   }
 
   private static Form list(Form element) {

@@ -37,4 +37,9 @@ public enum EvictionPolicy {
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
+
+  /** The policy with this {@link #word}. */
+  public static EvictionPolicy of(String word) {
+    return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
 }

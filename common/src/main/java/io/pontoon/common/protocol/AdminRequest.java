@@ -11,7 +11,9 @@ import java.util.List;
  * @param words as the user wrote them, the fixed ones in capitals: {@code NODE DECOMMISSION 3}
  */
 public record AdminRequest(long id, List<String> words) {
-  public static final int WORDS_MAX = 16;
+  /** Room for {@code CONFIG SET} of all options at once. */
+  public static final int WORDS_MAX = 512;
+
   public static final int WORD_BYTES_MAX = 256;
 
   /**

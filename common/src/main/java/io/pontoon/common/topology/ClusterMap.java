@@ -1,5 +1,6 @@
 package io.pontoon.common.topology;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.HashRing;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.List;
  *     since then has found the right group all the same
  * @param nextGroup the id of the next group to be added; never falls
  * @param version what its members may say and write, see {@link ClusterVersion}
+ * @param settings what {@code CONFIG SET} has set for all members
  */
 public record ClusterMap(
     long epoch,
@@ -34,7 +36,8 @@ public record ClusterMap(
     List<SlotMove> moves,
     long slotsEpoch,
     int nextGroup,
-    int version) {
+    int version,
+    ClusterSettings settings) {
   /**
    * What holds for all groups.
    *
@@ -112,7 +115,8 @@ public record ClusterMap(
         moves,
         slotsEpoch,
         nextGroup,
-        ClusterVersion.CURRENT);
+        ClusterVersion.CURRENT,
+        ClusterSettings.DEFAULTS);
   }
 
   /** The next map, whose members may say and write more. */
@@ -128,13 +132,25 @@ public record ClusterMap(
         moves,
         slotsEpoch,
         nextGroup,
-        to);
+        to,
+        settings);
   }
 
   /** The same as the first map of a cluster that an earlier build could have founded. */
   public ClusterMap founded(int at) {
     return new ClusterMap(
-        epoch, cluster, clusterId, ring, nodes, groups, slots, moves, slotsEpoch, nextGroup, at);
+        epoch,
+        cluster,
+        clusterId,
+        ring,
+        nodes,
+        groups,
+        slots,
+        moves,
+        slotsEpoch,
+        nextGroup,
+        at,
+        settings);
   }
 
   /** The next map, in which slots set out to where the ring wants them, or do not. */
@@ -157,10 +173,28 @@ public record ClusterMap(
         moves,
         slotsEpoch,
         next,
-        version);
+        version,
+        settings);
   }
 
   /** The next map, with other settings. */
+  public ClusterMap configured(ClusterSettings changed) {
+    return new ClusterMap(
+        epoch + 1,
+        cluster,
+        clusterId,
+        ring,
+        nodes,
+        groups,
+        slots,
+        moves,
+        slotsEpoch,
+        nextGroup,
+        version,
+        changed);
+  }
+
+  /** The next map, with another ring. */
   public ClusterMap next(Ring changed) {
     return new ClusterMap(
         epoch + 1,
@@ -173,7 +207,8 @@ public record ClusterMap(
         moves,
         slotsEpoch,
         nextGroup,
-        version);
+        version,
+        settings);
   }
 
   /** The next map, of the cluster that has this id. */
@@ -189,7 +224,8 @@ public record ClusterMap(
         moves,
         slotsEpoch,
         nextGroup,
-        version);
+        version,
+        settings);
   }
 
   /** The next map, in which other slots are under way. */
@@ -205,7 +241,8 @@ public record ClusterMap(
         changed,
         slotsEpoch,
         nextGroup,
-        version);
+        version,
+        settings);
   }
 
   /** The next map, in which a slot has arrived at a group, and is not under way any more. */
@@ -223,7 +260,8 @@ public record ClusterMap(
         left,
         epoch + 1,
         nextGroup,
-        version);
+        version,
+        settings);
   }
 
   /** The same map as the one that follows {@code before}: several changes make one epoch. */
@@ -244,7 +282,8 @@ public record ClusterMap(
         numbered,
         slotsEpoch == before.slotsEpoch ? slotsEpoch : before.epoch + 1,
         nextGroup,
-        version);
+        version,
+        settings);
   }
 
   /** Whether nodes and replicas are the same as in another map: only slots have moved. */

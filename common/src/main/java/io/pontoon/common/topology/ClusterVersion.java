@@ -34,6 +34,9 @@ public final class ClusterVersion {
   /** From here on transactions may have keys of several groups. */
   public static final int TRANSACTIONS = 4;
 
+  /** From here on the map and the groups' logs may hold settings. */
+  public static final int SETTINGS = 5;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -43,6 +43,7 @@ public record MapPatch(
             && after.ring().equals(before.ring())
             && after.nextGroup() == before.nextGroup()
             && after.version() == before.version()
+            && after.settings().equals(before.settings())
             && after.hasSamePlaces(before);
     if (!onlySlots) {
       return null;
@@ -79,6 +80,7 @@ public record MapPatch(
         moves,
         slotsEpoch,
         map.nextGroup(),
-        map.version());
+        map.version(),
+        map.settings());
   }
 }

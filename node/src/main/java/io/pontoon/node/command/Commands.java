@@ -48,6 +48,7 @@ public final class Commands {
     binder.bind("dump", DumpCommand::run);
     binder.bind("restore", RestoreCommand::run);
     SlotCommands.bind(binder);
+    GroupSettings.bind(binder, table);
     GatherCommands.bind(binder, table, this);
     ValueCommands.bind(binder, table, this);
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);

@@ -94,6 +94,7 @@ public final class Execution {
   private ByteBuffer wokenBy;
 
   private BatchOutcomes outcomes = BatchOutcomes.NONE;
+  private GroupSettings settings;
   private Execution nested;
   private byte[] scratch = new byte[1024];
   private long[] found = new long[64];
@@ -113,6 +114,7 @@ public final class Execution {
     this.watches = watches;
     this.blocked = blocked;
     this.transactions = transactions;
+    this.settings = new GroupSettings(keyspace);
   }
 
   /** To be filled with the command's arguments before {@link Commands#run}. */
@@ -160,6 +162,15 @@ public final class Execution {
     replyMax = limits.replyMax();
   }
 
+  /** Sets the group's settings, in the place of the defaults; before the first command. */
+  public void settings(GroupSettings ofGroup) {
+    settings = ofGroup;
+  }
+
+  GroupSettings settings() {
+    return settings;
+  }
+
   /** Sets who knows what became of batches. */
   public void outcomes(BatchOutcomes known) {
     outcomes = known;
@@ -175,6 +186,7 @@ public final class Execution {
       nested = new Execution(keyspace, reply, limits, watches, blocked, transactions);
       nested.counts = counts;
       nested.fetched = fetched;
+      nested.settings = settings;
     }
     return nested;
   }

@@ -104,7 +104,7 @@ final class PreparedTransactions {
   private void grant(Execution x, PartHeader header, Id id, Part held) {
     int begin = x.reply.length();
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
-    String error = isTried ? tried(x) : DatabaseCommands.refusal(x, compound);
+    String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
     if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))) {
       x.reply.truncate(begin);
       x.reply.error(error);
@@ -122,11 +122,18 @@ final class PreparedTransactions {
   }
 
   /** Carries out the commands, and takes that back. Returns the first error among the replies. */
-  private String tried(Execution x) {
+  private String tried(Execution x, Id id) {
     x.keyspace.begin();
     x.tries();
-    String error = transactions.runAll(x);
+    String error = runAll(x, id);
     x.keyspace.undo();
+    return error;
+  }
+
+  private String runAll(Execution x, Id id) {
+    x.settings().useThoseOf(id);
+    String error = transactions.runAll(x);
+    x.settings().useNewest();
     return error;
   }
 
@@ -185,7 +192,7 @@ final class PreparedTransactions {
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
-    transactions.runAll(x);
+    runAll(x, part.id());
     boolean same = wanted && x.isAlike();
     final byte[] replies =
         java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);

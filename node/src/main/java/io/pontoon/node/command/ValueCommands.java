@@ -119,6 +119,7 @@ final class ValueCommands {
   private void evaluate(Execution x) {
     Args args = x.args;
     try (Keyspace values = new Keyspace()) {
+      values.configure(x.settings().current());
       Watches watches = new Watches();
       Execution on =
           new Execution(

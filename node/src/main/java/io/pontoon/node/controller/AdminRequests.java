@@ -1,5 +1,6 @@
 package io.pontoon.node.controller;
 
+import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
@@ -12,6 +13,7 @@ import io.pontoon.node.placement.Liveness;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -47,12 +49,14 @@ final class AdminRequests {
         case "REBALANCE START" -> rebalance(true);
         case "REBALANCE PAUSE" -> rebalance(false);
         case "UPGRADE FINISH" -> finishUpgrade();
+        case "CONFIG SET" ->
+            configure(Long.parseLong(words.get(2)), words.subList(3, words.size()));
         default ->
             words.getFirst().equals("FAILOVER") && words.size() > 1
                 ? failover(number(words, 1), words.size() > 3 ? number(words, 3) : 0)
                 : AdminOutcome.refused(UNKNOWN);
       };
-    } catch (NumberFormatException | IndexOutOfBoundsException unclear) {
+    } catch (IllegalArgumentException | IndexOutOfBoundsException unclear) {
       return AdminOutcome.refused(UNKNOWN);
     }
   }
@@ -202,6 +206,26 @@ final class AdminRequests {
 
   private AdminOutcome rebalance(boolean on) {
     return AdminOutcome.of(new MapChange.Rebalance(on), shown -> shown.ring().rebalancing() == on);
+  }
+
+  /**
+   * {@code pairs}: names and values, which the router has checked already. It is told the revision
+   * that was found here.
+   */
+  private AdminOutcome configure(long found, List<String> pairs) {
+    SortedMap<String, String> values = new TreeMap<>();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      ConfigOption option = ConfigOption.find(pairs.get(i));
+      if (option == null || !option.scope().isOfCluster()) {
+        return AdminOutcome.refused(UNKNOWN);
+      }
+      values.put(option.name(), option.normalize(pairs.get(i + 1), option.defaultValue()));
+    }
+    MapChange.Configured change = new MapChange.Configured(found, values);
+    return values.isEmpty() || map.version() < ClusterVersion.SETTINGS
+        ? AdminOutcome.refused(UNKNOWN)
+        : new AdminOutcome(
+            null, List.of(change), change::isOver, Long.toString(map.settings().revision()));
   }
 
   private AdminOutcome finishUpgrade() {

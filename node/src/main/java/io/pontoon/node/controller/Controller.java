@@ -304,7 +304,7 @@ public final class Controller {
     UpgradeStatus upgrade = UpgradeStatus.of(map, around.members());
     if (words.equals(List.of("UPGRADE", "STATUS"))) {
       adminOutcome = AdminOutcome.told(upgrade.text());
-    } else if (words.getLast().equals("STATUS")) {
+    } else if (words.size() == 2 && words.getLast().equals("STATUS")) {
       adminOutcome = AdminOutcome.told(rebalanceProgress.text(map));
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are under way; try again");

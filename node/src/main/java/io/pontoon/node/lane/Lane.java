@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
@@ -48,6 +49,10 @@ public final class Lane implements ReplicaHost {
   private final LaneLog log;
   private final LaneReplicas replicas = new LaneReplicas();
   private final LaneTicker laneTicker;
+
+  /** The groups' part of the settings in the newest map. */
+  private ClusterSettings settings = ClusterSettings.DEFAULTS;
+
   private final ReplicaLifecycle replicaLifecycle;
   private final LaneFrames frames;
   private final SlotMessages slots;
@@ -99,6 +104,7 @@ public final class Lane implements ReplicaHost {
   public void add(Replica replica) {
     replicas.add(replica);
     replica.slots().follow(replicaLifecycle.map());
+    replica.settings(settings);
     laneTicker.added(replica);
   }
 
@@ -299,6 +305,7 @@ public final class Lane implements ReplicaHost {
   }
 
   private void onMapChanged(LaneMessage.MapChanged changed) {
+    settings = changed.map().settings().ofGroups();
     parts.links().follow(changed.map());
     replicaLifecycle.follow(changed.map(), changed.mayHost());
     laneTicker.mapChanged(changed.map(), parts.clock().monotonicNanos());
@@ -306,7 +313,7 @@ public final class Lane implements ReplicaHost {
       Replica replica = replicas.at(i);
       announce(replica, replica.softState()); // the map tells which node a leader is on
       replica.slots().follow(changed.map());
-      if (replica.slots().isBusy()) {
+      if (replica.settings(settings) || replica.slots().isBusy()) {
         prepare(replica);
       }
     }

@@ -17,6 +17,7 @@ final class LaneMemory {
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
   private int clusterVersion;
+  private long settingsRevision;
   private Eviction eviction = Eviction.NONE;
   private boolean full;
 
@@ -31,6 +32,11 @@ final class LaneMemory {
 
   void mapChanged(ClusterMap map) {
     clusterVersion = map.version();
+    if (map.settings().revision() != settingsRevision) {
+      settingsRevision = map.settings().revision();
+      limit.configure(map.settings());
+      tick(); // the very next write is under the new bound
+    }
   }
 
   void tick() {

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.node.replica.Eviction;
 import java.util.Map;
@@ -10,33 +11,57 @@ import java.util.concurrent.ConcurrentHashMap;
  * lane reports its own at every tick.
  */
 public final class MemoryLimit {
-  private final long max;
-  private final EvictionPolicy policy;
-  private final int samples;
+  private static final int SAMPLES_MAX = 64;
+
+  private record Terms(long max, EvictionPolicy policy, int samples) {}
+
+  /** What the node was started with. */
+  private final Terms own;
+
+  private volatile Terms terms;
   private final Map<Object, Long> used = new ConcurrentHashMap<>();
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
   public MemoryLimit(long max, EvictionPolicy policy, int samples) {
-    this.max = max;
-    this.policy = policy;
-    this.samples = samples;
+    this.own = new Terms(max, policy, samples);
+    this.terms = own;
+  }
+
+  /**
+   * Follows {@code CONFIG SET}. It can only lower the node's own bound, which is what fits the
+   * machine.
+   */
+  void configure(ClusterSettings settings) {
+    long max = settings.number("maxmemory");
+    terms =
+        new Terms(
+            max == 0 || own.max > 0 && own.max < max ? own.max : max,
+            settings.find("maxmemory-policy").map(EvictionPolicy::of).orElse(own.policy),
+            Math.min(
+                SAMPLES_MAX,
+                settings.find("maxmemory-samples").map(Integer::valueOf).orElse(own.samples)));
   }
 
   /** In bytes; 0 for none. */
   public long max() {
-    return max;
+    return terms.max;
+  }
+
+  /** Bytes of data above which writes are refused; 0: never, since all keys may be evicted. */
+  public long refusedAbove() {
+    return policy().evicts() && !policy().sparesLasting() ? 0 : max();
   }
 
   /** What is evicted above the bound. */
   EvictionPolicy policy() {
-    return policy;
+    return terms.policy;
   }
 
   /** What is to go so that a part of the data is gone. */
   Eviction eviction(double part) {
-    return new Eviction(policy, part, samples);
+    return new Eviction(terms.policy, part, terms.samples);
   }
 
   /**
@@ -51,11 +76,13 @@ public final class MemoryLimit {
 
   /** Whether the data takes more than the bound and this part of it. */
   boolean isOver(double part) {
-    return max > 0 && usedBytes() > max + (long) (part * max);
+    long max = max();
+    return max > 0 && usedBytes() - max > (long) (part * max);
   }
 
   /** Which part of the data is too much, without copies for snapshots; 0: none. */
   double excess() {
+    long max = max();
     long bytes = usedBytes();
     long tooMuch = bytes - sum(held) - max;
     return max > 0 && tooMuch > 0 ? (double) tooMuch / bytes : 0;

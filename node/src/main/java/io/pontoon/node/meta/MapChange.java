@@ -8,6 +8,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.raft.config.GroupConfig;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Something that is asked of the map. Each says what it found as well as what it wants, so that one
@@ -108,6 +109,14 @@ public sealed interface MapChange {
   /** All members of the cluster know this {@link ClusterVersion}; it never falls. */
   record Upgraded(int version) implements MapChange {}
 
+  /** Options get these values, unless any of them was set after the revision that was found. */
+  record Configured(long found, SortedMap<String, String> values) implements MapChange {
+    /** Whether the change has been made, or another one that it must not undo. */
+    public boolean isOver(ClusterMap map) {
+      return map.settings().hasChanged(values.keySet(), found);
+    }
+  }
+
   /** The map after this change and, if anything has changed, an epoch later; else the same. */
   static ClusterMap apply(ClusterMap map, MapChange change) {
     return switch (change) {
@@ -130,6 +139,8 @@ public sealed interface MapChange {
       case Depart depart -> SlotChanges.depart(map, depart);
       case Arrived arrived -> SlotChanges.arrived(map, arrived.move);
       case Upgraded(int version) -> version > map.version() ? map.upgraded(version) : map;
+      case Configured set ->
+          set.isOver(map) ? map : map.configured(map.settings().with(set.values));
       case Rebalance(boolean on) -> on == map.ring().rebalancing() ? map : map.rebalancing(on);
     };
   }

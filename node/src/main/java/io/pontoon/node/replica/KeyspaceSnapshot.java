@@ -17,12 +17,12 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   private static final byte HEAD_END = 2;
   static final byte KEYS = 3;
 
-  private static final byte VERSION = 1;
-
-  /** With one part more: transactions over several groups. */
-  private static final byte VERSION_TRANSACTIONS = 2;
-
+  /** Version 1 has so many parts, and each later version one more. */
   private static final int PARTS_OF_FIRST = 3;
+
+  /** Version 2 adds transactions over several groups, 3 the cluster's settings. */
+  private static final int VERSION_MAX = 3;
+
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;
 
@@ -43,13 +43,25 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
     for (byte[] part : parts) {
       length = Math.addExact(length, 4 + part.length);
     }
-    byte version = parts.size() == PARTS_OF_FIRST ? VERSION : VERSION_TRANSACTIONS;
+    byte version = (byte) (1 + parts.size() - PARTS_OF_FIRST);
     ByteBuffer whole = ByteBuffer.allocate(length).put(version).putLong(stamp);
     for (byte[] part : parts) {
       whole.putInt(part.length).put(part);
     }
     this.head = whole.put(sessions).array();
     this.cursor = cursor;
+  }
+
+  /**
+   * The parts without empty ones at the end: a state that uses nothing new has the snapshot and the
+   * checksum that earlier builds know.
+   */
+  static List<byte[]> parts(byte[]... all) {
+    int count = all.length;
+    while (count > PARTS_OF_FIRST && all[count - 1].length == 0) {
+      count--;
+    }
+    return List.of(all).subList(0, count);
   }
 
   @Override
@@ -100,7 +112,7 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
           head = Arrays.copyOf(head, had + block.length - 1);
           System.arraycopy(block, 1, head, had, block.length - 1);
           complete = block[0] == HEAD_END;
-          if (complete && head[0] != VERSION && head[0] != VERSION_TRANSACTIONS) {
+          if (complete && (head[0] < 1 || head[0] > VERSION_MAX)) {
             throw new IllegalArgumentException("a snapshot of a version this build does not know");
           }
           return complete;
@@ -121,13 +133,11 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
       return ByteBuffer.wrap(head).getLong(1);
     }
 
-    /** Whether there is a part that tells of transactions. */
-    boolean hasTransactions() {
-      return head[0] == VERSION_TRANSACTIONS;
-    }
-
-    /** The part of this number, encoded; in their order. */
+    /** The part of this number, encoded; in their order. No bytes when this version lacks it. */
     byte[] part(int number) {
+      if (number >= PARTS_OF_FIRST + head[0] - 1) {
+        return new byte[0];
+      }
       int at = PARTS_AT;
       for (int i = 0; i < number; i++) {
         at += 4 + ByteBuffer.wrap(head).getInt(at);

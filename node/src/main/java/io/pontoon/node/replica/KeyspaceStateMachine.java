@@ -1,6 +1,8 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -16,6 +18,7 @@ import io.pontoon.node.command.BatchOutcomes;
 import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.LockedKeys;
@@ -69,6 +72,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final Keyspace keyspace;
   private final Sessions sessions;
   private final Limits limits;
+  private final GroupSettings settings;
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private final Replies replies = new Replies();
   private final ExpirySweep sweep;
@@ -142,6 +146,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.commands = commands;
     this.keyspace = keyspace;
     this.limits = limits;
+    this.settings = new GroupSettings(keyspace);
     this.sessionMax = sessionMax;
     this.sessionExpiryMillis = sessionExpiryMillis;
     this.sessions = new Sessions(sessionMax, sessionExpiryMillis);
@@ -156,6 +161,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     reply = new RespWriter(REPLY_BYTES);
     execution = new Execution(keyspace, reply, limits, watches, blocked, transactions);
     execution.outcomes(outcomes);
+    execution.settings(settings);
   }
 
   public Keyspace keyspace() {
@@ -252,6 +258,9 @@ public final class KeyspaceStateMachine implements StateMachine {
           LateReplies.apply(reader.content(), blocked, stamp);
           wake(mix(reader.seed() + section));
         }
+        case LogPayload.SETTINGS ->
+            settings.change(
+                MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
         case LogPayload.TRANSACTION -> end(reader.content(), mix(reader.seed() + section));
         default ->
             throw new IllegalStateException(
@@ -666,10 +675,17 @@ public final class KeyspaceStateMachine implements StateMachine {
    * @param replies whether late replies are included that may differ between replicas
    */
   private List<byte[]> parts(boolean replies) {
-    byte[] slotTable = slots.table().write();
-    return transactions.isEmpty()
-        ? List.of(slotTable, watches.write(), blocked.write(replies))
-        : List.of(slotTable, watches.write(), blocked.write(replies), transactions.write());
+    return KeyspaceSnapshot.parts(
+        slots.table().write(),
+        watches.write(),
+        blocked.write(replies),
+        transactions.isEmpty() ? new byte[0] : transactions.write(),
+        settings.write());
+  }
+
+  @Override
+  public boolean lacks(ClusterSettings ofGroups) {
+    return settings.revision() < ofGroups.revision();
   }
 
   @Override
@@ -711,11 +727,13 @@ public final class KeyspaceStateMachine implements StateMachine {
       slots.table().read(ByteBuffer.wrap(loader.part(0)));
       watches.read(loader.part(1));
       blocked.read(loader.part(2));
-      if (loader.hasTransactions()) {
-        transactions.read(loader.part(3));
+      byte[] parts = loader.part(3);
+      if (parts.length > 0) {
+        transactions.read(parts);
       } else {
         transactions.clear();
       }
+      settings.read(loader.part(4));
       sessions.read(loader.sessions());
     }
   }

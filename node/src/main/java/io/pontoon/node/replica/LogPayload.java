@@ -1,6 +1,8 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.ClusterSettings;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -23,6 +25,7 @@ import java.util.Arrays;
  *   section ROUTERS: 7 | length 4 | router loops that the leader cannot reach any more or can again, each id 8 | 1: cannot
  *   section EVICTION: 8 | as SWEEP: keys to remove whether they expire or not
  *   section TRANSACTION: 9 | length 4 | TransactionEnd
+ *   section SETTINGS: 10 | length 4 | ClusterSettings
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -40,6 +43,7 @@ final class LogPayload {
   static final byte ROUTERS = 7;
   static final byte EVICTION = 8;
   static final byte TRANSACTION = 9;
+  static final byte SETTINGS = 10;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -156,6 +160,10 @@ final class LogPayload {
     /** Adds an encoded {@link TransactionEnd}. */
     void addTransaction(byte[] end) {
       addBytes(TRANSACTION, end);
+    }
+
+    void addSettings(ClusterSettings settings) {
+      addBytes(SETTINGS, MessageCodec.encode(settings));
     }
 
     private void addBytes(byte kind, byte[] bytes) {
@@ -294,7 +302,7 @@ final class LogPayload {
           start = at + 9;
           end = start + (int) INT.get(payload, at + 5);
         }
-        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION -> {
+        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);
         }

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -26,6 +27,8 @@ final class Proposals {
    */
   private static final long BEFORE_MILLIS = 100;
 
+  private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
   private final LogPayload.Builder builder = new LogPayload.Builder();
   private BatchOrigin[] origins = new BatchOrigin[16];
 
@@ -39,7 +42,10 @@ final class Proposals {
   private long after;
 
   /** When what must come before commands was last proposed, ms of the log's time. */
-  private long before = Long.MIN_VALUE / 2;
+  private long before = LONG_AGO;
+
+  /** The groups' part of the settings in the newest map. */
+  private ClusterSettings settings = ClusterSettings.DEFAULTS;
 
   private final ArrayDeque<UnderWay> underWay = new ArrayDeque<>();
   private final Replica replica;
@@ -203,16 +209,34 @@ final class Proposals {
     return underWay.size() < config.underWayMax() && readsBefore.settled(after);
   }
 
+  /** Takes the groups' part of a map's settings. */
+  void settings(ClusterSettings ofGroups) {
+    if (ofGroups.revision() > settings.revision()) {
+      settings = ofGroups;
+      before = LONG_AGO;
+    }
+  }
+
+  /** Whether this replica leads and knows settings that its group has not applied. */
+  boolean hasSettings() {
+    return replica.leads() && replica.machine().lacks(settings);
+  }
+
   /** Whether there is anything to propose. */
   boolean isDue() {
     return !isEmpty()
         || replica.leads()
             && replica.stampNow() - before >= BEFORE_MILLIS
-            && replica.machine().hasBeforeCommands(replica.stampNow());
+            && (hasSettings() || replica.machine().hasBeforeCommands(replica.stampNow()));
   }
 
   /** Proposes the gathered commands as one entry, or replies why not. */
   void propose() {
+    if (hasSettings()) {
+      before = replica.stampNow();
+      reads.addSettings(settings);
+      readers.add(null);
+    }
     if (replica.leads() && replica.machine().hasBeforeCommands(replica.stampNow())) {
       before = replica.stampNow();
       replica.machine().beforeCommands(before, reads);

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.GroupInfo;
@@ -102,6 +103,15 @@ public final class Replica {
   /** The cluster map has changed, and with it perhaps the replicas' nodes. */
   public void info(GroupInfo changed) {
     info = changed;
+  }
+
+  /**
+   * Takes the groups' part of the map's settings, which a leader proposes before any further
+   * command. Returns whether there is work.
+   */
+  public boolean settings(ClusterSettings ofGroups) {
+    proposals.settings(ofGroups);
+    return proposals.hasSettings();
   }
 
   /** One line for people and metrics. */
@@ -266,6 +276,7 @@ public final class Replica {
     machine.evict(leads() ? host.eviction() : Eviction.NONE);
     boolean due = !raft.isAsleep() || snapshots.areDue() || machine.isDue(stamp);
     due |= leads() && (checksums.isDue(stamp) || slots.isBusy() || transactions.isBusy());
+    due |= proposals.hasSettings();
     if (due) {
       raft.step(now, new Input.Tick());
       housekeeping();

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.store.Digest;
@@ -86,6 +87,11 @@ public interface StateMachine {
    * entry.
    */
   void housekeeping(long now, LogPayload.Builder next);
+
+  /** Whether these settings are newer than the state's, and a leader is to propose them. Cheap. */
+  default boolean lacks(ClusterSettings ofGroups) {
+    return false;
+  }
 
   /** Whether {@link #beforeCommands} has anything to add. Cheap. */
   default boolean hasBeforeCommands(long now) {

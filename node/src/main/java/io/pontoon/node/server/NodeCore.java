@@ -129,7 +129,7 @@ public final class NodeCore {
     seeds = new Seeds(config, membership.network(), maps, hello(), nodeIdentity);
     NodeMeters.gauges(metrics, lanes, wal);
     NodeMeters.gauges(metrics, nodeIdentity);
-    NodeMeters.gauges(metrics, ports.disk(), NodeSettings.refusedAbove(config));
+    NodeMeters.gauges(metrics, ports.disk());
     NodeMeters.gauges(metrics, maps::map);
     GroupMeters.gauges(metrics, lanes, config.get(NodeConfig.METRICS_GROUPS_MAX));
   }
@@ -306,6 +306,7 @@ public final class NodeCore {
             config.get(NodeConfig.MEMORY_MAX),
             config.get(NodeConfig.MEMORY_POLICY),
             config.get(NodeConfig.MEMORY_SAMPLES));
+    metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {

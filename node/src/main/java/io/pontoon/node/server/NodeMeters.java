@@ -79,10 +79,9 @@ final class NodeMeters {
   }
 
   /** What the node's machine has for it. */
-  static void gauges(Metrics metrics, Disk disk, long refusedAbove) {
+  static void gauges(Metrics metrics, Disk disk) {
     metrics.gauge(MetricName.DISK_FREE, disk::freeBytes);
     metrics.gauge(MetricName.DISK_SIZE, disk::totalBytes);
-    metrics.gauge(MetricName.MEMORY_LIMIT, () -> refusedAbove);
   }
 
   /** What the cluster map wants, and what is not so yet. */

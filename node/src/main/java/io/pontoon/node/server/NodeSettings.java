@@ -1,6 +1,5 @@
 package io.pontoon.node.server;
 
-import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
@@ -55,12 +54,6 @@ final class NodeSettings {
             config.get(NodeConfig.RING_VIRTUAL_NODES));
     int version = config.get(NodeConfig.CLUSTER_VERSION);
     return version == 0 || version >= newest.version() ? newest : newest.founded(version);
-  }
-
-  /** Bytes of data above which writes are refused; 0: never, since all keys may be evicted. */
-  static long refusedAbove(NodeConfig config) {
-    EvictionPolicy policy = config.get(NodeConfig.MEMORY_POLICY);
-    return policy.evicts() && !policy.sparesLasting() ? 0 : config.get(NodeConfig.MEMORY_MAX);
   }
 
   static PlacementLimits placement(NodeConfig config) {

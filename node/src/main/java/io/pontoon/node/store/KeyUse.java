@@ -16,7 +16,7 @@ final class KeyUse {
   private static final int RARER = 10;
   private static final int MINUTES = 0xffff;
 
-  private final boolean counts;
+  private boolean counts;
   private int seconds;
   private long chance;
 
@@ -27,6 +27,11 @@ final class KeyUse {
 
   boolean counts() {
     return counts;
+  }
+
+  /** As in Redis, the bits of an entry are misread from here on until it is used again. */
+  void counts(boolean often) {
+    counts = often;
   }
 
   void clock(long now) {

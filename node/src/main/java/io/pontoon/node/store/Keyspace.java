@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import java.util.function.IntPredicate;
@@ -109,6 +110,11 @@ public final class Keyspace implements AutoCloseable {
   /** An empty one that places its keys alike. */
   public Keyspace fresh() {
     return new Keyspace(seed, use.counts());
+  }
+
+  /** Goes by these settings from now on. */
+  public void configure(ClusterSettings settings) {
+    settings.find("maxmemory-policy").ifPresent(policy -> use.counts(policy.endsWith("-lfu")));
   }
 
   private void beginEmpty() {

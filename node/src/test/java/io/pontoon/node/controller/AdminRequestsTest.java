@@ -223,6 +223,7 @@ class AdminRequestsTest {
         now.moves(),
         now.slotsEpoch(),
         now.nextGroup(),
-        ClusterVersion.FIRST);
+        ClusterVersion.FIRST,
+        now.settings());
   }
 }

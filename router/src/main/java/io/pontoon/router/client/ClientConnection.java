@@ -9,8 +9,10 @@ import io.pontoon.common.net.Transport;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCaller;
+import io.pontoon.router.command.Submitter;
 import io.pontoon.router.read.Consistency;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -346,6 +348,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   @Override
   public void block(long millis, Runnable then) {
     blocked.during(millis, then);
+  }
+
+  @Override
+  public void alone(ReplySink sink, Consumer<ReplySink> command) {
+    afterAll((PendingReply) sink, () -> command.accept(blocked.until(sink)));
+  }
+
+  @Override
+  public Submitter leaders() {
+    return session(Consistency.STRONG);
   }
 
   @Override

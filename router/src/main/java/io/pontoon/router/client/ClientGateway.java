@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
@@ -85,6 +86,11 @@ public final class ClientGateway {
     clients.backupFiles(files);
   }
 
+  /** The newest settings that any loop has found in a map. Any thread. */
+  public ClusterSettings settings() {
+    return clients.settings();
+  }
+
   public int clients() {
     return clients.count();
   }
@@ -152,7 +158,12 @@ public final class ClientGateway {
                             ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
                             : null,
                         randomness));
-                clusterClient.start(bootstrap, () -> onMap.accept(clusterClient));
+                clusterClient.start(
+                    bootstrap,
+                    () -> {
+                      clients.configure(clusterClient.table().map().settings());
+                      onMap.accept(clusterClient);
+                    });
               });
     }
   }

@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.netty.util.NetUtil;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.HostPort;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -9,10 +10,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** The clients of all loops: their number, ids, unread replies and descriptions. Any thread. */
 final class Clients {
+  private final AtomicReference<ClusterSettings> settings =
+      new AtomicReference<>(ClusterSettings.DEFAULTS);
   private final AtomicLong ids = new AtomicLong();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong unsentBytes = new AtomicLong();
@@ -138,5 +142,14 @@ final class Clients {
     return address instanceof InetSocketAddress inet
         ? new HostPort(NetUtil.toAddressString(inet.getAddress()), inet.getPort()).toString()
         : String.valueOf(address);
+  }
+
+  ClusterSettings settings() {
+    return settings.get();
+  }
+
+  /** A loop has a new map; another loop may have had a newer one. */
+  void configure(ClusterSettings found) {
+    settings.updateAndGet(known -> found.revision() > known.revision() ? found : known);
   }
 }

@@ -4,7 +4,6 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
@@ -93,7 +92,7 @@ public final class AdminCommands {
                 to.simple("RESET");
               });
       case "config|get" -> Writing.handler((args, client, to) -> config.get(args, to));
-      case "config|set" -> Writing.handler((args, client, to) -> config.set(args, to));
+      case "config|set" -> config::set;
       case "info" -> this::info;
       case "debug" -> AdminCommands::debug;
       case "memory|stats" -> memory(MemoryReport::stats);
@@ -125,8 +124,7 @@ public final class AdminCommands {
           .askStatus(
               cluster -> {
                 RespWriter own = new RespWriter(1024).protocol(resp3);
-                reply.accept(
-                    new MemoryReport(cluster, facts.config().get(RouterConfig.MEMORY_POLICY)), own);
+                reply.accept(new MemoryReport(cluster, facts.evictionPolicy()), own);
                 sink.onReply(own.array(), 0, own.length());
               });
       return false;

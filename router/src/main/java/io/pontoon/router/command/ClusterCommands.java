@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
  * nodes, and those that change the cluster go to the leader of the meta group.
  */
 final class ClusterCommands {
-  private static final String NO_MAP =
+  static final String NO_MAP =
       "CLUSTERDOWN The cluster is down: no node has told its map yet; not executed";
 
   private final NodesReply nodes;

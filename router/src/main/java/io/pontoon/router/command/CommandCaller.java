@@ -1,6 +1,7 @@
 package io.pontoon.router.command;
 
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReplySink;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +25,17 @@ public interface CommandCaller {
    * many of them expire: two numbers for each. Null when a group did not reply.
    */
   void keyspace(Consumer<long[]> then);
+
+  /**
+   * Runs a command when all before it have their replies, and none behind it until it has its own.
+   *
+   * @param sink the one that the command's handler was given
+   * @param command gets the sink for its reply
+   */
+  void alone(ReplySink sink, Consumer<ReplySink> command);
+
+  /** Sends commands to the leaders of groups, whatever level the client has chosen. */
+  Submitter leaders();
 
   /** The links to nodes and groups. */
   ClusterClient clusterClient();

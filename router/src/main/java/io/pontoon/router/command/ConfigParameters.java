@@ -1,114 +1,159 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
-import java.util.function.Supplier;
+import java.util.TreeSet;
 
 /**
- * {@code CONFIG GET}, {@code SET} and {@code RESETSTAT}: Redis's names for this router's settings.
- * Settings without effect cannot be set.
+ * {@code CONFIG GET} and {@code CONFIG SET}: every {@link ConfigOption}, of this router or of the
+ * whole cluster.
  */
 final class ConfigParameters {
-  /** A parameter that can be set while the router runs. */
-  private record Live(int min, int max, IntConsumer setter) {}
+  private static final String TOO_NEW =
+      "settings of the whole cluster are new, and some of its members may not know them: upgrade"
+          + " all, then UPGRADE FINISH";
 
-  private final Map<String, Supplier<String>> values = new TreeMap<>();
-
-  private final Map<String, Live> live;
+  private final RouterFacts facts;
 
   ConfigParameters(RouterFacts facts) {
-    live =
-        Map.of(
-            "maxclients", new Live(1, 1_000_000, facts.setMaxClients()),
-            "timeout", new Live(0, Integer.MAX_VALUE, facts.setSilenceMax()));
+    this.facts = facts;
+  }
+
+  private String value(ConfigOption option) {
+    return facts.settings().get().find(option.name()).orElseGet(() -> ownValue(option).toString());
+  }
+
+  /** What holds here as long as the cluster's settings say nothing. */
+  private Object ownValue(ConfigOption option) {
     RouterConfig config = facts.config();
-    values.put("appendfsync", () -> "always");
-    values.put("appendonly", () -> "yes");
-    values.put("bind", () -> config.get(RouterConfig.BIND));
-    values.put(
-        "client-query-buffer-limit",
-        () -> config.get(RouterConfig.CLIENT_QUERY_BUFFER_LIMIT).toString());
-    values.put("cluster-enabled", () -> facts.isNodePort() ? "yes" : "no");
-    values.put("databases", () -> Integer.toString(Database.COUNT));
-    values.put("maxclients", () -> Integer.toString(facts.maxClients().getAsInt()));
-    values.put("maxmemory", () -> "0");
-    values.put("maxmemory-clients", () -> config.get(RouterConfig.MAXMEMORY_CLIENTS).toString());
-    values.put("maxmemory-policy", () -> config.get(RouterConfig.MEMORY_POLICY).word());
-    values.put("port", () -> Integer.toString(facts.port().getAsInt()));
-    values.put("proto-max-bulk-len", () -> config.get(RouterConfig.PROTO_MAX_BULK_LEN).toString());
-    values.put("requirepass", () -> "");
-    values.put("save", () -> "");
-    values.put("timeout", () -> Integer.toString(facts.silenceMax().getAsInt()));
+    return switch (option.name()) {
+      case "bind" -> config.get(RouterConfig.BIND);
+      case "client-query-buffer-limit" -> config.get(RouterConfig.CLIENT_QUERY_BUFFER_LIMIT);
+      case "cluster-enabled" -> facts.isNodePort() ? "yes" : "no";
+      case "maxclients" -> facts.maxClients().getAsInt();
+      case "maxmemory-clients" -> config.get(RouterConfig.MAXMEMORY_CLIENTS);
+      case "maxmemory-policy" -> facts.evictionPolicy().word();
+      case "port" -> facts.port().getAsInt();
+      case "proto-max-bulk-len" -> config.get(RouterConfig.PROTO_MAX_BULK_LEN);
+      case "timeout" -> facts.silenceMax().getAsInt();
+      default -> option.defaultValue();
+    };
   }
 
   void get(Args args, RespWriter to) {
-    List<String> found = new ArrayList<>();
-    for (String name : values.keySet()) {
-      byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
-      for (int i = 1; i < args.count(); i++) {
+    Set<String> found = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    for (int i = 1; i < args.count(); i++) {
+      if (ConfigOption.find(args.text(i)) != null) {
+        found.add(args.text(i)); // as the client spells it
+        continue;
+      }
+      for (String name : ConfigOption.all().keySet()) {
+        byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
         if (Glob.matchesIgnoringCase(
             args.array(), args.offset(i), args.length(i), bytes, 0, bytes.length)) {
           found.add(name);
-          break;
         }
       }
     }
     to.map(found.size());
     for (String name : found) {
       to.bulk(name);
-      to.bulk(values.get(name).get());
+      to.bulk(value(ConfigOption.find(name)));
     }
   }
 
-  void set(Args args, RespWriter to) {
-    if (args.count() % 2 == 0) {
-      to.error("ERR wrong number of arguments for 'config|set' command");
-      return;
+  /** Sets all of the options or none; an {@link AdminCommands.Handler}. */
+  boolean set(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    RouteTable routes = caller.clusterClient().table();
+    SortedMap<String, String> shared = new TreeMap<>();
+    String error = args.count() % 2 == 0 ? "ERR syntax error" : read(args, shared);
+    Map<String, String> own = Map.copyOf(shared);
+    shared.keySet().removeIf(name -> !ConfigOption.find(name).scope().isOfCluster());
+    if (error == null && (routes == null || routes.map().version() < ClusterVersion.SETTINGS)) {
+      shared
+          .entrySet()
+          .removeIf(set -> set.getValue().equals(value(ConfigOption.find(set.getKey()))));
+      if (!shared.isEmpty()) {
+        error = routes == null ? ClusterCommands.NO_MAP : failed(shared.firstKey(), TOO_NEW);
+      }
     }
-    Map<String, Integer> numbers = new TreeMap<>();
+    if (error != null) {
+      to.error(error);
+    } else if (shared.isEmpty()) {
+      setOwn(own);
+      to.ok();
+    } else {
+      caller.alone(
+          sink,
+          reply ->
+              new SettingsChange(shared, caller.leaders(), facts, () -> setOwn(own), reply)
+                  .request());
+      return false;
+    }
+    return true;
+  }
+
+  private void setOwn(Map<String, String> values) {
+    if (values.containsKey("maxclients")) {
+      facts.setMaxClients().accept(Integer.parseInt(values.get("maxclients")));
+    }
+    if (values.containsKey("timeout")) {
+      facts.setSilenceMax().accept(Integer.parseInt(values.get("timeout")));
+    }
+  }
+
+  /**
+   * Adds the normalized values; returns the error, or null. Names are checked first, as by Redis.
+   */
+  private String read(Args args, Map<String, String> values) {
+    Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (int i = 1; i < args.count(); i += 2) {
-      String name = args.text(i).toLowerCase(Locale.ROOT);
-      String value = args.text(i + 1);
-      Supplier<String> current = values.get(name);
-      if (current == null) {
-        to.error("ERR Unknown option or number of arguments for CONFIG SET - '" + name + "'");
-        return;
+      ConfigOption option = ConfigOption.find(args.text(i));
+      if (option == null) {
+        return "ERR Unknown option or number of arguments for CONFIG SET - '" + args.text(i) + "'";
       }
-      Live parameter = live.get(name);
-      String wrong =
-          parameter != null
-              ? wrong(value, parameter)
-              : current.get().equals(value) ? null : "can't set immutable config";
-      if (wrong != null) {
-        to.error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + wrong);
-        return;
-      }
-      if (parameter != null) {
-        numbers.put(name, Integer.parseInt(value));
+      String refusal =
+          named.add(args.text(i)) ? refusal(option, args.text(i + 1)) : "duplicate parameter";
+      if (refusal != null) {
+        return failed(args.text(i), refusal);
       }
     }
-    numbers.forEach((name, value) -> live.get(name).setter.accept(value));
-    to.ok();
+    for (int i = 1; i < args.count(); i += 2) {
+      ConfigOption option = ConfigOption.find(args.text(i));
+      try {
+        values.put(option.name(), option.normalize(args.text(i + 1), value(option)));
+      } catch (IllegalArgumentException wrong) {
+        return failed(args.text(i).toLowerCase(Locale.ROOT), wrong.getMessage());
+      }
+    }
+    return null;
   }
 
-  /** Null when nothing is. */
-  private static String wrong(String value, Live parameter) {
-    if (!value.matches("-?[0-9]{1,18}")) {
-      return "argument couldn't be parsed into an integer";
-    }
-    long number = Long.parseLong(value);
-    return number >= parameter.min && number <= parameter.max
-        ? null
-        : "argument must be between " + parameter.min + " and " + parameter.max + " inclusive";
+  private String refusal(ConfigOption option, String wanted) {
+    return switch (option.scope()) {
+      case GROUPS, ROUTERS, ROUTER, NONE -> null;
+      case SECURITY ->
+          wanted.equalsIgnoreCase(value(option))
+              ? null
+              : "there are no passwords, users or TLS here: it would protect nothing";
+      case PROTECTED -> "can't set protected config";
+      case IMMUTABLE -> "can't set immutable config";
+    };
+  }
+
+  private static String failed(String name, String why) {
+    return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why;
   }
 }

@@ -174,7 +174,7 @@ final class InfoReply {
   }
 
   private EvictionPolicy policy() {
-    return facts.config().get(RouterConfig.MEMORY_POLICY);
+    return facts.evictionPolicy();
   }
 
   private void memory(StringBuilder to, MemoryReport report) {

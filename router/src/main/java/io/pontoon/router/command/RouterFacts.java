@@ -1,6 +1,8 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.Metrics;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
  * @param cluster lines of INFO's cluster section besides {@code cluster_enabled}
  * @param liveness health of the nodes, given their status
  * @param metrics this router's metrics
+ * @param settings the newest that any loop has found in a map
  */
 public record RouterFacts(
     CommandTable table,
@@ -46,7 +49,8 @@ public record RouterFacts(
     IntConsumer setSilenceMax,
     Supplier<String> cluster,
     Function<ClusterStatus, NodeHealth> liveness,
-    Metrics metrics) {
+    Metrics metrics,
+    Supplier<ClusterSettings> settings) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
   public static final String REDIS_VERSION = "7.2.4";
 
@@ -71,7 +75,8 @@ public record RouterFacts(
             setSilenceMax,
             cluster,
             liveness,
-            metrics);
+            metrics,
+            settings);
   }
 
   /**
@@ -79,5 +84,14 @@ public record RouterFacts(
    */
   public boolean isNodePort() {
     return node != 0;
+  }
+
+  /** Which keys the nodes evict. */
+  EvictionPolicy evictionPolicy() {
+    return settings
+        .get()
+        .find("maxmemory-policy")
+        .map(EvictionPolicy::of)
+        .orElse(config.get(RouterConfig.MEMORY_POLICY));
   }
 }

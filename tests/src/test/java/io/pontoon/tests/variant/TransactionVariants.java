@@ -117,7 +117,7 @@ final class TransactionVariants {
           Variant.of(
                   "locks are left out of the snapshot",
                   NODE + "replica/KeyspaceStateMachine.java",
-                  "transactions.read(loader.part(3));",
+                  "transactions.read(parts);",
                   "transactions.clear();",
                   50,
                   "^states differ:")

@@ -1,0 +1,93 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.Transactions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The cluster's settings as one group's log has brought them: a part of the replicated state, so
+ * that all replicas change over between the same two commands. A transaction that was prepared
+ * before a change is committed under the settings that it was tried with, since its client has had
+ * the replies.
+ *
+ * <p>Not thread-safe: owned by the lane of its group.
+ */
+public final class GroupSettings {
+  /** The settings of a part that was prepared before a change. */
+  private record Earlier(Transactions.Id part, ClusterSettings settings) {}
+
+  private record Encoded(ClusterSettings newest, List<Earlier> earlier) {}
+
+  private final Keyspace keyspace;
+  private final TreeMap<Transactions.Id, ClusterSettings> earlier = new TreeMap<>();
+  private ClusterSettings newest = ClusterSettings.DEFAULTS;
+  private ClusterSettings current = newest;
+
+  public GroupSettings(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  static void bind(Commands.Binder binder, CommandTable table) {
+    binder.bind(table.internal("settings_revision"), x -> x.reply.integer(x.settings().revision()));
+  }
+
+  /** What the command at hand goes by. The same object until they are others. */
+  public ClusterSettings current() {
+    return current;
+  }
+
+  /** Of the newest settings in the log. */
+  public long revision() {
+    return newest.revision();
+  }
+
+  /** Applies settings from the log, unless newer ones came before them. */
+  public void change(ClusterSettings next, Transactions transactions) {
+    if (next.revision() > newest.revision()) {
+      earlier.keySet().removeIf(id -> transactions.part(id) == null);
+      transactions.parts().forEach(part -> earlier.putIfAbsent(part.id(), newest));
+      newest = next;
+      useNewest();
+    }
+  }
+
+  /** Commands go by the settings under which this part began, until {@link #useNewest}. */
+  void useThoseOf(Transactions.Id part) {
+    use(earlier.getOrDefault(part, newest));
+  }
+
+  void useNewest() {
+    use(newest);
+  }
+
+  private void use(ClusterSettings settings) {
+    if (settings != current) {
+      current = settings;
+      keyspace.configure(settings);
+    }
+  }
+
+  /** For snapshots and checksums; no bytes as long as nothing was set. */
+  public byte[] write() {
+    List<Earlier> parts = new ArrayList<>();
+    earlier.forEach((id, settings) -> parts.add(new Earlier(id, settings)));
+    return revision() == 0 ? new byte[0] : MessageCodec.encode(new Encoded(newest, parts));
+  }
+
+  /** Takes over what {@link #write} has written. */
+  public void read(byte[] bytes) {
+    Encoded encoded =
+        bytes.length == 0
+            ? new Encoded(ClusterSettings.DEFAULTS, List.of())
+            : MessageCodec.decode(Encoded.class, bytes);
+    earlier.clear();
+    encoded.earlier.forEach(each -> earlier.put(each.part, each.settings));
+    newest = encoded.newest;
+    useNewest();
+  }
+}

@@ -1,5 +1,9 @@
 package io.pontoon.common.codec;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
 /**
  * Reads what a {@link ByteWriter} has written, in place. All methods throw IllegalArgumentException
  * when that ends too early.
@@ -34,6 +38,23 @@ public final class ByteReader {
     int length = Varint.readLength(array, at, end);
     at += Varint.size(length);
     return length;
+  }
+
+  /** A copy of what {@link ByteWriter#putSized} wrote. */
+  public byte[] nextSized() {
+    int from = skip(nextLength());
+    return Arrays.copyOfRange(array, from, at);
+  }
+
+  /** What {@link ByteWriter#putText} wrote. */
+  public String nextText() {
+    int length = nextLength();
+    return new String(array, skip(length), length, StandardCharsets.ISO_8859_1);
+  }
+
+  /** What {@link ByteWriter#putLong} wrote. */
+  public long nextLong() {
+    return ByteBuffer.wrap(array).getLong(skip(Long.BYTES));
   }
 
   /** Passes over so many bytes; returns where they begin in the array. */

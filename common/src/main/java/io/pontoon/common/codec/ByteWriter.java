@@ -1,5 +1,7 @@
 package io.pontoon.common.codec;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** An array of bytes that grows as it is written. Not thread-safe; used again after a clear. */
@@ -54,6 +56,17 @@ public final class ByteWriter {
     putVarint(count);
     int at = extend(count);
     System.arraycopy(from, offset, array, at, count);
+  }
+
+  /** As {@link #putSized}, each character as one byte (ISO 8859-1). */
+  public void putText(String text) {
+    putSized(text.getBytes(StandardCharsets.ISO_8859_1), 0, text.length());
+  }
+
+  /** Writes eight bytes, the highest first. */
+  public void putLong(long value) {
+    int at = extend(Long.BYTES);
+    ByteBuffer.wrap(array).putLong(at, value);
   }
 
   /** Drops what was written behind the first {@code shorter} bytes. */

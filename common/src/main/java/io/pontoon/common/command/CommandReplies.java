@@ -275,7 +275,7 @@ public final class CommandReplies {
     spec = spec == null ? null : spec.refine(inner);
     if (spec == null) {
       to.error("ERR Invalid command specified");
-    } else if (!spec.hasKeys()) {
+    } else if (!spec.hasKeys() || spec.hasShardChannels()) {
       to.error("ERR The command has no key arguments");
     } else if (!spec.accepts(inner.count())) {
       to.error("ERR Invalid number of arguments specified for command");

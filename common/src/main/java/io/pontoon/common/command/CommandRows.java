@@ -40,7 +40,17 @@ final class CommandRows {
   private static final Set<String> KEY_FIELDS =
       Set.of("first", "unknown", "keyword", "numkeys", "last", "step", "share", "flags", "note");
   private static final Set<String> KEY_FLAGS =
-      Set.of("RW", "RO", "OW", "RM", "access", "update", "insert", "delete", "variable_flags");
+      Set.of(
+          "RW",
+          "RO",
+          "OW",
+          "RM",
+          "access",
+          "update",
+          "insert",
+          "delete",
+          "variable_flags",
+          "not_key");
   private static final Set<String> ARGUMENT_FIELDS =
       Set.of("name", "type", "token", "since", "key", "flags", "arguments");
   private static final Set<String> ARGUMENT_FLAGS =

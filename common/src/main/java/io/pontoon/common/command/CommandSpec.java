@@ -195,6 +195,11 @@ public record CommandSpec(
     return !keySpecs.isEmpty();
   }
 
+  /** Whether what stands in the place of keys are shard channels, by which clients route. */
+  public boolean hasShardChannels() {
+    return has(Flag.PUBSUB) && route == Route.ROUTER && hasKeys();
+  }
+
   /** Whether the command concerns the keys of all groups, and names none (DBSIZE, SCAN). */
   public boolean isOfAllKeys() {
     return route == Route.EVERY_GROUP || name.equals("scan") || name.equals("randomkey");

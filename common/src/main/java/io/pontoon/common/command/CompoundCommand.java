@@ -233,7 +233,8 @@ public final class CompoundCommand {
    * @throws IllegalArgumentException when it is not
    */
   public void check(CommandSpec spec, Args args, Args scratch) {
-    if (spec == gather
+    if (spec.has(CommandSpec.Flag.PUBSUB)
+        || spec == gather
         || spec == compute
         || spec == await
         || carriesValues(spec)

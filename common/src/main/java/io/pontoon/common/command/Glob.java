@@ -1,5 +1,7 @@
 package io.pontoon.common.command;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * Redis's patterns ({@code ?}, {@code *}, {@code [a-z]}, {@code [^x]}, {@code \}) over bytes, as
  * {@code KEYS} documents them. A failed match goes back to the last star only, which is enough
@@ -8,6 +10,17 @@ package io.pontoon.common.command;
  */
 public final class Glob {
   private Glob() {}
+
+  /** For strings with one character for each byte (ISO 8859-1); this one copies both. */
+  public static boolean matches(String pattern, String text) {
+    return matches(
+        pattern.getBytes(StandardCharsets.ISO_8859_1),
+        0,
+        pattern.length(),
+        text.getBytes(StandardCharsets.ISO_8859_1),
+        0,
+        text.length());
+  }
 
   public static boolean matches(
       byte[] pattern, int patternAt, int patternLength, byte[] text, int textAt, int textLength) {

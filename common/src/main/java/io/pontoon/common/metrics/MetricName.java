@@ -393,6 +393,30 @@ public enum MetricName {
       Kind.COUNT,
       "group",
       "Commands that left for this group; groups above 256 count as 'other'"),
+  SUBSCRIPTIONS(
+      Of.ROUTER,
+      "pontoon_pubsub_subscriptions",
+      Kind.GAUGE,
+      "",
+      "Subscriptions of clients to channels and patterns"),
+  MESSAGES_DELIVERED(
+      Of.ROUTER,
+      "pontoon_pubsub_delivered_total",
+      Kind.COUNT,
+      "",
+      "Messages and keyspace events sent to subscribers"),
+  SLOW_SUBSCRIBERS(
+      Of.ROUTER,
+      "pontoon_pubsub_slow_clients_total",
+      Kind.COUNT,
+      "",
+      "Clients disconnected since they left too many messages unread"),
+  MAILBOXES_LOST(
+      Of.ROUTER,
+      "pontoon_pubsub_mailboxes_lost_total",
+      Kind.COUNT,
+      "",
+      "Times that a loop missed notices, and disconnected its subscribers and tracking clients"),
   BACKUP_SUCCESS(
       Of.ROUTER,
       "pontoon_backup_last_success_timestamp_seconds",

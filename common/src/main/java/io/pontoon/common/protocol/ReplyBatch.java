@@ -17,6 +17,9 @@ public final class ReplyBatch {
    */
   public static final long LATE = 0;
 
+  /** In place of a request's id: the bytes are a {@code NoticeBatch} from a mailbox. */
+  public static final long NOTICES = Long.MIN_VALUE;
+
   /** Bytes of an answer besides its replies. */
   public static final int HEADER = 4 + 8 + 1 + 4 + 8 + 4 + 4 + 1 + 4 + 4;
 

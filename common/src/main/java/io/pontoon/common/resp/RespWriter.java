@@ -143,6 +143,11 @@ public final class RespWriter {
     header(resp3 ? '%' : '*', resp3 ? pairs : pairs * 2L);
   }
 
+  /** Data that no command has asked for, to RESP2 an array. */
+  public void push(int elements) {
+    header(resp3 ? '>' : '*', elements);
+  }
+
   public void set(int elements) {
     header(resp3 ? '~' : '*', elements);
   }

@@ -28,6 +28,9 @@ public final class ClusterVersion {
   /** From here on keys of databases beside number 0 are understood. */
   public static final int DATABASES = 3;
 
+  /** From here on groups keep mailboxes for routers. */
+  public static final int MESSAGES = 5;
+
   /** From here on the log may name keys to evict. */
   public static final int EVICTION = 3;
 

@@ -49,6 +49,7 @@ public final class Commands {
     binder.bind("restore", RestoreCommand::run);
     SlotCommands.bind(binder);
     GroupSettings.bind(binder, table);
+    MessageCommands.bind(binder, table);
     GatherCommands.bind(binder, table, this);
     ValueCommands.bind(binder, table, this);
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);

@@ -4,6 +4,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Lists;
@@ -43,6 +44,9 @@ public final class Execution {
   final Watches watches;
   final BlockedCommands blocked;
   final Transactions transactions;
+
+  /** What subscribers and clients with caches will be told. */
+  EventBuffer events = new EventBuffer();
 
   /** The entry's stamp (or the leader's clock for a read), ms since 1970. */
   long now;
@@ -169,6 +173,11 @@ public final class Execution {
 
   GroupSettings settings() {
     return settings;
+}
+
+  /** Sets where events go; before the first command. */
+  public void events(EventBuffer buffer) {
+    events = buffer;
   }
 
   /** Sets who knows what became of batches. */
@@ -185,6 +194,7 @@ public final class Execution {
     if (nested == null) {
       nested = new Execution(keyspace, reply, limits, watches, blocked, transactions);
       nested.counts = counts;
+      nested.events = events;
       nested.fetched = fetched;
       nested.settings = settings;
     }

@@ -63,7 +63,7 @@ final class ReplyOutbox {
 
     @Override
     public void reply(BatchReply reply) {
-      if (reply.requestId() != ReplyBatch.LATE) {
+      if (reply.requestId() != ReplyBatch.LATE && reply.requestId() != ReplyBatch.NOTICES) {
         pending--;
       }
       if (!channel.isOpen()) {

@@ -19,6 +19,7 @@ public sealed interface SlotChange {
    * destination's.
    *
    * @param stamp the source's time: what had expired there must not come back to life here
+   * @param mailboxes see {@code Mailboxes.handOver}; empty in all pieces but the last
    */
   record Piece(
       int slot,
@@ -28,8 +29,22 @@ public sealed interface SlotChange {
       int number,
       boolean last,
       long stamp,
+      byte[] mailboxes,
       byte[] keys)
-      implements SlotChange {}
+      implements SlotChange {
+    /** One with keys alone. */
+    public Piece(
+        int slot,
+        int from,
+        long move,
+        long attempt,
+        int number,
+        boolean last,
+        long stamp,
+        byte[] keys) {
+      this(slot, from, move, attempt, number, last, stamp, new byte[0], keys);
+    }
+  }
 
   /** Some keys of a slot that has gone are removed. */
   record Clear(int slot, byte[] keys) implements SlotChange {}
@@ -38,24 +53,31 @@ public sealed interface SlotChange {
   byte GONE = 2;
   byte PIECE = 3;
   byte CLEAR = 4;
+  byte PIECE_WITH_MAILBOXES = 5;
 
   /** As bytes. */
   default byte[] encode() {
     return switch (this) {
       case Freeze f -> begin(FREEZE, f.slot, 12).putInt(f.to).putLong(f.move).array();
       case Gone g -> begin(GONE, g.slot, 16).putLong(g.move).putLong(g.epoch).array();
-      case Piece p ->
-          begin(PIECE, p.slot, 4 + 8 + 8 + 4 + 1 + 8 + p.keys.length)
-              .putInt(p.from)
-              .putLong(p.move)
-              .putLong(p.attempt)
-              .putInt(p.number)
-              .put((byte) (p.last ? 1 : 0))
-              .putLong(p.stamp)
-              .put(p.keys)
-              .array();
+      case Piece p -> encode(p);
       case Clear c -> begin(CLEAR, c.slot, c.keys.length).put(c.keys).array();
     };
+  }
+
+  private static byte[] encode(Piece p) {
+    int more = p.mailboxes.length == 0 ? 0 : 4 + p.mailboxes.length;
+    ByteBuffer out =
+        begin(
+            more == 0 ? PIECE : PIECE_WITH_MAILBOXES,
+            p.slot,
+            4 + 8 + 8 + 4 + 1 + 8 + more + p.keys.length);
+    out.putInt(p.from).putLong(p.move).putLong(p.attempt).putInt(p.number);
+    out.put((byte) (p.last ? 1 : 0)).putLong(p.stamp);
+    if (more > 0) {
+      out.putInt(p.mailboxes.length).put(p.mailboxes);
+    }
+    return out.put(p.keys).array();
   }
 
   private static ByteBuffer begin(byte kind, int slot, int bytes) {
@@ -76,7 +98,7 @@ public sealed interface SlotChange {
       return switch (kind) {
         case FREEZE -> new Freeze(slot, in.getInt(), in.getLong());
         case GONE -> new Gone(slot, in.getLong(), in.getLong());
-        case PIECE ->
+        case PIECE, PIECE_WITH_MAILBOXES ->
             new Piece(
                 slot,
                 in.getInt(),
@@ -85,6 +107,7 @@ public sealed interface SlotChange {
                 in.getInt(),
                 in.get() != 0,
                 in.getLong(),
+                kind == PIECE ? new byte[0] : sized(in),
                 rest(in));
         case CLEAR -> new Clear(slot, rest(in));
         default -> throw new IllegalArgumentException("a change of slots of unknown kind " + kind);
@@ -98,5 +121,15 @@ public sealed interface SlotChange {
     byte[] rest = new byte[in.remaining()];
     in.get(rest);
     return rest;
+  }
+
+  private static byte[] sized(ByteBuffer in) {
+    int length = in.getInt();
+    if (length < 0 || length > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
   }
 }

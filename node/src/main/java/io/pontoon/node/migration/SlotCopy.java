@@ -136,7 +136,15 @@ public final class SlotCopy implements KeyChangeListener {
     bytes += keys.length();
     boolean last = isFrozen() && allNamed && todo.isEmpty() && longKey == null && number > 0;
     return new SlotChange.Piece(
-        move.slot(), move.from(), move.id(), attempt, number, last, stamp, keys.take());
+        move.slot(),
+        move.from(),
+        move.id(),
+        attempt,
+        number,
+        last,
+        stamp,
+        last ? slots.mailboxes().handOver(move.slot()) : new byte[0],
+        keys.take());
   }
 
   /** Sees to it that there is a name to go on with; false when all have been sent. */

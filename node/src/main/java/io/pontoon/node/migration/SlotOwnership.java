@@ -75,6 +75,11 @@ public final class SlotOwnership {
     return states[slot] == HELD;
   }
 
+  /** The epoch of a map that knows every group to which a slot has gone, or is frozen to go. */
+  public long movesEpoch() {
+    return outgoing.values().stream().mapToLong(Outgoing::move).reduce(lastChange, Math::max);
+  }
+
   /** The slots that are frozen on their way out. Not to be changed. */
   public SortedMap<Integer, Outgoing> outgoing() {
     return outgoing;

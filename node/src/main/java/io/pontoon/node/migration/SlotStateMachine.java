@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
 
 /**
@@ -21,6 +22,7 @@ public final class SlotStateMachine {
   private final Keyspace keyspace;
   private final SlotOwnership table;
   private final boolean slotsAtFirst;
+  private final Mailboxes mailboxes = new Mailboxes();
   private final KeyCursor keys = new KeyCursor();
   private KeyChangeListener watch;
 
@@ -36,6 +38,11 @@ public final class SlotStateMachine {
 
   public Keyspace keyspace() {
     return keyspace;
+  }
+
+  /** Who listens to the slots' keys and channels; that moves with them. */
+  public Mailboxes mailboxes() {
+    return mailboxes;
   }
 
   /** Whether the group began with the slots that the first map gave it. */
@@ -87,17 +94,18 @@ public final class SlotStateMachine {
   }
 
   /** Carries out what the log says. Returns the time before which nothing here may be any more. */
-  public long apply(SlotChange change) {
+  public long apply(SlotChange change, long now) {
     switch (change) {
       case SlotChange.Freeze f ->
           table.freeze(new SlotOwnership.Outgoing(f.slot(), f.to(), f.move()));
       case SlotChange.Gone g -> {
         if (table.gone(g.slot(), g.move(), g.epoch())) {
           empty(g.slot());
+          mailboxes.slotGone(g.slot());
         }
       }
       case SlotChange.Piece p -> {
-        return piece(p);
+        return piece(p, now);
       }
       case SlotChange.Clear c -> {
         if (isLeftOver(c.slot())) {
@@ -126,7 +134,7 @@ public final class SlotStateMachine {
     keyspace.hide(slot, keyspace.slotEntries(slot) > 0);
   }
 
-  private long piece(SlotChange.Piece piece) {
+  private long piece(SlotChange.Piece piece, long now) {
     int slot = piece.slot();
     if (!table.piece(slot, piece.from(), piece.move(), piece.attempt(), piece.number())) {
       return Long.MIN_VALUE;
@@ -143,6 +151,7 @@ public final class SlotStateMachine {
     SlotKeyCodec.read(piece.keys(), slot, keyspace);
     if (piece.last()) {
       table.take(slot);
+      mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
     }
     keyspace.hide(slot, !piece.last());
     return piece.last() ? piece.stamp() : Long.MIN_VALUE;
@@ -155,6 +164,7 @@ public final class SlotStateMachine {
    */
   public static void check(SlotChange.Piece piece) {
     SlotKeyCodec.read(piece.keys(), piece.slot(), null);
+    new Mailboxes().takeOver(piece.slot(), piece.from(), piece.mailboxes(), 0);
   }
 
   /** The next bit of what is left over of a slot; null when there is none. */

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 
@@ -38,6 +39,11 @@ record BatchOrigin(BatchReply.Sink sink, Position position, int group, long requ
   /** Sends replies that are late: those of earlier batches, each behind its command's id. */
   void late(Replies replies) {
     reply(ReplyBatch.LATE, Status.OK, 0, replies.count(), replies.array(), replies.length());
+  }
+
+  /** Sends a {@code NoticeBatch} by the same connection. */
+  void notices(ByteWriter batch) {
+    reply(ReplyBatch.NOTICES, Status.OK, 0, 1, batch.array(), batch.length());
   }
 
   private void reply(Status status, int hint, int count, byte[] replies, int length) {

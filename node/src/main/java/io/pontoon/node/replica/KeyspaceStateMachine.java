@@ -23,6 +23,8 @@ import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.LockedKeys;
 import io.pontoon.node.command.Watches;
+import io.pontoon.node.message.EventBuffer;
+import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.store.Digest;
@@ -86,6 +88,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final LateReplies lateReplies = new LateReplies(blocked);
   private final Transactions transactions = new Transactions();
   private final LockedKeys lockedKeys;
+  private final Mailboxes mailboxes;
+  private final EventBuffer events;
+  private final NoticeSender notices;
   private final BatchOutcomes outcomes = new OwnOutcomes();
   private RespWriter reply;
   private Execution execution;
@@ -151,6 +156,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.sessionExpiryMillis = sessionExpiryMillis;
     this.sessions = new Sessions(sessionMax, sessionExpiryMillis);
     this.slots = new SlotStateMachine(keyspace, slotsAtFirst);
+    this.mailboxes = slots.mailboxes();
+    this.events = new EventBuffer(mailboxes, slots.table()::movesEpoch);
+    this.notices = new NoticeSender(events);
     this.sweep = new ExpirySweep(keyspace, slot -> slots.table().holds(slot));
     this.evictor = new Evictor(keyspace, slot -> slots.table().holds(slot));
     freshReply();
@@ -162,6 +170,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     execution = new Execution(keyspace, reply, limits, watches, blocked, transactions);
     execution.outcomes(outcomes);
     execution.settings(settings);
+    execution.events(events);
   }
 
   public Keyspace keyspace() {
@@ -252,6 +261,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         case LogPayload.BATCH -> applyBatch(index, section, batchOrigin);
         case LogPayload.SWEEP -> sweep(payload);
         case LogPayload.EVICTION -> evict(payload, mix(reader.seed() + section));
+        case LogPayload.DROPPED_MAILBOX -> mailboxes.drop(reader.content().getLong());
         case LogPayload.CHECKSUM -> asksDigest = true;
         case LogPayload.SLOT -> change(SlotChange.decode(payload, reader.start(), reader.end()));
         case LogPayload.ROUTERS -> {
@@ -266,12 +276,15 @@ public final class KeyspaceStateMachine implements StateMachine {
             throw new IllegalStateException(
                 "section of kind " + reader.kind() + " in a data group's log");
       }
+      events.post(stamp);
     }
     execution.unixAhead(reader.unixAhead());
     sessions.expire(stamp);
     blocked.expire(stamp);
     wake(mix(reader.seed()));
     transactions.expire(stamp);
+    events.post(stamp);
+    notices.send(null);
     lateReplies.send();
     return asksDigest;
   }
@@ -284,7 +297,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       watches.slotLeft(leaving.slot());
       blocked.slotLeft(leaving.slot(), stamp);
     }
-    stamp = Math.max(stamp, slots.apply(change));
+    stamp = Math.max(stamp, slots.apply(change, stamp));
     transactions.rest().allChanged();
     slotChanged.accept(change);
   }
@@ -391,6 +404,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         sessions.redirect(reader.session());
       }
     }
+    events.post(stamp);
+    notices.send(batchOrigin);
     lateReplies.heard(batchOrigin, stamp);
     if (batchOrigin != null) {
       batchOrigin.reply(replies);
@@ -582,8 +597,10 @@ public final class KeyspaceStateMachine implements StateMachine {
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.
     if (keyspace.expirySeen() >= stamp) {
+      events.readers().clear();
       return false;
     }
+    notices.send(batchOrigin);
     lateReplies.heard(batchOrigin, now);
     batchOrigin.reply(replies);
     return true;
@@ -623,7 +640,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     return keyspace.nextExpiryHint() < now
         || keyspace.nextHidden(0) >= 0
         || slots.hasPagesToFree()
-        || evictor.isDue();
+        || evictor.isDue()
+        || notices.isDue();
   }
 
   @Override
@@ -648,6 +666,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     if (!frees) { // what has gone already may be enough
       evictor.propose(now, next);
     }
+    notices.tick(now, next);
     SlotChange.Clear clear = slots.nextClear();
     if (clear != null) {
       next.addSlot(clear.encode());
@@ -680,7 +699,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         watches.write(),
         blocked.write(replies),
         transactions.isEmpty() ? new byte[0] : transactions.write(),
-        settings.write());
+        settings.write(), mailboxes.write());
   }
 
   @Override
@@ -734,6 +753,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         transactions.clear();
       }
       settings.read(loader.part(4));
+      mailboxes.read(loader.part(5));
       sessions.read(loader.sessions());
     }
   }

@@ -26,6 +26,7 @@ import java.util.Arrays;
  *   section EVICTION: 8 | as SWEEP: keys to remove whether they expire or not
  *   section TRANSACTION: 9 | length 4 | TransactionEnd
  *   section SETTINGS: 10 | length 4 | ClusterSettings
+ *   section DROPPED_MAILBOX: 11 | length 4 | id 8
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -44,6 +45,7 @@ final class LogPayload {
   static final byte EVICTION = 8;
   static final byte TRANSACTION = 9;
   static final byte SETTINGS = 10;
+  static final byte DROPPED_MAILBOX = 11;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -164,6 +166,11 @@ final class LogPayload {
 
     void addSettings(ClusterSettings settings) {
       addBytes(SETTINGS, MessageCodec.encode(settings));
+}
+
+    /** Adds the mailbox of a router loop that is gone. */
+    void addDroppedMailbox(long id) {
+      addBytes(DROPPED_MAILBOX, ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 
     private void addBytes(byte kind, byte[] bytes) {
@@ -302,7 +309,7 @@ final class LogPayload {
           start = at + 9;
           end = start + (int) INT.get(payload, at + 5);
         }
-        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS -> {
+        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS, DROPPED_MAILBOX -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);
         }

@@ -64,6 +64,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   /** Null when it does not number its writes. */
   private WriteSession numbers;
 
+  /** Null until it uses messages or tracking. */
+  private Pushes pushes;
+
   ClientConnection(RouterLoop loop) {
     this.loop = loop;
     this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
@@ -90,6 +93,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       closed = true;
       loop.dispatcher().transactions().end(this);
       loop.dispatcher().numberedWrites().left(this);
+      endPushes();
       if (blocked.waiting() != null) {
         blocked.waiting().left();
       }
@@ -499,6 +503,35 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     numbers = session;
   }
 
+  /** What it is sent unasked. */
+  Pushes pushes() {
+    if (pushes == null) {
+      pushes = new Pushes(this);
+    }
+    return pushes;
+  }
+
+  /** Ends its subscriptions. */
+  void endPushes() {
+    if (pushes != null) {
+      loop.dispatcher().messages().end(this);
+    }
+  }
+
+  boolean isSubscribed() {
+    return pushes != null && pushes.subscriber != null && pushes.subscriber.isSubscribed();
+  }
+
+  /** Whether it is a subscriber in RESP2, where replies cannot be told from messages. */
+  boolean onlyListens() {
+    return isSubscribed() && !state.resp3;
+  }
+
+  /** How many of its commands have had their replies written. */
+  long replied() {
+    return state.commands - replies.size();
+  }
+
   RouterLoop loop() {
     return loop;
   }
@@ -545,6 +578,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       return;
     }
     state.lastNanos = loop.now();
+    if (pushes != null && !pushes.admit()) {
+      disconnect(pushes.whyDisconnected());
+      return;
+    }
     long ready = replies.readyBytes();
     if (ready + output.unsent() > loop.limits().outputMax()) {
       disconnect("the replies that it has not read are more than client-output-limit");
@@ -554,8 +591,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       Transport.holdUntilEnd(context.channel());
       end();
     }
-    if (replies.isReady()) {
-      output.write(replies, (int) ready);
+    if (replies.isReady() || pushes != null && pushes.bytes() > 0) {
+      output.write(replies, (int) ready, pushes);
       if (!closing && !closed && !takesReplies()) {
         pause();
       }

@@ -24,6 +24,8 @@ import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.CommandCounters;
 import io.pontoon.router.command.FanOut;
 import io.pontoon.router.command.RouterFacts;
+import io.pontoon.router.message.MessageBus;
+import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.NearCache;
 import io.pontoon.router.read.ReadMeters;
@@ -66,7 +68,9 @@ public final class ClientGateway {
     this.table = table;
     this.clock = clock;
     this.metrics = metrics;
-    this.clients = new Clients(maxClients, loopList, new BackupMeters(metrics, clock));
+    this.clients =
+        new Clients(
+            maxClients, loopList, new BackupMeters(metrics, clock), new MessageMeters(metrics));
     metrics.gauge(MetricName.CLIENTS, clients::count);
     RouteMeters.inFlight(metrics);
     for (Scheduler loop : loops) {
@@ -154,6 +158,8 @@ public final class ClientGateway {
                         loop,
                         new AdminCommands(facts.onLane(lane)),
                         new FanOut(table, randomness),
+                        new MessageBus(
+                            table, clusterClient, loop, randomness, clients.messageMeters()),
                         facts.isNodePort()
                             ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
                             : null,

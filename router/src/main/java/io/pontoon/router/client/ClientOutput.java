@@ -31,10 +31,13 @@ final class ClientOutput {
     return now;
   }
 
-  /** Writes all replies that are ready, {@code ready} bytes, at once. */
-  void write(ReplyQueue replies, int ready) {
+  /**
+   * Writes all replies that are ready, {@code ready} bytes, and the pushes, if not null, at once.
+   */
+  void write(ReplyQueue replies, int ready, Pushes pushes) {
     byte[] gathered = loop.gatherRoom();
-    ByteBuf out = ready > 0 ? context.alloc().directBuffer(ready) : null;
+    int size = pushes == null ? ready : Math.toIntExact(ready + pushes.bytes());
+    ByteBuf out = ready > 0 || pushes != null ? context.alloc().directBuffer(size) : null;
     int used = 0;
     for (PendingReply pendingReply = replies.poll();
         pendingReply != null;
@@ -56,7 +59,10 @@ final class ClientOutput {
     }
     if (out != null) {
       out.writeBytes(gathered, 0, used);
-      loop.counters().bytesOut().add(ready);
+      if (pushes != null) {
+        pushes.writeTo(out);
+      }
+      loop.counters().bytesOut().add(out.readableBytes());
       context.writeAndFlush(out, context.voidPromise());
       count();
     }

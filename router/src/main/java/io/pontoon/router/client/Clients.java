@@ -3,6 +3,7 @@ package io.pontoon.router.client;
 import io.netty.util.NetUtil;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.HostPort;
+import io.pontoon.router.message.MessageMeters;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -22,12 +23,14 @@ final class Clients {
   private final AtomicLong unsentBytes = new AtomicLong();
   private final List<RouterLoop> loops;
   private final BackupMeters backupMeters;
+  private final MessageMeters messageMeters;
   private volatile int max;
   private volatile int silenceMax;
   private volatile Runnable whenEmpty = () -> {};
   private volatile BackupFiles backupFiles;
 
-  Clients(int max, List<RouterLoop> loops, BackupMeters backupMeters) {
+  Clients(int max, List<RouterLoop> loops, BackupMeters backupMeters, MessageMeters messageMeters) {
+    this.messageMeters = messageMeters;
     this.max = max;
     this.loops = loops;
     this.backupMeters = backupMeters;
@@ -40,6 +43,10 @@ final class Clients {
     }
     count.decrementAndGet();
     return false;
+  }
+
+  MessageMeters messageMeters() {
+    return messageMeters;
   }
 
   BackupMeters backupMeters() {

@@ -57,7 +57,7 @@ final class ConnectionDrain {
   }
 
   private void look(ClientConnection connection, long now) {
-    if (connection.isClosing()) {
+    if (connection.isClosing() || connection.isSubscribed() && !stopping) {
       return;
     }
     long silent = now - connection.state().lastNanos;

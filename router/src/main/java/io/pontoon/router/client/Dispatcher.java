@@ -17,6 +17,7 @@ import io.pontoon.router.cluster.SlotBarrier;
 import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.FanOut;
+import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.transaction.TransactionCoordinator;
@@ -66,6 +67,7 @@ final class Dispatcher {
   private final Transactions transactions;
   private final TransactionCoordinator coordinator;
   private final BackupCommands backups;
+  private final PubSubCommands messages;
   private final SnapshotReads snapshotReads;
   private final LateCommands late;
   private final BlockingCommands blocking;
@@ -80,6 +82,7 @@ final class Dispatcher {
       RouterLoop loop,
       AdminCommands admin,
       FanOut fanOut,
+      MessageBus bus,
       Redirects redirects,
       Randomness randomness) {
     this.table = table;
@@ -95,6 +98,7 @@ final class Dispatcher {
     this.transactions = new Transactions(table, this, randomness);
     this.coordinator = new TransactionCoordinator(table, loop, randomness);
     this.backups = new BackupCommands(table, loop, coordinator.endings());
+    this.messages = new PubSubCommands(bus);
     this.snapshotReads = new SnapshotReads(table, loop, this);
     this.late = new LateCommands(table, loop, randomness);
     this.blocking = new BlockingCommands(table, loop, this, late, coordinator, randomness);
@@ -107,6 +111,9 @@ final class Dispatcher {
   }
 
   private Handler handler(CommandSpec spec) {
+    if (spec.has(CommandSpec.Flag.PUBSUB)) {
+      return (client, at, row, args, reply) -> messages.run(client, row, args, reply);
+    }
     return switch (spec.route()) {
       case ROUTER ->
           switch (spec.name()) {
@@ -289,6 +296,9 @@ final class Dispatcher {
     if (!spec.accepts(args.count()) || !queued && !spec.hasWholeKeys(args.count())) {
       return CommandErrors.wrongArity(spec);
     }
+    if (client.onlyListens()) {
+      return PubSubCommands.refusal(spec);
+    }
     boolean ownLevel = session != client.session();
     if (queued) {
       String wrong =
@@ -300,7 +310,9 @@ final class Dispatcher {
       }
     }
     String wrongLevel = ownLevel ? ConsistencyCommand.refusal(spec, session.consistency()) : null;
-    if (wrongLevel != null || spec.route() == CommandSpec.Route.ROUTER) {
+    if (wrongLevel != null
+        || spec.route() == CommandSpec.Route.ROUTER
+            && spec.clusterVersion() < ClusterVersion.MESSAGES) {
       return wrongLevel;
     }
     RouteTable routes = loop.clusterClient().table();
@@ -313,7 +325,9 @@ final class Dispatcher {
           + "' is new, and some members of the cluster may not know it: upgrade all, then UPGRADE"
           + " FINISH";
     }
-    return redirects == null ? null : redirects.of(spec, args, routes, session.takesReplica(spec));
+    return redirects == null || spec.route() == CommandSpec.Route.ROUTER
+        ? null
+        : redirects.of(spec, args, routes, session.takesReplica(spec));
   }
 
   /** {@code CONSISTENCY level command …}. */
@@ -527,12 +541,18 @@ final class Dispatcher {
   /** PING without an argument is answered without a copy. */
   private static Handler ping(Handler withArgument) {
     return (client, session, spec, args, pendingReply) -> {
-      if (args.count() == 0) {
+      if (client.onlyListens() && args.count() <= 1) {
+        PubSubCommands.pong(args, pendingReply);
+      } else if (args.count() == 0) {
         client.answer(pendingReply, PONG, 0, PONG.length);
       } else {
         withArgument.run(client, session, spec, args, pendingReply);
       }
     };
+  }
+
+  PubSubCommands messages() {
+    return messages;
   }
 
   LateCommands late() {
@@ -565,6 +585,7 @@ final class Dispatcher {
     return (client, session, spec, args, pendingReply) -> {
       transactions.end(client);
       numberedWrites.left(client);
+      client.endPushes();
       handler.run(client, session, spec, args, pendingReply);
     };
   }

@@ -18,7 +18,9 @@ final class KeyNames {
   /** The same arguments, when all keys are their own names; else others. */
   Args of(int database, CommandSpec spec, Args args) {
     int copied = spec.name().equals("copy") ? databaseOfCopy(database, args) : database;
-    if (!spec.hasKeys() || database == 0 && copied == 0 && !mayHavePrefix(args)) {
+    if (!spec.hasKeys()
+        || database == 0 && copied == 0 && !mayHavePrefix(args)
+        || spec.hasShardChannels()) {
       return args;
     }
     int[] databases = new int[args.count()];

@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
+import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.Map;
  * turn of the loop is followed by one tick: batches are sent to the nodes and replies to the
  * clients, with one write for each socket. Used on the loop's thread only.
  */
-final class RouterLoop implements TransactionLoop {
+final class RouterLoop implements TransactionLoop, MessageLoop {
   private static final int SCRATCH = 64 << 10;
   private static final int GATHER = 32 << 10;
   private static final int ARGS_KEPT = 4096;
@@ -83,8 +84,8 @@ final class RouterLoop implements TransactionLoop {
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
   }
 
-  /** Schedules a tick at the end of this turn. */
-  void wake() {
+  @Override
+  public void wake() {
     if (!tickPlanned) {
       tickPlanned = true;
       now = clock.monotonicNanos();
@@ -95,6 +96,7 @@ final class RouterLoop implements TransactionLoop {
   private void tick() {
     tickPlanned = false;
     dispatcher.late().flush();
+    dispatcher.messages().bus().tick();
     clusterClient.flush(now);
     List<ClientConnection> ready = dirty;
     dirty = flushing;
@@ -152,6 +154,7 @@ final class RouterLoop implements TransactionLoop {
     if (!closed) {
       now = clock.monotonicNanos();
       dispatcher.late().onTimer(now);
+      dispatcher.messages().bus().onTimer();
       dispatcher.numberedWrites().onTimer(now);
       clusterClient.onTimer(now);
       drain.onTimer(connections, now);

@@ -8,6 +8,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.NodeFinder;
+import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.BackupReply;
@@ -25,6 +26,7 @@ import io.pontoon.router.read.ReadMeters;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
@@ -67,6 +69,7 @@ public final class ClusterClient implements NodeSender {
   private final List<Runnable> later = new ArrayList<>();
   private Rerouter rerouter = (command, now) -> command.sink().onMoved();
   private LateReplies lateReplies;
+  private BiConsumer<Integer, NoticeBatch> notices = (group, batch) -> {};
   private long mapAskedAt;
   private Runnable mapListener = () -> {};
 
@@ -127,6 +130,11 @@ public final class ClusterClient implements NodeSender {
   /** Sets who gets the replies of commands that have waited at their group. */
   public void lateReplies(LateReplies receiver) {
     lateReplies = receiver;
+  }
+
+  /** Sets who gets what groups send from this loop's mailboxes, with the group's id. */
+  public void notices(BiConsumer<Integer, NoticeBatch> receiver) {
+    notices = receiver;
   }
 
   /** Holds back commands for slots that have just moved. */
@@ -376,6 +384,11 @@ public final class ClusterClient implements NodeSender {
 
   void onReply(int node, ReplyBatch batch, byte[] bytes, int offset, int length) {
     wake.run();
+    if (batch.requestId() == ReplyBatch.NOTICES) {
+      notices.accept(
+          batch.group(), NoticeBatch.read(new ByteReader(bytes, offset, offset + length)));
+      return;
+    }
     long now = clock.monotonicNanos();
     replySource.begin(node, batch);
     GroupReply reply = GroupReply.of(batch, bytes, offset, length);

@@ -39,6 +39,8 @@ class LawsTest {
     "io.pontoon.node.store..",
     "io.pontoon.node.command..",
     "io.pontoon.node.meta..",
+    "io.pontoon.node.message..",
+    "io.pontoon.common.message..",
     "io.pontoon.node.placement..",
     "io.pontoon.common.codec..",
     "io.pontoon.common.rdb..",
@@ -211,6 +213,8 @@ class LawsTest {
                           "io.pontoon.node.transaction..",
                           "io.pontoon.common.codec..",
                           "io.pontoon.common.command..",
+                          "io.pontoon.common.message..",
+                          "io.pontoon.node.message..",
                           "io.pontoon.common.rdb..",
                           "io.pontoon.common.resp..",
                           "io.pontoon.common.ring..")));

@@ -1,0 +1,106 @@
+package io.pontoon.router.message;
+
+import io.pontoon.common.command.Glob;
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.message.EventClass;
+import io.pontoon.common.message.Notice;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Who gets the messages of each channel and pattern at one loop: the confirmed subscriptions. */
+final class Channels {
+  private final Map<ChannelKind, Map<String, Set<Subscriber>>> receivers =
+      new EnumMap<>(ChannelKind.class);
+  private final MessageMeters meters;
+
+  Channels(MessageMeters meters) {
+    this.meters = meters;
+    for (ChannelKind kind : ChannelKind.values()) {
+      receivers.put(kind, new LinkedHashMap<>());
+    }
+  }
+
+  void add(ChannelKind kind, String name, Subscriber subscriber) {
+    if (receivers.get(kind).computeIfAbsent(name, none -> new LinkedHashSet<>()).add(subscriber)) {
+      meters.subscribed(kind, name, 1);
+    }
+  }
+
+  void remove(ChannelKind kind, String name, Subscriber subscriber) {
+    Set<Subscriber> all = receivers.get(kind).get(name);
+    if (all != null && all.remove(subscriber)) {
+      meters.subscribed(kind, name, -1);
+      if (all.isEmpty()) {
+        receivers.get(kind).remove(name);
+      }
+    }
+  }
+
+  /** Publishes a keyspace event to the subscribers of this loop. */
+  void deliver(Notice.KeyEvent event) {
+    if (EventClass.KEYSPACE.isIn(event.classes())) {
+      deliver("__keyspace@" + event.database() + "__:" + event.key(), event.event());
+    }
+    if (EventClass.KEYEVENT.isIn(event.classes())) {
+      deliver("__keyevent@" + event.database() + "__:" + event.event(), event.key());
+    }
+  }
+
+  private void deliver(String channel, String message) {
+    deliver(new Notice.Published(false, channel, message.getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  void deliver(Notice.Published message) {
+    ChannelKind kind = message.shard() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
+    push(receivers.get(kind).getOrDefault(message.channel(), Set.of()), kind, null, message);
+    if (message.shard()) {
+      return;
+    }
+    for (var each : receivers.get(ChannelKind.PATTERN).entrySet()) {
+      String pattern = each.getKey();
+      if ((long) pattern.length() * message.channel().length() > ChannelKind.MATCH_STEPS_MAX) {
+        each.getValue()
+            .forEach(
+                one ->
+                    one.recipient.disconnect("its pattern is too long to be matched with a key"));
+      } else if (Glob.matches(pattern, message.channel())) {
+        push(each.getValue(), ChannelKind.PATTERN, pattern, message);
+      }
+    }
+  }
+
+  /** The message is encoded once for each protocol. */
+  private void push(
+      Set<Subscriber> to, ChannelKind kind, String pattern, Notice.Published message) {
+    byte[][] encoded = new byte[2][];
+    for (Subscriber subscriber : to) {
+      int protocol = subscriber.recipient.resp3() ? 1 : 0;
+      if (encoded[protocol] == null) {
+        encoded[protocol] = encode(protocol == 1, kind, pattern, message);
+      }
+      if (!subscriber.removed) {
+        subscriber.recipient.push(encoded[protocol]);
+      }
+    }
+    meters.delivered.add(to.size());
+  }
+
+  private static byte[] encode(
+      boolean resp3, ChannelKind kind, String pattern, Notice.Published message) {
+    RespWriter to =
+        new RespWriter(128 + message.channel().length() + message.message().length).protocol(resp3);
+    to.push(pattern == null ? 3 : 4);
+    to.bulk(kind.word("message"));
+    if (pattern != null) {
+      to.bulk(pattern);
+    }
+    to.bulk(message.channel());
+    to.bulk(message.message());
+    return to.toBytes();
+  }
+}

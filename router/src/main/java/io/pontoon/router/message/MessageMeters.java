@@ -1,0 +1,40 @@
+package io.pontoon.router.message;
+
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What a router counts of messages and tracking, over all its loops. Any thread. */
+public final class MessageMeters {
+  final LongAdder delivered = new LongAdder();
+  final LongAdder losses = new LongAdder();
+  private final LongAdder slow = new LongAdder();
+  private final LongAdder subscriptions = new LongAdder();
+
+  /** The subscribers of each name, so that one which several loops have counts once. */
+  private final Map<ChannelKind, Map<String, Integer>> names = new EnumMap<>(ChannelKind.class);
+
+  public MessageMeters(Metrics metrics) {
+    for (ChannelKind kind : ChannelKind.values()) {
+      names.put(kind, new ConcurrentHashMap<>());
+    }
+    metrics.gauge(MetricName.SUBSCRIPTIONS, subscriptions::sum);
+    metrics.reading(MetricName.MESSAGES_DELIVERED, "", delivered::sum);
+    metrics.reading(MetricName.SLOW_SUBSCRIBERS, "", slow::sum);
+    metrics.reading(MetricName.MAILBOXES_LOST, "", losses::sum);
+  }
+
+  void subscribed(ChannelKind kind, String name, int more) {
+    subscriptions.add(more);
+    names.get(kind).merge(name, more, (had, added) -> had + added == 0 ? null : had + added);
+  }
+
+  /** A client was disconnected since it did not read what it was sent. */
+  public void tooSlow() {
+    slow.increment();
+  }
+}

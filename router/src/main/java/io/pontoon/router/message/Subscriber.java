@@ -1,0 +1,44 @@
+package io.pontoon.router.message;
+
+import io.pontoon.common.message.ChannelKind;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** What one client has subscribed to, as of the last command that it has sent. Used on its loop. */
+public final class Subscriber {
+  final Recipient recipient;
+  private final Map<ChannelKind, Set<String>> names = new EnumMap<>(ChannelKind.class);
+
+  /** Whether it has left, and is to get nothing more. */
+  boolean removed;
+
+  public Subscriber(Recipient recipient) {
+    this.recipient = recipient;
+    for (ChannelKind kind : ChannelKind.values()) {
+      names.put(kind, new LinkedHashSet<>());
+    }
+  }
+
+  Set<String> names(ChannelKind kind) {
+    return names.get(kind);
+  }
+
+  /** Its subscriptions of one kind. */
+  public int count(ChannelKind kind) {
+    return names(kind).size();
+  }
+
+  /** The number in a confirmation: Redis counts shard channels apart from the others. */
+  int countWith(ChannelKind kind) {
+    return kind == ChannelKind.SHARD
+        ? count(kind)
+        : count(ChannelKind.CHANNEL) + count(ChannelKind.PATTERN);
+  }
+
+  /** Whether it has any subscription. */
+  public boolean isSubscribed() {
+    return countWith(ChannelKind.CHANNEL) + count(ChannelKind.SHARD) > 0;
+  }
+}

@@ -1,0 +1,270 @@
+package io.pontoon.router.message;
+
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ReplySink;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Changes the subscriptions of one loop's clients. The group that has the channels is told how many
+ * subscribers each name has here, and confirms that in the loop's mailbox: so a client gets exactly
+ * the messages between the confirmations of its SUBSCRIBE and its UNSUBSCRIBE, those for which
+ * PUBLISH has counted it.
+ */
+public final class Subscriptions {
+  /** Bytes of names in one command to the group, about. */
+  private static final int COMMAND_BYTES = 256 << 10;
+
+  /** A command of a client that waits for its confirmation. */
+  private static final class Change {
+    long number;
+    long deadline;
+    Subscriber subscriber;
+    ChannelKind kind;
+    boolean subscribes;
+    List<String> names;
+    byte[] reply;
+    ReplySink sink;
+    boolean confirmed;
+
+    /** Whether it takes several commands, of which only the last is confirmed. */
+    boolean chunked;
+
+    /** Null unless it has failed. */
+    String error;
+  }
+
+  private final Inbox inbox;
+  private final Requests requests;
+  private final Channels channels;
+  private final LongSupplier deadline;
+  private final Set<Subscriber> subscribers = new LinkedHashSet<>();
+  private final Map<ChannelKind, Map<String, Integer>> counts = new EnumMap<>(ChannelKind.class);
+
+  /** Names of which the group may have another count. */
+  private final Map<ChannelKind, Set<String>> outdated = new EnumMap<>(ChannelKind.class);
+
+  private final ArrayDeque<Change> changes = new ArrayDeque<>();
+  private long numbers;
+  private int toEvents;
+
+  /** {@code deadline}: of a command that comes now, monotonic nanoseconds. */
+  Subscriptions(Inbox inbox, Requests requests, Channels channels, LongSupplier deadline) {
+    this.inbox = inbox;
+    this.requests = requests;
+    this.channels = channels;
+    this.deadline = deadline;
+    for (ChannelKind kind : ChannelKind.values()) {
+      counts.put(kind, new HashMap<>());
+      outdated.put(kind, new LinkedHashSet<>());
+    }
+  }
+
+  /** Whether a subscription to this name may get keyspace events. */
+  public static boolean mayGetEvents(ChannelKind kind, String name) {
+    String prefix = "__key";
+    for (int i = 0; i < prefix.length(); i++) {
+      if (i == name.length() || name.charAt(i) != prefix.charAt(i)) {
+        return kind == ChannelKind.PATTERN
+            && i < name.length()
+            && "*?[\\".indexOf(name.charAt(i)) >= 0;
+      }
+    }
+    return kind != ChannelKind.SHARD;
+  }
+
+  /**
+   * SUBSCRIBE, UNSUBSCRIBE and their like. The sink gets all confirmations as one reply. Only
+   * subscribing can fail; the subscriber must then be removed.
+   *
+   * @param named none to unsubscribe from all of this kind
+   */
+  public void change(
+      Subscriber subscriber,
+      ChannelKind kind,
+      boolean subscribes,
+      List<String> named,
+      ReplySink sink) {
+    Change change = new Change();
+    change.number = ++numbers;
+    change.deadline = deadline.getAsLong();
+    change.subscriber = subscriber;
+    change.kind = kind;
+    change.subscribes = subscribes;
+    change.names = named.isEmpty() ? List.copyOf(subscriber.names(kind)) : named;
+    change.sink = sink;
+    change.reply = count(change);
+    if (subscriber.isSubscribed()) {
+      subscribers.add(subscriber);
+    } else {
+      subscribers.remove(subscriber);
+    }
+    changes.add(change);
+    send(change, chunks(change.names).iterator());
+  }
+
+  /** Counts the subscriber in or out; returns the confirmations. */
+  private byte[] count(Change change) {
+    Subscriber subscriber = change.subscriber;
+    Set<String> own = subscriber.names(change.kind);
+    RespWriter reply = new RespWriter(128).protocol(subscriber.recipient.resp3());
+    for (int i = 0; i < Math.max(1, change.names.size()); i++) {
+      reply.push(3);
+      reply.bulk(change.kind.word(change.subscribes ? "subscribe" : "unsubscribe"));
+      if (change.names.isEmpty()) {
+        reply.nil();
+      } else {
+        String name = change.names.get(i);
+        if (change.subscribes ? own.add(name) : own.remove(name)) {
+          count(change.kind, name, change.subscribes ? 1 : -1);
+        }
+        reply.bulk(name);
+      }
+      reply.integer(subscriber.countWith(change.kind));
+    }
+    return reply.toBytes();
+  }
+
+  private void count(ChannelKind kind, String name, int more) {
+    counts.get(kind).merge(name, more, (had, added) -> had + added == 0 ? null : had + added);
+    toEvents += mayGetEvents(kind, name) ? more : 0;
+  }
+
+  /** One at least. */
+  private static List<List<String>> chunks(Collection<String> names) {
+    List<List<String>> chunks = new ArrayList<>();
+    chunks.add(new ArrayList<>());
+    long bytes = 0;
+    for (String name : names) {
+      if (bytes > COMMAND_BYTES) {
+        chunks.add(new ArrayList<>());
+        bytes = 0;
+      }
+      chunks.getLast().add(name);
+      bytes += name.length() + 1;
+    }
+    return chunks;
+  }
+
+  /** The last command asks for the confirmation. */
+  private void send(Change change, Iterator<List<String>> chunks) {
+    while (chunks.hasNext()) {
+      List<String> names = chunks.next();
+      change.chunked |= chunks.hasNext();
+      send(change.kind, names, chunks.hasNext() ? 0 : change.number, error -> fail(change, error));
+    }
+  }
+
+  private void send(ChannelKind kind, List<String> names, long number, Consumer<String> failed) {
+    List<String> words =
+        new ArrayList<>(List.of(Long.toString(inbox.open()), Long.toString(number)));
+    for (String name : names) {
+      words.add(name);
+      words.add(counts.get(kind).getOrDefault(name, 0).toString());
+    }
+    requests.toChannels(
+        "subscribe",
+        kind,
+        words,
+        Requests.sink(
+            ok -> {},
+            error -> {
+              outdated.get(kind).addAll(names);
+              failed.accept(error);
+            }));
+  }
+
+  private void fail(Change change, String error) {
+    change.error = error;
+    if (change.confirmed && change.subscribes && change.chunked) {
+      change.subscriber.recipient.disconnect("some of its subscriptions have failed: " + error);
+    }
+  }
+
+  /** The group has confirmed a change; earlier ones without a confirmation will get none. */
+  void confirmed(long number) {
+    while (!changes.isEmpty() && changes.element().number <= number) {
+      Change change = changes.remove();
+      change.confirmed = change.number == number && change.error == null;
+      complete(change);
+    }
+  }
+
+  private void complete(Change change) {
+    if (change.subscribes && !change.confirmed) {
+      change.sink.onError(change.error == null ? Inbox.UNCONFIRMED : change.error);
+      return;
+    }
+    for (String name : change.names) {
+      if (change.subscribes && !change.subscriber.removed) {
+        channels.add(change.kind, name, change.subscriber);
+      } else {
+        channels.remove(change.kind, name, change.subscriber);
+      }
+    }
+    change.sink.onReply(change.reply, 0, change.reply.length);
+  }
+
+  /** Ends all subscriptions of a client at once; the subscriber is not used again. */
+  public void remove(Subscriber subscriber) {
+    subscriber.removed = true;
+    subscribers.remove(subscriber);
+    for (ChannelKind kind : ChannelKind.values()) {
+      for (String name : subscriber.names(kind)) {
+        count(kind, name, -1);
+        channels.remove(kind, name, subscriber);
+      }
+      outdated.get(kind).addAll(subscriber.names(kind));
+      subscriber.names(kind).clear();
+    }
+    sendOutdated();
+  }
+
+  private void sendOutdated() {
+    outdated.forEach(
+        (kind, names) -> {
+          List<List<String>> chunks =
+              names.isEmpty() || inbox.id() == 0 ? List.of() : chunks(names);
+          names.clear();
+          chunks.forEach(chunk -> send(kind, chunk, 0, error -> {}));
+        });
+  }
+
+  /** Messages are lost: a closed connection is how Redis's clients learn of that. */
+  void disconnectAll(String why) {
+    List<Subscriber> all = new ArrayList<>(subscribers);
+    changes.forEach(change -> all.add(change.subscriber));
+    for (Subscriber subscriber : all) {
+      remove(subscriber);
+      subscriber.recipient.disconnect(why);
+    }
+    confirmed(numbers + 1);
+  }
+
+  void onTimer(long now) {
+    while (!changes.isEmpty()
+        && (changes.element().error != null || now - changes.element().deadline >= 0)) {
+      complete(changes.remove());
+    }
+    sendOutdated();
+  }
+
+  boolean isEmpty() {
+    return subscribers.isEmpty() && changes.isEmpty();
+  }
+
+  boolean wantsEvents() {
+    return toEvents > 0;
+  }
+}

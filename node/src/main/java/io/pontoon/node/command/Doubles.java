@@ -1,16 +1,13 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.resp.DoubleText;
 import io.pontoon.node.store.Numbers;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Doubles as Redis 7.2 reads and prints them: the scores of sorted sets. */
 final class Doubles {
-  /** Whole numbers beyond are printed as others are. */
-  private static final double WHOLE_MAX = 0x1p62;
-
   /** A whole number so short is a double without loss. */
   private static final int SHORT = 15;
 
@@ -94,34 +91,6 @@ final class Doubles {
 
   /** The shortest digits that are read as this number again. */
   static String text(double value) {
-    if (value == 0) {
-      return 1 / value < 0 ? "-0" : "0";
-    }
-    if (Double.isInfinite(value)) {
-      return value < 0 ? "-inf" : "inf";
-    }
-    if (Math.abs(value) <= WHOLE_MAX && (long) value == value) {
-      return Long.toString((long) value);
-    }
-    BigDecimal shortest = new BigDecimal(Double.toString(Math.abs(value))).stripTrailingZeros();
-    String digits = shortest.unscaledValue().toString();
-    return (value < 0 ? "-" : "") + layOut(digits, -shortest.scale());
-  }
-
-  /** Digits times ten to the power of {@code exponent}, as Redis lays them out. */
-  private static String layOut(String digits, int exponent) {
-    int count = digits.length();
-    int first = exponent + count - 1;
-    if (exponent >= 0 && first < count + 7) {
-      return digits + "0".repeat(exponent);
-    }
-    if (exponent < 0 && (exponent > -7 || Math.abs(first) < 4)) {
-      int point = count + exponent;
-      return point <= 0
-          ? "0." + "0".repeat(-point) + digits
-          : digits.substring(0, point) + "." + digits.substring(point);
-    }
-    String fraction = count > 1 ? "." + digits.substring(1) : "";
-    return digits.charAt(0) + fraction + (first < 0 ? "e-" : "e+") + Math.abs(first);
+    return DoubleText.of(value);
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.router.command;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
@@ -52,7 +53,7 @@ public record RouterFacts(
     Metrics metrics,
     Supplier<ClusterSettings> settings) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
-  public static final String REDIS_VERSION = "7.2.4";
+  public static final String REDIS_VERSION = RedisVersion.TEXT;
 
   /** The same for another lane of a node, which has its own port. */
   public RouterFacts onLane(int other) {

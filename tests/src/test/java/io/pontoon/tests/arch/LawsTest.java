@@ -43,6 +43,8 @@ class LawsTest {
     "io.pontoon.common.message..",
     "io.pontoon.node.placement..",
     "io.pontoon.common.codec..",
+    "io.pontoon.common.lua..",
+    "io.pontoon.common.script..",
     "io.pontoon.common.rdb..",
     "io.pontoon.common.ring..",
     "io.pontoon.common.topology.."
@@ -108,7 +110,10 @@ class LawsTest {
     eachPure(
         all,
         room ->
-            room.should()
+            room.and()
+                // It asks whether it has seen a string, and never iterates.
+                .doNotBelongToAnyOf(io.pontoon.common.lua.vm.Census.class)
+                .should()
                 .dependOnClassesThat(
                     type(java.util.HashMap.class)
                         .or(type(java.util.HashSet.class))

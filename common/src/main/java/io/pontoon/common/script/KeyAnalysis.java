@@ -1,0 +1,233 @@
+package io.pontoon.common.script;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.lua.syntax.Expression;
+import io.pontoon.common.lua.syntax.Expression.Binary;
+import io.pontoon.common.lua.syntax.Expression.Call;
+import io.pontoon.common.lua.syntax.Expression.Concat;
+import io.pontoon.common.lua.syntax.Expression.Constant;
+import io.pontoon.common.lua.syntax.Expression.Constructor;
+import io.pontoon.common.lua.syntax.Expression.Field;
+import io.pontoon.common.lua.syntax.Expression.Global;
+import io.pontoon.common.lua.syntax.Expression.Index;
+import io.pontoon.common.lua.syntax.Expression.Lambda;
+import io.pontoon.common.lua.syntax.Expression.Local;
+import io.pontoon.common.lua.syntax.Expression.Logical;
+import io.pontoon.common.lua.syntax.Expression.Method;
+import io.pontoon.common.lua.syntax.Expression.Parenthesized;
+import io.pontoon.common.lua.syntax.Expression.Unary;
+import io.pontoon.common.lua.syntax.Expression.Upvalue;
+import io.pontoon.common.lua.syntax.Expression.Varargs;
+import io.pontoon.common.lua.syntax.Statement;
+import io.pontoon.common.lua.syntax.Variable;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Proves from a syntax tree that a script touches only the keys that it is given.
+ *
+ * <p>The proof holds when {@code KEYS} is only read, {@code redis.call} and {@code redis.pcall} are
+ * only called, none of them or of {@code redis} is handed to anything, and nothing reaches the
+ * globals by another way. A local variable that is never reassigned stands for its definition.
+ */
+final class KeyAnalysis {
+  private static final Set<String> GUARDED = Set.of("KEYS", "redis", "_G", "load", "loadstring");
+  private static final int NAME_MAX = 64;
+
+  /** Commands that reach into another database. */
+  private static final Set<String> INDIRECT = Set.of("move", "copy");
+
+  /** Expressions whose value may go anywhere. */
+  private final ArrayDeque<Expression> escaping = new ArrayDeque<>();
+
+  private boolean proved = true;
+
+  private KeyAnalysis() {}
+
+  static boolean declaresAllKeys(Lambda chunk) {
+    KeyAnalysis analysis = new KeyAnalysis();
+    analysis.escaping.add(chunk);
+    while (analysis.proved && !analysis.escaping.isEmpty()) {
+      analysis.expression(analysis.escaping.pop());
+    }
+    return analysis.proved;
+  }
+
+  private void block(List<Expression> values, List<Statement> body) {
+    escaping.addAll(values);
+    body.forEach(this::statement);
+  }
+
+  private void statement(Statement statement) {
+    switch (statement) {
+      case Statement.Declare declare -> declare(declare.variables(), declare.values());
+      case Statement.DeclareFunction declare -> escaping.add(declare.function());
+      case Statement.Assign assign -> {
+        assign.targets().forEach(this::target);
+        escaping.addAll(assign.values());
+      }
+      case Statement.Invoke invoke -> escaping.add(invoke.call());
+      case Statement.Do block -> block(List.of(), block.body());
+      case Statement.If conditional -> {
+        conditional.branches().forEach(branch -> block(List.of(branch.condition()), branch.body()));
+        block(List.of(), conditional.otherwise());
+      }
+      case Statement.While loop -> block(List.of(loop.condition()), loop.body());
+      case Statement.Repeat loop -> block(List.of(loop.condition()), loop.body());
+      case Statement.NumericFor loop -> block(loop.range(), loop.body());
+      case Statement.GenericFor loop -> block(loop.values(), loop.body());
+      case Statement.Return result -> escaping.addAll(result.values());
+      case Statement.Break _ -> {}
+    }
+  }
+
+  /** Another name for something guarded is harmless; its uses are looked at. */
+  private void declare(List<Variable> variables, List<Expression> values) {
+    for (int i = 0; i < values.size(); i++) {
+      boolean isAlias =
+          i < variables.size()
+              && variables.get(i).definition() != null
+              && (values.get(i) instanceof Global || values.get(i) instanceof Index)
+              && isGuarded(values.get(i));
+      if (!isAlias) {
+        escaping.add(values.get(i));
+      }
+    }
+  }
+
+  private void target(Expression target) {
+    if (target instanceof Index index) {
+      escaping.add(index.table());
+      escaping.add(index.key());
+    }
+  }
+
+  private void expression(Expression value) {
+    proved &= !isGuarded(value);
+    switch (value) {
+      case Constant _, Varargs _, Local _, Upvalue _, Global _ -> {}
+      case Index index -> index(index);
+      case Call call -> call(call);
+      case Method method -> escaping.add(method.receiver());
+      case Unary unary -> read(unary.operand());
+      case Binary binary -> escaping.addAll(List.of(binary.left(), binary.right()));
+      case Logical logical -> escaping.addAll(logical.operands());
+      case Concat concat -> escaping.addAll(concat.operands());
+      case Parenthesized outer -> escaping.add(outer.inner());
+      case Constructor constructor -> constructor.fields().forEach(this::field);
+      case Lambda function -> block(List.of(), function.body());
+    }
+  }
+
+  private void field(Field field) {
+    if (field.key() != null) {
+      escaping.add(field.key());
+    }
+    escaping.add(field.value());
+  }
+
+  private void read(Expression value) {
+    if (!isGlobal(value, "KEYS")) {
+      escaping.add(value);
+    }
+  }
+
+  private void index(Index index) {
+    if (!(isGlobal(index.table(), "redis") && index.key() instanceof Constant)) {
+      read(index.table());
+      escaping.add(index.key());
+    }
+  }
+
+  private void call(Call call) {
+    if (isCommandCall(call.function())) {
+      proved &= hasDeclaredKeys(call.arguments());
+    } else {
+      escaping.add(call.function());
+    }
+    if (isGlobal(call.function(), "unpack")) {
+      call.arguments().forEach(this::read);
+    } else {
+      escaping.addAll(call.arguments());
+    }
+  }
+
+  private static boolean hasDeclaredKeys(List<Expression> words) {
+    if (words.isEmpty()
+        || !(meaning(words.getFirst()) instanceof Constant(String name))
+        || name.length() > NAME_MAX) {
+      return false;
+    }
+    CommandSpec command = CommandTable.standard().find(name);
+    if (command == null
+        || command.hasSubcommands()
+        || command.has(CommandSpec.Flag.MOVABLEKEYS)
+        || INDIRECT.contains(command.name())) {
+      return false;
+    }
+    if (!command.hasKeys() || command.firstKey() == 0) {
+      return command.name().equals("time");
+    }
+    int lastWord = words.size() - 1;
+    boolean open = words.getLast().isMultiple();
+    if (open
+        && (command.lastKey() < 0 || command.lastKey() >= lastWord)
+        && !isKey(words.getLast())) {
+      return false;
+    }
+    int last =
+        command.lastKey() >= 0
+            ? Math.min(command.lastKey(), lastWord)
+            : open ? lastWord : words.size() + command.lastKey();
+    for (int at = command.firstKey(); at <= last; at += command.keyStep()) {
+      if (!isKey(words.get(at))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether all its values are elements of KEYS, or nil, which no command takes. */
+  private static boolean isKey(Expression word) {
+    return switch (meaning(word)) {
+      case Index index -> isGlobal(index.table(), "KEYS");
+      case Call call ->
+          isGlobal(call.function(), "unpack")
+              && !call.arguments().isEmpty()
+              && isGlobal(call.arguments().getFirst(), "KEYS");
+      default -> false;
+    };
+  }
+
+  private static boolean isGuarded(Expression value) {
+    return meaning(value) instanceof Global global && GUARDED.contains(global.name())
+        || isCommandCall(value);
+  }
+
+  private static boolean isCommandCall(Expression function) {
+    return meaning(function) instanceof Index index
+        && isGlobal(index.table(), "redis")
+        && index.key() instanceof Constant(String name)
+        && (name.equals("call") || name.equals("pcall"));
+  }
+
+  private static boolean isGlobal(Expression value, String name) {
+    return meaning(value) instanceof Global global && global.name().equals(name);
+  }
+
+  /**
+   * The definition of a variable that has one, else the expression itself. Only one step is
+   * followed.
+   */
+  private static Expression meaning(Expression value) {
+    Expression definition =
+        switch (value) {
+          case Local local -> local.variable().definition();
+          case Upvalue upvalue -> upvalue.variable().definition();
+          default -> null;
+        };
+    return definition == null ? value : definition;
+  }
+}

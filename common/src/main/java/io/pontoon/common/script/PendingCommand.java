@@ -1,0 +1,105 @@
+package io.pontoon.common.script;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.lua.vm.Arguments;
+import io.pontoon.common.lua.vm.LuaError;
+import io.pontoon.common.lua.vm.LuaTable;
+import io.pontoon.common.lua.vm.Machine;
+import io.pontoon.common.lua.vm.Meter;
+import io.pontoon.common.lua.vm.NumberText;
+import io.pontoon.common.lua.vm.Values;
+import io.pontoon.common.resp.DoubleText;
+
+/** The command of the latest {@code redis.call} or {@code redis.pcall}. */
+final class PendingCommand {
+  private static final int STEPS_PER_COMMAND = 20;
+  private static final int INITIAL_BYTES = 128;
+
+  final Args args = new Args();
+
+  /** Null when the command is unknown. */
+  CommandSpec spec;
+
+  /** Whether an error is raised, as by {@code redis.call}, and not returned. */
+  boolean raises;
+
+  /** Suspends the run, unless Redis would refuse the command without trying it. */
+  Object begin(Arguments words, boolean raising) {
+    raises = raising;
+    String malformed = read(words);
+    String refusal = malformed == null ? refusal() : malformed;
+    if (refusal == null) {
+      return Machine.SUSPEND;
+    }
+    LuaTable error =
+        malformed == null
+            ? ErrorTables.ofCommand(words.meter(), "ERR " + refusal)
+            : ErrorTables.of(words.meter(), "ERR " + refusal);
+    if (raises) {
+      throw LuaError.ofValue(error);
+    }
+    return error;
+  }
+
+  private String refusal() {
+    if (spec == null) {
+      return "Unknown Redis command called from script";
+    }
+    if (!spec.accepts(args.count())) {
+      return "Wrong number of args calling Redis command from script";
+    }
+    return spec.has(CommandSpec.Flag.NOSCRIPT)
+        ? "This Redis command is not allowed from script"
+        : null;
+  }
+
+  /**
+   * Fills {@link #spec} and {@link #args}; returns why the words are no command at all, or null.
+   */
+  String read(Arguments words) {
+    if (words.count() == 0) {
+      return "Please specify at least one argument for this redis lib call";
+    }
+    Meter meter = words.meter();
+    meter.charge(STEPS_PER_COMMAND + words.count());
+    String[] texts = new String[words.count()];
+    long size = 0;
+    for (int i = 0; i < texts.length; i++) {
+      Object word = words.get(i + 1);
+      if (!Values.isText(word)) {
+        return "Lua redis lib command arguments must be strings or integers";
+      }
+      texts[i] = word instanceof Double number ? text(meter, number) : (String) word;
+      size += texts[i].length();
+    }
+    meter.allocate(size);
+    fill(texts, (int) size);
+    return null;
+  }
+
+  /** All digits, unlike Lua's own conversion. */
+  private static String text(Meter meter, double number) {
+    if (number == 0) {
+      return "0";
+    }
+    meter.charge((double) (long) number == number ? 1 : NumberText.STEPS);
+    return Double.isNaN(number) ? "-nan" : DoubleText.of(number);
+  }
+
+  @SuppressWarnings("deprecation") // This getBytes takes each character as one byte, which it is.
+  private void fill(String[] texts, int size) {
+    byte[] bytes =
+        args.array().length > size ? args.array() : new byte[Math.max(size, INITIAL_BYTES)];
+    args.reset(bytes);
+    for (int i = 0, at = 0; i < texts.length; at += texts[i++].length()) {
+      texts[i].getBytes(0, texts[i].length(), bytes, at);
+      if (i > 0) {
+        args.add(at, texts[i].length());
+      }
+    }
+    CommandSpec named = CommandTable.standard().find(bytes, 0, texts[0].length());
+    spec = named == null ? null : named.refine(args);
+  }
+}

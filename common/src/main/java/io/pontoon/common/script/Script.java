@@ -1,0 +1,193 @@
+package io.pontoon.common.script;
+
+import io.pontoon.common.lua.code.FunctionCompiler;
+import io.pontoon.common.lua.library.Library;
+import io.pontoon.common.lua.syntax.Expression;
+import io.pontoon.common.lua.syntax.Parser;
+import io.pontoon.common.lua.syntax.SyntaxException;
+import io.pontoon.common.lua.vm.Chunk;
+import io.pontoon.common.lua.vm.Closure;
+import io.pontoon.common.lua.vm.LuaFunction;
+import io.pontoon.common.lua.vm.Machine;
+import io.pontoon.common.lua.vm.MemoryExceeded;
+import io.pontoon.common.lua.vm.Meter;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A compiled EVAL script or function library. Immutable: any thread may begin {@link ScriptRun}s of
+ * it.
+ */
+public final class Script {
+  /** In place of the half second that Redis allows for loading a library. */
+  private static final long LOAD_STEPS_MAX = 1_000_000;
+
+  private static final long LOAD_MEMORY_MAX = 16 << 20;
+
+  private final byte[] source;
+  private final String sha1;
+  private final Chunk chunk;
+  private final String libraryName;
+  private final List<ScriptFunction> functions;
+  private final Map<String, ScriptFunction> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, LuaFunction> sharedCallbacks;
+  private final boolean declaresAllKeys;
+
+  private Script(
+      byte[] source,
+      Chunk chunk,
+      String libraryName,
+      List<ScriptFunction> functions,
+      Map<String, LuaFunction> sharedCallbacks,
+      boolean declaresAllKeys) {
+    this.source = source.clone();
+    this.sha1 = sha1(source);
+    this.chunk = chunk;
+    this.libraryName = libraryName;
+    this.functions = List.copyOf(functions);
+    this.sharedCallbacks = sharedCallbacks;
+    this.declaresAllKeys = declaresAllKeys;
+    functions.forEach(function -> byName.putIfAbsent(function.name(), function));
+  }
+
+  /**
+   * Compiles the body of an EVAL, in time proportional to its length.
+   *
+   * @throws ScriptException for a wrong shebang or a syntax error
+   */
+  public static Script compile(byte[] source) {
+    String text = new String(source, StandardCharsets.ISO_8859_1);
+    ScriptFunction body = Shebang.ofScript(text);
+    String name = "@user_script";
+    try {
+      Expression.Lambda tree = Parser.parse(Shebang.body(text));
+      Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree), source.length);
+      return new Script(
+          source, chunk, null, List.of(body), Map.of(), KeyAnalysis.declaresAllKeys(tree));
+    } catch (SyntaxException e) {
+      throw new ScriptException(
+          "Error compiling script (new function): " + Chunk.describe(name, e));
+    }
+  }
+
+  /**
+   * Compiles a library and has it register its functions, within a million steps and 16 MiB.
+   *
+   * @throws ScriptException for whatever FUNCTION LOAD refuses without looking at other libraries
+   */
+  public static Script library(byte[] source) {
+    String text = new String(source, StandardCharsets.ISO_8859_1);
+    String libraryName = Shebang.libraryName(text);
+    String name = "@user_function";
+    try {
+      Chunk chunk =
+          new Chunk(
+              name, FunctionCompiler.compile(Parser.parse(Shebang.body(text))), source.length);
+      Registrations loaded = load(chunk);
+      boolean stateless = Closure.shareAll(loaded.callbacks.values());
+      return new Script(
+          source,
+          chunk,
+          libraryName,
+          loaded.functions,
+          stateless ? loaded.callbacks : Map.of(),
+          false);
+    } catch (SyntaxException e) {
+      throw new ScriptException("Error compiling function: " + Chunk.describe(name, e));
+    } catch (MemoryExceeded e) {
+      throw new ScriptException("Error registering functions: ERR not enough memory");
+    }
+  }
+
+  private static Registrations load(Chunk chunk) {
+    RunContext context = new RunContext();
+    context.registrations = new Registrations();
+    Meter meter = new Meter(LOAD_MEMORY_MAX);
+    Machine machine = new Machine(meter, Library.stringMetatable(), context);
+    machine.start(Sandbox.LOADING, chunk.instantiate(meter));
+    Machine.State state = machine.run(LOAD_STEPS_MAX);
+    if (state != Machine.State.RETURNED) {
+      String reason =
+          state == Machine.State.FAILED
+              ? ErrorTables.describe(meter, machine.outcome())
+              : "ERR FUNCTION LOAD timeout";
+      throw new ScriptException("Error registering functions: " + reason);
+    }
+    if (context.registrations.functions.isEmpty()) {
+      throw new ScriptException("No functions registered");
+    }
+    return context.registrations;
+  }
+
+  /** Forty hexadecimal digits in lower case. */
+  public static String sha1(byte[] source) {
+    return HexFormat.of().formatHex(newDigest().digest(source));
+  }
+
+  /** Of {@link #source}. */
+  public String sha1() {
+    return sha1;
+  }
+
+  static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-1");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-1", e);
+    }
+  }
+
+  /** With its shebang. Not a copy, and not to be changed. */
+  public byte[] source() {
+    return source;
+  }
+
+  /** About how many bytes of the heap it takes; the same on every replica. */
+  public long heapBytes() {
+    return source.length + chunk.bytes();
+  }
+
+  public boolean isLibrary() {
+    return libraryName != null;
+  }
+
+  /** Null for an EVAL script. */
+  public String libraryName() {
+    return libraryName;
+  }
+
+  /** In the order of their registration; an EVAL script has one, whose name is empty. */
+  public List<ScriptFunction> functions() {
+    return functions;
+  }
+
+  /** The function of this name, letters compared without case; null when there is none. */
+  public ScriptFunction function(String name) {
+    return byName.get(name);
+  }
+
+  /**
+   * Whether it is proved that every command of every run is TIME or has only elements of KEYS as
+   * its keys. Never true of a library.
+   */
+  public boolean declaresAllKeys() {
+    return declaresAllKeys;
+  }
+
+  Chunk chunk() {
+    return chunk;
+  }
+
+  /**
+   * Null when the library has tables or variables that a run could change; each run loads it anew
+   * then.
+   */
+  LuaFunction sharedCallback(ScriptFunction function) {
+    return sharedCallbacks.get(function.name());
+  }
+}

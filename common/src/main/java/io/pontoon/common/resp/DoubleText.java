@@ -1,6 +1,7 @@
 package io.pontoon.common.resp;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 
 /** Doubles as Redis 7.2 prints them in replies. */
 public final class DoubleText {
@@ -24,6 +25,10 @@ public final class DoubleText {
       return Long.toString((long) value);
     }
     BigDecimal shortest = new BigDecimal(Double.toString(Math.abs(value))).stripTrailingZeros();
+    if (Math.abs(value) < Double.MIN_NORMAL) { // Java prints two digits where one may do: 4.9E-324
+      BigDecimal one = shortest.round(new MathContext(1));
+      shortest = one.doubleValue() == Math.abs(value) ? one : shortest;
+    }
     String digits = shortest.unscaledValue().toString();
     return (value < 0 ? "-" : "") + layOut(digits, -shortest.scale());
   }

@@ -65,6 +65,11 @@ final class Doubles {
     return text.isEmpty() ? 0 : parseWithin(withoutBlanks(text));
   }
 
+  /** Whether it is so near to 0 that digits are lost, which C's strtod reports as out of range. */
+  static boolean isSubnormal(double value) {
+    return value != 0 && Math.abs(value) < Double.MIN_NORMAL;
+  }
+
   private static String untilZero(String text) {
     int end = text.indexOf('\0');
     return end < 0 ? text : text.substring(0, end);

@@ -50,8 +50,7 @@ final class GatherCommands {
 
   private void compute(Execution x) {
     Args args = x.args;
-    try (Keyspace values = new Keyspace()) {
-      values.configure(x.settings().current());
+    try (Keyspace values = x.keyspace.scratch()) {
       Execution on =
           new Execution(
               values, x.reply, x.limits, new Watches(), new BlockedCommands(), new Transactions());

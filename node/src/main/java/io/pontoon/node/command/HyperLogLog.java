@@ -28,9 +28,6 @@ final class HyperLogLog {
   /** What {@link #raise} returns of runs that do not tell all registers. */
   static final int CORRUPT = -1;
 
-  /** Redis's hll-sparse-max-bytes. */
-  private static final int SPARSE_MAX = 3000;
-
   /** A run has a register at least, so no sound value is longer. */
   private static final int LENGTH_MAX = HEAD + REGISTERS;
 
@@ -52,17 +49,21 @@ final class HyperLogLog {
 
   private static final long SEED = 0xadc83b19L;
 
+  /** Bytes above which a sparse value becomes dense: {@code hll-sparse-max-bytes}. */
+  private final int sparseMax;
+
   private byte[] bytes;
   private int length;
 
-  private HyperLogLog(byte[] bytes, int length) {
+  private HyperLogLog(byte[] bytes, int length, int sparseMax) {
+    this.sparseMax = sparseMax;
     this.bytes = bytes;
     this.length = length;
   }
 
   /** Without an element. */
-  static HyperLogLog empty() {
-    byte[] bytes = new byte[SPARSE_MAX + SLACK];
+  static HyperLogLog empty(int sparseMax) {
+    byte[] bytes = new byte[Math.max(HEAD + 2, sparseMax) + SLACK];
     bytes[0] = 'H';
     bytes[1] = 'Y';
     bytes[2] = 'L';
@@ -70,7 +71,7 @@ final class HyperLogLog {
     bytes[FORM] = SPARSE;
     bytes[HEAD] = 0x7f;
     bytes[HEAD + 1] = (byte) 0xff;
-    return new HyperLogLog(bytes, HEAD + 2);
+    return new HyperLogLog(bytes, HEAD + 2, sparseMax);
   }
 
   /** Whether bytes begin as a value does, and may have that length. */
@@ -102,13 +103,13 @@ final class HyperLogLog {
   }
 
   /** Of bytes with a sound head; null when there are too many. */
-  static HyperLogLog of(int length, Consumer<byte[]> reader) {
+  static HyperLogLog of(int length, int sparseMax, Consumer<byte[]> reader) {
     if (length > LENGTH_MAX) {
       return null;
     }
-    byte[] bytes = new byte[Math.max(length, SPARSE_MAX) + SLACK];
+    byte[] bytes = new byte[Math.max(length, sparseMax) + SLACK];
     reader.accept(bytes);
-    return new HyperLogLog(bytes, length);
+    return new HyperLogLog(bytes, length, sparseMax);
   }
 
   byte[] bytes() {
@@ -209,7 +210,7 @@ final class HyperLogLog {
     size = write(runs, size, Math.min(rank, SPARSE_RANK_MAX), 1);
     size = write(runs, size, old, end - register - 1);
     int more = size - width(at);
-    if (rank > SPARSE_RANK_MAX || more > 0 && length + more > SPARSE_MAX) {
+    if (rank > SPARSE_RANK_MAX || more > 0 && length + more > sparseMax) {
       return toDense() ? raiseDense(register, rank) : CORRUPT;
     }
     int behind = at + width(at);

@@ -52,8 +52,12 @@ final class HyperLogLogCommands {
 
   /** Null when the value is longer than any sound one. */
   private static HyperLogLog read(Execution x, long entry) {
+    int sparseMax = x.keyspace.encodings().hllSparseBytes();
+    if (entry == ABSENT) {
+      return HyperLogLog.empty(sparseMax);
+    }
     int length = x.keyspace.valueLength(entry);
-    return HyperLogLog.of(length, to -> x.keyspace.readValue(entry, 0, to, 0, length));
+    return HyperLogLog.of(length, sparseMax, to -> x.keyspace.readValue(entry, 0, to, 0, length));
   }
 
   private static void put(Execution x, long entry, HyperLogLog value) {
@@ -72,7 +76,7 @@ final class HyperLogLogCommands {
       return;
     }
     Args args = x.args;
-    HyperLogLog value = entry == ABSENT ? HyperLogLog.empty() : read(x, entry);
+    HyperLogLog value = read(x, entry);
     boolean isChanged = entry == ABSENT;
     for (int i = 1; i < args.count() && value != null; i++) {
       long hash = HyperLogLog.hash(args.array(), args.offset(i), args.length(i));
@@ -164,7 +168,7 @@ final class HyperLogLogCommands {
       isDense |= entry != ABSENT && HyperLogLog.isDense(head(x, entry));
     }
     long entry = x.find(0);
-    HyperLogLog merged = entry == ABSENT ? HyperLogLog.empty() : read(x, entry);
+    HyperLogLog merged = read(x, entry);
     if (isDense) {
       merged.toDense();
     }

@@ -45,7 +45,7 @@ final class ObjectCommands {
       String listpack = hashes.hasExpiry(entry) ? "listpackex" : "listpack";
       x.reply.bulk(hashes.isListpack(entry) ? listpack : "hashtable");
     } else if (x.keyspace.type(entry) == ValueType.LIST) {
-      x.reply.bulk("quicklist");
+      x.reply.bulk(ListEncoding.isListpack(x, entry) ? "listpack" : "quicklist");
     } else if (x.keyspace.type(entry) == ValueType.SORTED_SET) {
       x.reply.bulk(x.keyspace.sortedSets().isListpack(entry) ? "listpack" : "skiplist");
     } else if (x.keyspace.type(entry) == ValueType.SET) {

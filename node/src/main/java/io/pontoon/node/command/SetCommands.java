@@ -36,7 +36,9 @@ final class SetCommands {
     Args args = x.args;
     Sets sets = x.keyspace.sets();
     long there =
-        set == ABSENT ? sets.create(args.array(), args.offset(key), args.length(key)) : set;
+        set == ABSENT
+            ? sets.create(args.array(), args.offset(key), args.length(key), args.count() - member)
+            : set;
     return sets.add(there, args.array(), args.offset(member), args.length(member), x.seed + member);
   }
 

@@ -206,7 +206,9 @@ final class SortCommand {
         return null;
       }
       double weight = byBytes || text == null ? 0 : Doubles.parseWeight(text);
-      allNumbers &= !Double.isNaN(weight);
+      // With STORE subnormal numbers pass, unlike in Redis: logs that hold such a command must
+      // replay to the same list.
+      allNumbers &= !Double.isNaN(weight) && (destination >= 0 || !Doubles.isSubnormal(weight));
       elements.add(new Element(value, text, weight));
     }
     if (!allNumbers) {

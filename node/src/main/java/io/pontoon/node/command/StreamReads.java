@@ -401,7 +401,8 @@ final class StreamReads {
     StreamConsumer consumer = consumer(part.group);
     boolean isNew = part.behind.equals(NEW);
     boolean gets = isNew && !withoutAck && !part.delivered.isEmpty();
-    if (consumer == null) {
+    boolean isKnown = consumer != null;
+    if (!isKnown) {
       consumer =
           groups.create(part.group, args.bytes(group + 1), x.now, StreamConsumer.NEVER, x.seed);
     }
@@ -409,7 +410,11 @@ final class StreamReads {
     if (gets) {
       consumer.activeAt = x.now;
     }
-    groups.put(consumer, x.seed);
+    if (isKnown) {
+      groups.putFound(consumer, x.seed);
+    } else {
+      groups.put(consumer, x.seed);
+    }
     if (isNew && !part.delivered.isEmpty()) {
       groups.put(part.group, x.seed);
     }

@@ -6,8 +6,10 @@ import io.pontoon.node.store.Streams;
 
 /** The options of XADD and XTRIM: which entries a stream is to lose from its beginning. */
 final class StreamTrim {
-  /** How many entries a command removes that need not be exact and does not say. */
-  private static final long LIMIT = 10_000;
+  /** How many of Redis's nodes a command removes that need not be exact and names no limit. */
+  private static final long LIMIT_NODES = 100;
+
+  private final long usualLimit;
 
   private enum By {
     NOTHING,
@@ -23,14 +25,16 @@ final class StreamTrim {
   private boolean onlyToThere;
   private int end;
 
-  private StreamTrim() {}
+  private StreamTrim(int nodeEntries) {
+    usualLimit = LIMIT_NODES * nodeEntries;
+  }
 
   /**
    * Reads options from argument 1 on; null when the error is the reply. {@code adds}: an id ends
    * them, and there may be others.
    */
   static StreamTrim parse(Execution x, boolean adds) {
-    StreamTrim trim = new StreamTrim();
+    StreamTrim trim = new StreamTrim(x.keyspace.encodings().streamNodeEntries());
     int i = 1;
     for (int next = i; i < x.args.count(); i = next) {
       next = trim.option(x, i, adds);
@@ -133,7 +137,7 @@ final class StreamTrim {
     }
     long count = by == By.ID ? stream.countBefore(least) : Math.max(0, stream.length() - lengthMax);
     if (!isExact) {
-      long most = limit < 0 ? LIMIT : limit == 0 ? Long.MAX_VALUE : limit;
+      long most = limit < 0 ? usualLimit : limit == 0 ? Long.MAX_VALUE : limit;
       count = stream.wholeSteps(count, most);
     }
     stream.removeFirst(count);

@@ -118,8 +118,7 @@ final class ValueCommands {
   /** Argument 0 is the command, as {@link CommandCodec} writes it; then come keys and values. */
   private void evaluate(Execution x) {
     Args args = x.args;
-    try (Keyspace values = new Keyspace()) {
-      values.configure(x.settings().current());
+    try (Keyspace values = x.keyspace.scratch()) {
       Watches watches = new Watches();
       Execution on =
           new Execution(

@@ -26,14 +26,6 @@ import java.util.function.LongConsumer;
  * one {@link Keyspace}.
  */
 public final class Hashes {
-  /** Redis's hash-max-listpack-entries and set-max-listpack-entries. */
-  private static final int LISTPACK_FIELDS = 512;
-
-  static final int LISTPACK_MEMBERS = 128;
-
-  /** Redis's hash-max-listpack-value and set-max-listpack-value. */
-  static final int LISTPACK_BYTES = 64;
-
   static final int LISTPACK = 0;
   static final int HASHTABLE = 1;
   private static final int PAGED = Pages.PAGED;
@@ -378,8 +370,9 @@ public final class Hashes {
     long at = keyspace.valueAddress(put);
     int fields = NativeMemory.getShort(at + FIELDS) + (held ? 0 : 1);
     NativeMemory.putShort(at + FIELDS, fields);
-    int most = type == ValueType.HASH ? LISTPACK_FIELDS : LISTPACK_MEMBERS;
-    if (fields > most || longest > LISTPACK_BYTES) {
+    EncodingLimits limits = keyspace.encodings();
+    EncodingLimits.Listpack listpack = type == ValueType.HASH ? limits.hash() : limits.set();
+    if (!listpack.holds(fields, longest, keyspace.valueLength(put))) {
       NativeMemory.putByte(at, HASHTABLE | NativeMemory.getByte(at) & FieldExpiry.FIELDS_EXPIRE);
     }
     return put;

@@ -82,6 +82,7 @@ public final class Keyspace implements AutoCloseable {
   private ExpiryScan expiryScan;
   private ExpiryScan evictionScan;
   private final KeyUse use;
+  private EncodingLimits encodings = EncodingLimits.DEFAULTS;
   private long expirySeen = Long.MIN_VALUE;
   private final HiddenSlots hidden = new HiddenSlots();
 
@@ -114,7 +115,19 @@ public final class Keyspace implements AutoCloseable {
 
   /** Goes by these settings from now on. */
   public void configure(ClusterSettings settings) {
+    encodings = EncodingLimits.of(settings);
     settings.find("maxmemory-policy").ifPresent(policy -> use.counts(policy.endsWith("-lfu")));
+  }
+
+  /** An empty one that encodes values alike, for values from several groups. */
+  public Keyspace scratch() {
+    Keyspace scratch = new Keyspace();
+    scratch.encodings = encodings;
+    return scratch;
+  }
+
+  public EncodingLimits encodings() {
+    return encodings;
   }
 
   private void beginEmpty() {

@@ -63,6 +63,9 @@ final class ScoreTree {
   /** Members of the page before the one sought. */
   private long within;
 
+  /** The address at which the member sought stands, or belongs. */
+  private long here;
+
   /**
    * @param head how much of a value stands in front of the tree's part
    * @param grows whether members come one behind the other at several places of the order: then
@@ -160,15 +163,29 @@ final class ScoreTree {
       }
       goDown(level, at);
     }
-    long at = members.seek(keyspace.valueAddress(page), endOf(page), score, member, offset, count);
+    here = members.seek(keyspace.valueAddress(page), endOf(page), score, member, offset, count);
     within = members.passed;
-    return at;
+    return here;
   }
 
   /** How many members stand before this one with this score. */
   long rank(long set, double score, byte[] member, int offset, int count) {
     descend(set, score, member, offset, count);
     return before + within;
+  }
+
+  /**
+   * Reads the last member before this one, or the first of all when there is none; returns its
+   * rank.
+   */
+  long seekBefore(long set, double score, byte[] member, int count) {
+    long rank = Math.max(0, rank(set, score, member, 0, count) - 1);
+    if (within > 0) {
+      members.read(members.lastPassed, endOf(page));
+    } else {
+      seek(set, rank);
+    }
+    return rank;
   }
 
   /** Reads the member of a rank. */
@@ -194,7 +211,13 @@ final class ScoreTree {
 
   /** Adds a member that is not there; returns the set's handle, which may be a new one. */
   long insert(long set, double score, byte[] member, int offset, int count) {
-    long at = descend(set, score, member, offset, count);
+    descend(set, score, member, offset, count);
+    return insertHere(score, member, offset, count);
+  }
+
+  /** As {@link #insert}, where {@link #find} has just looked for its beginning. */
+  long insertHere(double score, byte[] member, int offset, int count) {
+    long at = here;
     buffer.clear();
     buffer.addScore(score);
     buffer.add(member, offset, count);
@@ -421,9 +444,9 @@ final class ScoreTree {
     return descend(set, score, beginning, 0, count) < endOf(page);
   }
 
-  /** Puts this member in the place of the one that begins as it does, and is there. */
-  long replace(long set, double score, byte[] member, int count, int beginning) {
-    long at = descend(set, score, member, 0, beginning);
+  /** Puts this member in the place of the one that {@link #find} has just found. */
+  long replaceHere(double score, byte[] member, int count) {
+    long at = here;
     int replaced = (int) (members.read(at, endOf(page)) - at);
     buffer.clear();
     buffer.addScore(score);

@@ -15,6 +15,9 @@ final class ScoredMembers {
   /** How many {@link #seek} has passed. */
   int passed;
 
+  /** Where the last of them begins. */
+  long lastPassed;
+
   /** Reads the member at an address; returns where the next one begins. */
   long read(long at, long end) {
     long length = at + Scores.length(at);
@@ -60,6 +63,7 @@ final class ScoredMembers {
       if (compare(wanted, member, offset, count) >= 0) {
         break;
       }
+      lastPassed = at;
       at = next;
       passed++;
     }

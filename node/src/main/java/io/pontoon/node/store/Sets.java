@@ -5,7 +5,7 @@ import io.pontoon.node.store.Hashes.FieldVisitor;
 
 /**
  * Sets: what can be done with the members of a key of type {@link ValueType#SET}. Whole numbers
- * alone, up to {@link #INTSET_MEMBERS} of them, lie in their order in the key's cell:
+ * alone, up to {@link EncodingLimits#intsetEntries} of them, lie in their order in the key's cell:
  *
  * <pre>
  * INTSET  bytes of a number (1: 2, 4 or 8), numbers, lowest byte first
@@ -16,9 +16,6 @@ import io.pontoon.node.store.Hashes.FieldVisitor;
  */
 public final class Sets {
   private static final int INTSET = 3;
-
-  /** Redis's set-max-intset-entries. */
-  private static final int INTSET_MEMBERS = 512;
 
   private static final int WIDTH = 1;
   private static final int HEAD = 2;
@@ -48,6 +45,15 @@ public final class Sets {
   /** Makes a key an empty set; it must get a member at once. Returns its handle. */
   public long create(byte[] key, int offset, int length) {
     return keyspace.create(ValueType.SET, key, offset, length, EMPTY);
+  }
+
+  /**
+   * As above for so many members: when they are too many for an intset it may begin as a listpack.
+   */
+  public long create(byte[] key, int offset, int length, int count) {
+    EncodingLimits limits = keyspace.encodings();
+    boolean listpack = count > limits.intsetEntries() && count <= limits.set().entries();
+    return listpack ? members.create(key, offset, length) : create(key, offset, length);
   }
 
   /** Begins a set that no key holds yet, see {@link Keyspace#give}. */
@@ -154,15 +160,16 @@ public final class Sets {
   public long add(long set, byte[] member, int offset, int count, long chance) {
     long changed = set;
     if (isIntset(set)) {
-      if (Numbers.isNumber(member, offset, count)) {
+      boolean isNumber = Numbers.isNumber(member, offset, count);
+      if (isNumber) {
         long number = Numbers.parse(member, offset, count);
         int place = findNumber(set, number);
         found = place >= 0;
-        if (found || numbers(set) < INTSET_MEMBERS) {
+        if (found || numbers(set) < keyspace.encodings().intsetEntries()) {
           return found ? set : insert(set, -place - 1, number);
         }
       }
-      changed = toFields(set);
+      changed = toFields(set, !isNumber && fitsListpack(set));
     }
     changed = members.add(changed, member, offset, count, chance);
     found = members.found();
@@ -194,12 +201,24 @@ public final class Sets {
     return keyspace.writer().splice(set, 0, length, buffer.array(), 0, buffer.length());
   }
 
+  /** Whether a listpack would hold these numbers, and one member more. */
+  private boolean fitsListpack(long set) {
+    int count = numbers(set);
+    int longest =
+        count == 0
+            ? 0
+            : Math.max(
+                Numbers.write(number(set, 0), digits, 0),
+                Numbers.write(number(set, count - 1), digits, 0));
+    return keyspace.encodings().set().holds(count + 1, longest, 0);
+  }
+
   /** A set of numbers becomes one as all others. */
-  private long toFields(long set) {
+  private long toFields(long set, boolean listpack) {
     int count = numbers(set);
     int length = keyspace.valueLength(set);
     buffer.clear();
-    buffer.addNumber(count < Hashes.LISTPACK_MEMBERS ? Hashes.LISTPACK : Hashes.HASHTABLE, 1);
+    buffer.addNumber(listpack ? Hashes.LISTPACK : Hashes.HASHTABLE, 1);
     buffer.addNumber(count, 2);
     for (int i = 0; i < count; i++) {
       read(number(set, i));

@@ -22,9 +22,6 @@ public final class SortedSets {
   private static final int SKIPLIST = Hashes.HASHTABLE;
   private static final int PAGED = Pages.PAGED;
 
-  /** Redis's zset-max-listpack-entries. */
-  private static final int LISTPACK_MEMBERS = 128;
-
   private static final int MEMBERS = 1;
   private static final int HEAD = Hashes.HEAD;
   private static final byte[] EMPTY = new byte[HEAD];
@@ -166,8 +163,8 @@ public final class SortedSets {
     long put = there ? removeFromCell(set) : set;
     put = insertInCell(put, isListpack(put) ? score + 0.0 : score, member, offset, count);
     found = there;
-    if (NativeMemory.getShort(keyspace.valueAddress(put) + MEMBERS) > LISTPACK_MEMBERS
-        || count > Hashes.LISTPACK_BYTES) {
+    int size = NativeMemory.getShort(keyspace.valueAddress(put) + MEMBERS);
+    if (!there && !keyspace.encodings().sortedSet().holds(size, count, keyspace.valueLength(put))) {
       NativeMemory.putByte(keyspace.valueAddress(put), SKIPLIST);
     }
     boolean tooLong = keyspace.valueLength(put) > CELL_BYTES;

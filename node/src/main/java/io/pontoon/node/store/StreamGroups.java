@@ -129,11 +129,21 @@ public final class StreamGroups {
     put(consumer, true, chance);
   }
 
+  /** Stores a consumer that has just been found: nothing else of the stream was used since. */
+  public void putFound(StreamConsumer consumer, long chance) {
+    stream.putFound(StreamRecords.CONSUMERS, key, write(consumer), true, chance);
+  }
+
   private void put(StreamConsumer consumer, boolean there, long chance) {
+    stream.put(StreamRecords.CONSUMERS, key, write(consumer), there, chance);
+  }
+
+  /** Writes its record; returns the length of that record's key. */
+  private int write(StreamConsumer consumer) {
     key.clear().number(consumer.group).name(consumer.name(), 0, consumer.name().length);
     int length = key.length();
     key.number(consumer.number).number(consumer.seenAt).number(consumer.activeAt + 1);
-    stream.put(StreamRecords.CONSUMERS, key, length, there, chance);
+    return length;
   }
 
   /** The name of the consumer with this number. */
@@ -238,7 +248,7 @@ public final class StreamGroups {
       before = readPending().consumer();
     }
     key.number(consumer.number).number(deliveredAt).number(deliveries);
-    stream.put(StreamRecords.PENDING, key, length, there, chance);
+    stream.putFound(StreamRecords.PENDING, key, length, there, chance);
     if (there && before != consumer.number) {
       key.clear().number(consumer.group).number(before).id(id);
       stream.remove(StreamRecords.OF_CONSUMER, key);

@@ -85,9 +85,17 @@ final class StreamRecords {
    */
   long put(long stream, int kind, OrderedBytes put, int key, boolean there) {
     if (isPaged(stream)) {
+      tree.find(stream, kind, put.array(), there ? key : put.length());
+    }
+    return putFound(stream, kind, put, key, there);
+  }
+
+  /** As {@link #put}, right after {@link #find} of the same key: the tree is not searched again. */
+  long putFound(long stream, int kind, OrderedBytes put, int key, boolean there) {
+    if (isPaged(stream)) {
       return there
-          ? tree.replace(stream, kind, put.array(), put.length(), key)
-          : tree.insert(stream, kind, put.array(), 0, put.length());
+          ? tree.replaceHere(kind, put.array(), put.length())
+          : tree.insertHere(kind, put.array(), 0, put.length());
     }
     long end = endOf(stream);
     long at = members.seek(from(stream), end, kind, put.array(), 0, key);
@@ -140,6 +148,11 @@ final class StreamRecords {
     }
     members.seek(from(stream), endOf(stream), kind, key.array(), 0, key.length());
     return members.passed;
+  }
+
+  /** Of a stream in pages: see {@link ScoreTree#seekBefore}. */
+  long seekBefore(long stream, int kind, OrderedBytes key) {
+    return tree.seekBefore(stream, kind, key.array(), key.length());
   }
 
   /** Reads the record of a rank. */

@@ -50,12 +50,6 @@ public final class Streams {
   /** No page is longer, unless it has one entry; with its name it fills a cell. */
   private static final int PAGE_BYTES = 1024 - 22;
 
-  /**
-   * Where a stream may be cut when it need not be cut exactly: behind each so many entries ever
-   * added. Redis's stream-node-max-entries.
-   */
-  private static final int STEP = 100;
-
   /** Is shown entries one by one; false ends it. It must not change the keyspace. */
   @FunctionalInterface
   public interface EntryVisitor {
@@ -215,6 +209,16 @@ public final class Streams {
   /** As {@link StreamRecords#put}; {@code chance} as for {@link #append}. */
   void put(int kind, OrderedBytes record, int keyLength, boolean there, long chance) {
     stream = records.put(stream, kind, record, keyLength, there);
+    toPagesIfLong(chance);
+  }
+
+  /** As {@link StreamRecords#putFound}. */
+  void putFound(int kind, OrderedBytes record, int keyLength, boolean there, long chance) {
+    stream = records.putFound(stream, kind, record, keyLength, there);
+    toPagesIfLong(chance);
+  }
+
+  private void toPagesIfLong(long chance) {
     if (!isPaged() && keyspace.valueLength(stream) > CELL_BYTES) {
       toPages(chance);
     }
@@ -247,6 +251,10 @@ public final class Streams {
   /** The number of the page that is part {@code i}. */
   private int pageNumber(int i) {
     records.seek(stream, i);
+    return foundPageNumber();
+  }
+
+  private int foundPageNumber() {
     OrderedBytes record = records.found();
     record.nextId();
     return (int) record.nextNumber();
@@ -262,28 +270,31 @@ public final class Streams {
     }
   }
 
-  /** The only part in which an entry with this id may be. */
-  private int partOf(StreamId id) {
-    if (!isPaged()) {
-      return 0;
+  /** Takes the only part in which an entry with this id may be; returns which that is. */
+  private int takePartOf(StreamId id) {
+    if (!isPaged() || id.equals(StreamId.MIN) || id.equals(StreamId.MAX)) {
+      int part = id.equals(StreamId.MAX) ? parts() - 1 : 0;
+      take(part);
+      return part;
     }
-    int behind =
-        id.equals(StreamId.MAX)
-            ? parts()
-            : (int) records.rank(stream, StreamRecords.PAGES, key.clear().id(id.next()));
-    return Math.max(0, behind - 1);
+    int part = (int) records.seekBefore(stream, StreamRecords.PAGES, key.clear().id(id.next()));
+    long page = page(foundPageNumber());
+    entries.take(keyspace.valueAddress(page), keyspace.valueLength(page));
+    return part;
   }
 
   /** Shows entries from one id to another, both included. */
   public void visit(StreamId from, StreamId to, EntryVisitor visitor) {
     boolean more = !from.isAfter(to);
     int parts = parts();
-    for (int i = more ? partOf(from) : parts; i < parts && more; i++) {
-      take(i);
+    int first = more ? takePartOf(from) : parts;
+    for (int i = first; i < parts && more; i++) {
+      if (i > first) {
+        take(i);
+      }
+
       while (more && entries.next()) {
-        if (!entries.isBefore(from)) {
-          more = !entries.isAfter(to) && visitor.visit(entries);
-        }
+        more = entries.isBefore(from) || !entries.isAfter(to) && visitor.visit(entries);
       }
     }
   }
@@ -292,8 +303,11 @@ public final class Streams {
   public void visitBack(StreamId from, StreamId to, EntryVisitor visitor) {
     boolean more = !to.isAfter(from);
     int[] starts = new int[64];
-    for (int i = more ? partOf(from) : -1; i >= 0 && more; i--) {
-      take(i);
+    int last = more ? takePartOf(from) : -1;
+    for (int i = last; i >= 0 && more; i--) {
+      if (i < last) {
+        take(i);
+      }
       int count = 0;
       while (entries.next() && !entries.isAfter(from)) {
         starts = count == starts.length ? Arrays.copyOf(starts, 2 * count) : starts;
@@ -399,8 +413,7 @@ public final class Streams {
 
   /** Removes an entry; returns whether it was there. */
   public boolean remove(StreamId id) {
-    int part = partOf(id);
-    take(part);
+    int part = takePartOf(id);
     boolean found = false;
     int left = 0;
     int from = 0;
@@ -484,14 +497,15 @@ public final class Streams {
   public long wholeSteps(long count, long most) {
     long length = length();
     long removable = 0;
-    long step = STEP - Long.remainderUnsigned(added() - length, STEP);
+    int node = keyspace.encodings().streamNodeEntries();
+    long step = node - Long.remainderUnsigned(added() - length, node);
     while (removable < length) {
       long next = Math.min(length, removable + step);
       if (next > count || next > most) {
         break;
       }
       removable = next;
-      step = STEP;
+      step = node;
     }
     return removable;
   }

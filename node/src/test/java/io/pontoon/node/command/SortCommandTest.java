@@ -56,4 +56,12 @@ class SortCommandTest {
     assertEquals(":1100", store.run("llen", "k"));
     assertTrue(store.run("sort", "k", "by", "none", "limit", "500", "2").startsWith("*2 $1003 "));
   }
+
+  @Test
+  void aSubnormalNumberIsAScoreButNoWeight() {
+    store.run("zadd", "k", "5e-324", "5e-324", "1e-323", "1", "1.5e-323", "2");
+    assertEquals(
+        "*3 $6 5e-324 $6 1e-323 $8 1.5e-323", store.run("zmscore", "k", "5e-324", "1", "2"));
+    assertEquals("-ERR One or more scores can't be converted into double", store.run("sort", "k"));
+  }
 }

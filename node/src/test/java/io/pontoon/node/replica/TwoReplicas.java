@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Refusal;
@@ -84,6 +85,12 @@ final class TwoReplicas implements AutoCloseable {
   /** One entry with a change of a slot. */
   void change(io.pontoon.node.migration.SlotChange change) {
     builder.addSlot(change.encode());
+    apply();
+  }
+
+  /** One entry with settings. */
+  void configure(ClusterSettings settings) {
+    builder.addSettings(settings);
     apply();
   }
 

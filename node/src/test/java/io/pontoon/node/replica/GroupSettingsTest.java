@@ -1,0 +1,94 @@
+package io.pontoon.node.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.common.command.ClusterSettings;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replicas go by the settings in their log, alike, also behind a snapshot. */
+class GroupSettingsTest {
+  private final TwoReplicas group = new TwoReplicas();
+  private ClusterSettings settings = ClusterSettings.DEFAULTS;
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  private void set(String option, String value) {
+    settings = settings.with(Map.of(option, value));
+    group.configure(settings);
+    group.restore();
+  }
+
+  private String encoding() {
+    return group.read("object|encoding encoding k").split(" ")[1];
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hash-max-listpack-entries, hset k a 1 b 2, listpack, hset k c 3, hashtable",
+    "hash-max-listpack-value, hset k a 12, listpack, hset k a 123, hashtable",
+    "set-max-intset-entries, sadd k 1 2, intset, sadd k 3, hashtable",
+    "set-max-intset-entries, sadd k 1 2 3, listpack, sadd k 4, listpack",
+    "set-max-listpack-entries, sadd k a b, listpack, sadd k c, hashtable",
+    "set-max-listpack-value, sadd k 123, intset, sadd k a, hashtable",
+    "zset-max-listpack-entries, zadd k 1 a 2 b, listpack, zadd k 3 c, skiplist",
+    "zset-max-listpack-value, zadd k 1 ab, listpack, zadd k 1 abc, skiplist",
+    "list-max-listpack-size, rpush k a b, listpack, rpush k c, quicklist"
+  })
+  void encodingsFollowALimitOfTwo(
+      String option, String first, String before, String second, String after) {
+    set(option, "2");
+    group.write(first);
+    assertEquals(before, encoding());
+    group.write(second);
+    assertEquals(after, encoding());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"hash, hset, hlen, hashtable", "zset, zadd, zcard, skiplist"})
+  void aListpackEndsWhateverTheSettingsSay(String type, String add, String size, String large) {
+    set(type + "-max-listpack-entries", "1000000");
+    set(type + "-max-listpack-value", "1000000");
+    for (int i = 1; i <= 30; i++) {
+      group.write(add + " k " + i + " " + "x".repeat(10_000) + i);
+      assertEquals(i <= 26 ? "listpack" : large, encoding());
+    }
+    assertEquals(":30", group.read(size + " k"));
+  }
+
+  @Test
+  void aHyperLogLogIsDenseAboveItsLimit() {
+    set("hll-sparse-max-bytes", "0");
+    group.write("pfadd k a");
+    assertEquals(":12304", group.read("strlen k"));
+  }
+
+  @Test
+  void settingsThatComeLateChangeNothing() {
+    set("list-max-listpack-size", "9");
+    ClusterSettings old = settings;
+    set("list-max-listpack-size", "1");
+    group.configure(old);
+    group.write("rpush k a b");
+    assertEquals("quicklist", encoding());
+  }
+
+  @Test
+  void aTransactionIsCommittedUnderTheSettingsThatItWasAnsweredBy() {
+    set("stream-node-max-entries", "2");
+    IntStream.range(0, 4).forEach(i -> group.write("xadd k * f v"));
+    assertEquals("*1 :2", group.write(PartCommand.prepare(1, 0, "xtrim k maxlen ~ 1")));
+    set("stream-node-max-entries", "3");
+    set("stream-node-max-entries", "1");
+    group.write(PartCommand.commit(1));
+    assertEquals(":2", group.read("xlen k"));
+    assertEquals(":1", group.write("xtrim k maxlen ~ 1"));
+  }
+}

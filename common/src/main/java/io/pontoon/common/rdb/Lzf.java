@@ -7,9 +7,12 @@ final class Lzf {
 
   private Lzf() {}
 
-  /** Whether so many bytes can come out of so few: asked before room is made for them. */
+  /**
+   * Whether so many bytes can come out of so many packed ones: asked before room is made for them.
+   */
   static boolean isPossible(long packed, long unpacked) {
-    return unpacked <= packed * GAIN_MAX;
+    // At worst each byte is a run of its own, of two.
+    return unpacked <= packed * GAIN_MAX && packed <= 2 * unpacked;
   }
 
   /**

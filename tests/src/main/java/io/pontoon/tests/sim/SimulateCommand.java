@@ -226,7 +226,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     out.println("again: " + again(failed.seed()));
     out.println("shrinking its " + failed.faults().size() + " faults");
     out.flush();
-    Shrinker shrinker = Shrinker.of(failed, settings, SHRINKING_RUNS);
+    Shrinker<Fault> shrinker = Shrinker.of(failed, settings, SHRINKING_RUNS);
     List<Fault> minimal = shrinker.shrink(failed.faults());
     Simulation.Outcome shown = Simulation.run(failed.seed(), settings, minimal, true);
     out.println(minimal.size() + " faults are enough, found in " + shrinker.runs() + " worlds:");

@@ -72,6 +72,7 @@ final class CommandStream {
     "1e5x",
     "18446744073709551615.5",
     "3.14159265358979323846264338327950288",
+    "5e-324",
     "5e-1"
   };
   private static final String[] VALUES = {
@@ -191,7 +192,7 @@ final class CommandStream {
     }
     List<String> command = new ArrayList<>(draw());
     int mutation = random.nextInt(60);
-    boolean picks = command.getFirst().matches("SPOP|ZRANDMEMBER");
+    boolean picks = List.of("SPOP", "ZRANDMEMBER").contains(command.getFirst());
     if (mutation == 0 && command.size() > 1 && !picks) {
       command.removeLast();
     } else if (mutation == 1) {
@@ -277,7 +278,10 @@ final class CommandStream {
       case 46 -> List.of("MOVE", key(), one("0", "1", "15", "16", "abc"));
       case 47 -> List.of("DUMP", key());
       case 48 -> restore();
-      default -> List.of("GET", few());
+      default ->
+          random.nextBoolean()
+              ? List.of("GET", few())
+              : List.of("OBJECT", "ENCODING", one(hashKey(), listKey(), tag + "names"));
     };
   }
 

@@ -7,6 +7,7 @@ import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.sim.Shrinker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,37 +34,92 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class ConformanceTest {
-  /** For each seed. */
-  private static final int COMMANDS = Integer.getInteger("conformance.commands", 12_000);
+  /** So many commands begin with no keys and limits of their own, so that they can be replayed. */
+  private static final int EPISODE = 2_500;
+
+  private static final int SHRINKING_RUNS = 400;
+
+  private static final List<String> USUAL_LIMITS = limits(512, 128, 64);
 
   private static final int WATCHED = 600;
 
   @ParameterizedTest(name = "RESP{0}, seed {1}")
   @CsvSource({"2, 1", "3, 3"})
   void randomCommandsAnswerAlike(int protocol, long seed, Target target) {
-    answerAlike(protocol, seed, target);
+    answerAlike(protocol, seed, EPISODE, target);
   }
 
   @Tag("long")
   @ParameterizedTest(name = "RESP{0}, seed {1}")
   @CsvSource({"2, 2", "3, 4", "2, 5", "3, 6", "2, 7", "3, 8"})
   void manyRandomCommandsAnswerAlike(int protocol, long seed, Target target) {
-    answerAlike(protocol, seed, target);
+    answerAlike(protocol, seed, 6 * EPISODE, target);
   }
 
-  private static void answerAlike(int protocol, long seed, Target target) {
-    CommandStream stream = new CommandStream(seed);
+  /** Compares so many random commands; what differs is shrunk. */
+  static void answerAlike(int protocol, long seed, int count, Target target) {
     Random random = new Random(seed);
     try (Pair pair = new Pair(target, protocol, "seed " + seed)) {
-      for (int sent = 0; sent < COMMANDS; ) {
-        List<List<String>> batch = new ArrayList<>();
-        for (int i = random.nextInt(random.nextBoolean() ? 60 : 3); i >= 0; i--) {
-          batch.add(stream.next());
+      try {
+        for (int sent = 0; sent < count; sent += EPISODE) {
+          CommandStream stream = new CommandStream(random.nextLong());
+          List<String> limits =
+              sent / EPISODE % 3 == 2 ? limits(1 + random.nextInt(5), 3, 8) : USUAL_LIMITS;
+          pair.exchange(List.of(limits));
+          pair.assertAlike();
+          List<List<String>> commands = Stream.generate(stream::next).limit(EPISODE).toList();
+          if (pair.differIn(commands)) {
+            List<List<String>> shrunk = shrink(pair, commands);
+            throw new AssertionError(
+                pair.report
+                    + "\nafter "
+                    + limits
+                    + " and\n  "
+                    + shrunk.stream()
+                        .map(command -> Pair.shown(command.toString()))
+                        .collect(Collectors.joining("\n  ")));
+          }
         }
-        pair.exchange(batch);
-        sent += batch.size();
+      } finally {
+        pair.exchange(List.of(USUAL_LIMITS));
       }
-      pair.assertAlike();
+    }
+  }
+
+  /** The command that sets the limits of listpacks. */
+  private static List<String> limits(int fields, int members, int bytes) {
+    return List.of(
+        "CONFIG",
+        "SET",
+        "hash-max-listpack-entries",
+        "" + fields,
+        "zset-max-ziplist-entries",
+        "" + members,
+        "hash-max-ziplist-value",
+        "" + bytes,
+        "zset-max-listpack-value",
+        "" + bytes);
+  }
+
+  /**
+   * As few of the commands as still differ; the pair tells how. All, if they do not differ again.
+   */
+  private static List<List<String>> shrink(Pair pair, List<List<String>> commands) {
+    return new Shrinker<List<String>>(pair::differIn, SHRINKING_RUNS)
+        .shrink(commands.subList(0, pair.firstDifferent));
+  }
+
+  @Test
+  void whatDiffersIsShrunk(Target target) {
+    List<List<String>> commands =
+        List.of(
+            List.of("SET", "k", "v"),
+            List.of("PING"),
+            List.of("CLIENT", "INFO"),
+            List.of("GET", "k"));
+    try (Pair pair = new Pair(target, 2, "shrunk")) {
+      assertTrue(pair.differIn(commands));
+      assertEquals(List.of(List.of("CLIENT", "INFO")), shrink(pair, commands));
     }
   }
 
@@ -180,6 +238,12 @@ class ConformanceTest {
     private final Map<String, String> differences = new LinkedHashMap<>();
     private int compared;
 
+    /** How many commands were compared up to the first that differed. */
+    private int firstDifferent;
+
+    /** Of the last time that {@link #differIn} found a difference. */
+    private String report;
+
     Pair(Target target, int protocol, String origin) {
       this.ours = target.connect();
       this.origin = origin + ", RESP" + protocol;
@@ -199,6 +263,22 @@ class ConformanceTest {
       for (List<String> command : batch) {
         compare(command);
       }
+    }
+
+    /** Begins anew with no keys, and sends the commands in long pipelines and short ones. */
+    boolean differIn(List<List<String>> commands) {
+      exchange(List.of(List.of("SELECT", "0"), List.of("FLUSHALL")));
+      differences.clear();
+      compared = 0;
+      Random random = new Random(1);
+      while (compared < commands.size() && differences.isEmpty()) {
+        int end = compared + 1 + random.nextInt(random.nextBoolean() ? 600 : 3);
+        exchange(commands.subList(compared, Math.min(end, commands.size())));
+      }
+      if (!differences.isEmpty()) {
+        report = origin + ": " + differences.values().iterator().next();
+      }
+      return !differences.isEmpty();
     }
 
     void exchangeRaw(String line, byte[] bytes) {
@@ -232,6 +312,7 @@ class ConformanceTest {
       String actual = new String(ours.readRaw(), StandardCharsets.ISO_8859_1);
       compared++;
       if (!expected.equals(actual) && !KnownDifferences.allow(command, expected, actual)) {
+        firstDifferent = differences.isEmpty() ? compared : firstDifferent;
         String kind =
             command.getFirst().toUpperCase(java.util.Locale.ROOT)
                 + " "

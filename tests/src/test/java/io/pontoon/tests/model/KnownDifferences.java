@@ -64,6 +64,11 @@ enum KnownDifferences {
       "as Redis 7.2 does; before that a set had no listpack",
       List.of("OBJECT ENCODING"),
       (redis, ours) -> redis.equals("$9\r\nhashtable\r\n") && ours.equals("$8\r\nlistpack\r\n")),
+  SMALL_LISTS(
+      "as Redis 7.2 does; before that a list had no listpack. Told from the list as it is; Redis"
+          + " waits until a long one has shrunk to half of the limit",
+      List.of("OBJECT ENCODING"),
+      (redis, ours) -> redis.equals("$9\r\nquicklist\r\n") && ours.equals("$8\r\nlistpack\r\n")),
   SHARED_INTEGERS(
       "Redis shares small integers that were written but not those that were counted; told from the"
           + " value as it is",

@@ -28,8 +28,8 @@ final class ShrinkerTest {
     Fault other = fault(FaultKind.KILL, 80);
     all.add(17, one);
     all.add(80, other);
-    Shrinker shrinker =
-        new Shrinker(faults -> faults.contains(one) && faults.contains(other), 1_000);
+    Shrinker<Fault> shrinker =
+        new Shrinker<>(faults -> faults.contains(one) && faults.contains(other), 1_000);
     assertEquals(List.of(one, other), shrinker.shrink(all));
     assertTrue(shrinker.runs() < 200, "tried " + shrinker.runs());
   }
@@ -37,7 +37,7 @@ final class ShrinkerTest {
   @Test
   void stopsWhenItHasTriedEnough() {
     List<Fault> all = List.of(fault(FaultKind.LOSS, 1), fault(FaultKind.LOSS, 2));
-    Shrinker shrinker = new Shrinker(faults -> true, 0);
+    Shrinker<Fault> shrinker = new Shrinker<>(faults -> true, 0);
     assertEquals(all, shrinker.shrink(all));
   }
 
@@ -58,7 +58,7 @@ final class ShrinkerTest {
     for (long seed = 1; seed <= 40; seed++) {
       Simulation.Outcome outcome = Simulation.run(seed, settings);
       if (outcome.failed()) {
-        Shrinker shrinker = Shrinker.of(outcome, settings, 60);
+        Shrinker<Fault> shrinker = Shrinker.of(outcome, settings, 60);
         List<Fault> minimal = shrinker.shrink(outcome.faults());
         Set<FaultKind> kinds = minimal.stream().map(Fault::kind).collect(Collectors.toSet());
         assertTrue(minimal.size() < outcome.faults().size(), minimal.toString());

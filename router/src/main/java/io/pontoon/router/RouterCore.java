@@ -131,6 +131,7 @@ public final class RouterCore {
         this::clusterLines,
         status -> new GossipHealth(status, membership.members()),
         metrics,
+        clientGateway.messageMeters(),
         clientGateway::settings);
   }
 

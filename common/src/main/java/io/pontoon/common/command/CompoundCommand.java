@@ -34,6 +34,7 @@ public final class CompoundCommand {
   private final CommandSpec fetch;
   private final CommandSpec evaluate;
   private final CommandSpec assign;
+  private final CommandSpec notify;
   private final CommandSpec await;
   private final CommandSpec snapshotRead;
   private final CommandSpec once;
@@ -58,6 +59,7 @@ public final class CompoundCommand {
     this.fetch = table.internal("fetch");
     this.evaluate = table.internal("evaluate");
     this.assign = table.internal("assign");
+    this.notify = table.internal("notify");
     this.await = table.internal("await");
     this.snapshotRead = table.internal("snapshot_read");
     this.once = table.internal("once");
@@ -143,7 +145,7 @@ public final class CompoundCommand {
 
   /** Whether the row is one by which values travel between groups, within parts. */
   private boolean carriesValues(CommandSpec spec) {
-    return spec == fetch || spec == assign;
+    return spec == fetch || spec == assign || spec == notify;
   }
 
   private boolean isId(CommandSpec spec, int length) {

@@ -1,5 +1,7 @@
 package io.pontoon.common.message;
 
+import io.pontoon.common.command.ClusterSettings;
+
 /**
  * The letters of {@code notify-keyspace-events}; a set of them is an int with a bit for each. The
  * order is that of the log. See
@@ -42,13 +44,13 @@ public enum EventClass {
     return (classes & bit()) != 0;
   }
 
-  /** The set that a valid value of the option names. */
-  public static int parse(String letters) {
-    String all = letters.replace("A", "g$lshzxetd");
+  /** The classes that are turned on; none when no channel is. */
+  public static int of(ClusterSettings settings) {
+    String all = settings.text("notify-keyspace-events").replace("A", "g$lshzxetd");
     int classes = 0;
     for (EventClass each : values()) {
       classes |= all.indexOf(each.letter) < 0 ? 0 : each.bit();
     }
-    return classes;
+    return (classes & CHANNELS) == 0 ? 0 : classes;
   }
 }

@@ -48,8 +48,12 @@ public sealed interface Notice {
    */
   record Invalidated(String key, long mailbox, long client) implements Notice {}
 
-  /** Any key may have changed. */
-  record Flushed() implements Notice {}
+  /**
+   * Any key may have changed.
+   *
+   * @param transaction the same at all groups when they were flushed as one; else 0
+   */
+  record Flushed(long transaction) implements Notice {}
 
   /** As bytes, of which the first tells the kind. */
   default byte[] encode() {

@@ -49,7 +49,7 @@ final class NoticeCodec {
         to.putText(key);
         put(to, mailbox, client);
       }
-      case Notice.Flushed() -> put(to, FLUSHED);
+      case Notice.Flushed(long transaction) -> put(to, FLUSHED, transaction);
     }
     return to.toBytes();
   }
@@ -80,7 +80,7 @@ final class NoticeCodec {
           new Notice.PartEvents(from.nextLong(), (int) from.nextVarint(), readEvents(from));
       case INVALIDATED ->
           new Notice.Invalidated(from.nextText(), from.nextVarint(), from.nextVarint());
-      case FLUSHED -> new Notice.Flushed();
+      case FLUSHED -> new Notice.Flushed(from.nextVarint());
       default -> throw new IllegalArgumentException("a notice of unknown kind " + kind);
     };
   }

@@ -417,6 +417,16 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Times that a loop missed notices, and disconnected its subscribers and tracking clients"),
+  TRACKING_CLIENTS(
+      Of.ROUTER, "pontoon_tracking_clients", Kind.GAUGE, "", "Clients with CLIENT TRACKING on"),
+  TRACKED_KEYS(
+      Of.ROUTER, "pontoon_tracking_keys", Kind.GAUGE, "", "Keys that clients may have cached"),
+  INVALIDATIONS(
+      Of.ROUTER,
+      "pontoon_tracking_invalidations_total",
+      Kind.COUNT,
+      "",
+      "Keys of which clients were told that they have changed"),
   BACKUP_SUCCESS(
       Of.ROUTER,
       "pontoon_backup_last_success_timestamp_seconds",

@@ -141,6 +141,7 @@ final class AddCommand {
     }
     if (added + updated > 0) {
       x.changed(0);
+      x.event(increments ? "zincr" : "zadd", 0);
     }
     if (!increments) {
       x.reply.integer(countsChanged ? added + updated : added);

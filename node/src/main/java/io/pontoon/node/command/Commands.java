@@ -73,6 +73,8 @@ public final class Commands {
       x.reply.error("ERR '" + spec.name() + "' is not carried out by a node");
     } else if (!spec.accepts(x.args.count())) {
       x.reply.error(CommandErrors.wrongArity(spec));
+    } else if (x.eventClasses() != 0) {
+      KeyspaceEvents.run(x, function);
     } else {
       function.run(x);
     }

@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.message.EventClass;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.message.EventBuffer;
@@ -47,6 +48,9 @@ public final class Execution {
 
   /** What subscribers and clients with caches will be told. */
   EventBuffer events = new EventBuffer();
+
+  /** Finds the current command's keyspace events; null when nobody wants them. */
+  KeyspaceEvents observer;
 
   /** The entry's stamp (or the leader's clock for a read), ms since 1970. */
   long now;
@@ -173,7 +177,13 @@ public final class Execution {
 
   GroupSettings settings() {
     return settings;
-}
+  }
+
+  /** Whether some router is told of changed keys. */
+  public boolean isFollowed() {
+    return !events.mailboxes().forEvents().isEmpty()
+        || !events.mailboxes().forInvalidations().isEmpty();
+  }
 
   /** Sets where events go; before the first command. */
   public void events(EventBuffer buffer) {
@@ -489,6 +499,10 @@ public final class Execution {
    * calls a modified key.
    */
   void changed(int key) {
+    events.changed(args.array(), args.offset(key), args.length(key), trial);
+    if (observer != null) {
+      observer.changed(key);
+    }
     if (trial) {
       return;
     }
@@ -497,6 +511,33 @@ public final class Execution {
       watches.changed(args.array(), args.offset(key), args.length(key));
     }
     mayGoOn(key);
+  }
+
+  /** The bits of {@link EventClass} that somebody wants of this command. */
+  int eventClasses() {
+    return trial ? 0 : events.classes(settings.current());
+  }
+
+  /** Names a keyspace event that {@link KeyspaceEvents} cannot tell from the changed keys. */
+  void event(String event, int key) {
+    if (observer != null) {
+      observer.named(event, key);
+    }
+  }
+
+  /** See {@link EventBuffer#add}. */
+  void event(EventClass of, String event, byte[] key, int place) {
+    if (!trial) {
+      events.add(settings.current(), of, event, key, place);
+    }
+  }
+
+  /** Tells subscribers and caches of a change that no command has made. */
+  private void announce(EventClass of, String event, byte[] key, int offset, int length) {
+    events.invalidate(key, offset, length);
+    if (eventClasses() != 0) {
+      event(of, event, Arrays.copyOfRange(key, offset, offset + length), 0);
+    }
   }
 
   /** The key has not changed, but commands that wait for it may have something to do now. */
@@ -523,6 +564,10 @@ public final class Execution {
 
   /** As {@link #changed(int)}, for a key that no argument names. */
   void changed(byte[] key) {
+    events.changed(key, 0, key.length, trial);
+    if (observer != null) {
+      observer.changed(key);
+    }
     if (!trial) {
       transactions.rest().changed(key, 0, key.length);
       watches.changed(key, 0, key.length);
@@ -546,6 +591,7 @@ public final class Execution {
   }
 
   private void allChanged() {
+    events.invalidateAll();
     allChanged = true;
     transactions.rest().allChanged();
   }
@@ -600,10 +646,15 @@ public final class Execution {
       watches.changed(key, offset, length);
       blocked.changed(key, offset, length);
       counts.expired();
+      announce(EventClass.EXPIRED, "expired", key, offset, length);
       return 0;
     }
     int fields = ExpiryCommands.sweepFields(keyspace, key, offset, length, now, fieldsMax);
     if (fields > 0) {
+      announce(EventClass.HASH, "hexpired", key, offset, length);
+      if (keyspace.find(key, offset, length, Long.MIN_VALUE) == Keyspace.ABSENT) {
+        announce(EventClass.GENERIC, "del", key, offset, length);
+      }
       transactions.rest().changed(key, offset, length);
       watches.changed(key, offset, length);
     }
@@ -617,6 +668,7 @@ public final class Execution {
       watches.changed(key, offset, length);
       blocked.changed(key, offset, length);
       counts.evicted();
+      announce(EventClass.EVICTED, "evicted", key, offset, length);
     }
   }
 

@@ -50,6 +50,7 @@ final class FieldExpiryCommands {
   private static long remove(Execution x, long hash, int field) {
     Args args = x.args;
     x.changed(0);
+    x.event("hdel", 0);
     return x.keyspace.hashes().remove(hash, args.array(), args.offset(field), args.length(field));
   }
 
@@ -60,6 +61,7 @@ final class FieldExpiryCommands {
     }
     x.changed(0);
     Args args = x.args;
+    x.event(expireAt == NO_EXPIRY ? "hpersist" : "hexpire", 0);
     int offset = args.offset(field);
     return x.keyspace
         .hashes()
@@ -199,6 +201,9 @@ final class FieldExpiryCommands {
       if (isOver(x, options.expireAt())) {
         hash = find(x, hash, field) ? remove(x, hash, field) : hash;
         continue;
+      }
+      if (options.expireAt() != NO_EXPIRY) {
+        x.event("hexpire", 0);
       }
       boolean keeps = options.keepsExpiry() && find(x, hash, field);
       hash = HashCommands.put(x, hash, field, keeps ? hashes.expireAt() : options.expireAt());

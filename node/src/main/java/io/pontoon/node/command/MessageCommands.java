@@ -44,6 +44,7 @@ final class MessageCommands {
     binder.bind(table.internal("trim_mailbox"), MessageCommands::trimMailbox);
     binder.bind(table.internal("close_mailbox"), MessageCommands::closeMailbox);
     binder.bind(table.internal("follow_keys"), MessageCommands::followKeys);
+    binder.bind(table.internal("notify"), KeyspaceEvents::replay);
     binder.bind(table.internal("written_by"), MessageCommands::writtenBy);
   }
 

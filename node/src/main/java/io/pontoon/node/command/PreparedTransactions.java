@@ -125,7 +125,9 @@ final class PreparedTransactions {
   private String tried(Execution x, Id id) {
     x.keyspace.begin();
     x.tries();
+    x.events.invalidateInTrial(true);
     String error = runAll(x, id);
+    x.events.invalidateInTrial(false);
     x.keyspace.undo();
     return error;
   }
@@ -152,14 +154,20 @@ final class PreparedTransactions {
     return ByteBuffer.wrap(args.array()).getLong(args.offset(1));
   }
 
-  /** Argument 1 tells which transactions of this router loop are over everywhere. */
+  /**
+   * Argument 1 tells which transactions of this router loop are over everywhere; argument 2, if
+   * there is one, is an {@code EventOrder}.
+   */
   private void commit(Execution x) {
     Id id = id(x.args);
     int begin = x.reply.length();
     x.transactions.settled(id.loop(), settled(x.args));
     Part part = x.transactions.part(id);
     if (part != null) {
+      byte[] order = x.args.count() > 2 ? x.args.bytes(2) : null;
+      x.events.beginPart(id.loop() + id.number(), part.groups().size(), order);
       commit(x, part, false);
+      x.events.endPart();
     }
     if (x.reply.length() == begin) {
       x.reply.ok();
@@ -192,7 +200,9 @@ final class PreparedTransactions {
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
+    x.events.invalidateInTrial(isTried);
     runAll(x, part.id());
+    x.events.invalidateInTrial(false);
     boolean same = wanted && x.isAlike();
     final byte[] replies =
         java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);

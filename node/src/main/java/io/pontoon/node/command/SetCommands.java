@@ -136,6 +136,9 @@ final class SetCommands {
       x.changed(0);
       add(x, 1, x.find(1), 2);
       x.changed(1);
+      if (!x.keyspace.sets().found()) {
+        x.event("sadd", 1);
+      }
     }
     x.reply.integer(there ? 1 : 0);
   }

@@ -185,6 +185,7 @@ final class StreamClaims {
         groups.find(group, args.array(), args.offset(CONSUMER), args.length(CONSUMER));
     if (consumer == null) {
       consumer = groups.create(group, args.bytes(CONSUMER), x.now, StreamConsumer.NEVER, x.seed);
+      x.event("xgroup-createconsumer", 0);
     }
     consumer.seenAt = x.now;
     if (!claimed.isEmpty()) {

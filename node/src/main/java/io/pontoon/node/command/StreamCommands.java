@@ -80,7 +80,9 @@ final class StreamCommands {
       streams.give(args.array(), args.offset(i), args.length(i));
     }
     streams.append(id, x.seed);
-    trim.apply(streams);
+    if (trim.apply(streams) > 0) {
+      x.event("xtrim", 0);
+    }
     x.changed(0);
     x.reply.bulk(id.toString());
   }
@@ -301,6 +303,7 @@ final class StreamCommands {
     if (deleted != null && !deleted.isZero()) {
       stream.deletedId(deleted);
     }
+    x.event("xsetid", 0);
     x.reply.ok();
   }
 }

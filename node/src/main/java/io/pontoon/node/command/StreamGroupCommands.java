@@ -132,6 +132,7 @@ final class StreamGroupCommands {
       return;
     }
     stream.groups().create(args.bytes(GROUP), last, options.entriesRead, x.seed);
+    x.event("xgroup-create", KEY);
     x.reply.ok();
   }
 
@@ -147,6 +148,7 @@ final class StreamGroupCommands {
       group.lastId = last;
       group.entriesRead = options.entriesRead;
       stream.groups().put(group, x.seed);
+      x.event("xgroup-setid", KEY);
       x.reply.ok();
     }
   }
@@ -160,6 +162,7 @@ final class StreamGroupCommands {
     if (group != null) {
       stream.groups().remove(group);
       x.mayGoOn(KEY);
+      x.event("xgroup-destroy", KEY);
     }
     x.reply.integer(group == null ? 0 : 1);
   }
@@ -178,6 +181,7 @@ final class StreamGroupCommands {
     boolean there = consumer(x, stream, group) != null;
     if (!there) {
       stream.groups().create(group, x.args.bytes(CONSUMER), x.now, StreamConsumer.NEVER, x.seed);
+      x.event("xgroup-createconsumer", KEY);
     }
     x.reply.integer(there ? 0 : 1);
   }
@@ -193,6 +197,7 @@ final class StreamGroupCommands {
     if (consumer != null) {
       pending = stream.groups().pending(consumer);
       stream.groups().remove(group, consumer);
+      x.event("xgroup-delconsumer", KEY);
     }
     x.reply.integer(pending);
   }

@@ -405,6 +405,7 @@ final class StreamReads {
     if (!isKnown) {
       consumer =
           groups.create(part.group, args.bytes(group + 1), x.now, StreamConsumer.NEVER, x.seed);
+      x.event("xgroup-createconsumer", part.key);
     }
     consumer.seenAt = x.now;
     if (gets) {

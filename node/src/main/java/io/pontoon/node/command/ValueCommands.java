@@ -9,9 +9,14 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
+import io.pontoon.common.message.Notice;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -106,6 +111,7 @@ final class ValueCommands {
       x.fail(DAMAGED);
       return;
     }
+    KeyspaceEvents.expire(x, args.bytes(0), 0);
     if (args.length(1) == 0) {
       x.remove(0);
     } else {
@@ -125,6 +131,7 @@ final class ValueCommands {
               values, x.reply, x.limits, watches, new BlockedCommands(), new Transactions());
       FetchedKeys fetched = new FetchedKeys();
       on.on(fetched);
+      on.events(EventBuffer.recording());
       on.now = x.now;
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
@@ -154,7 +161,7 @@ final class ValueCommands {
         fetched.missing().forEach(key -> x.reply.bulk(key.array()));
         return;
       }
-      x.reply.array(2);
+      x.reply.array(wantsEvents(args) ? 3 : 2);
       x.reply.raw(reply);
       writeChanged(x, on, watches);
     } catch (IllegalArgumentException damaged) {
@@ -181,6 +188,24 @@ final class ValueCommands {
         x.reply.bulk(args.array(), args.offset(i), args.length(i));
         x.reply.bulk(value.array(), 0, value.length());
       }
+    }
+    if (wantsEvents(args)) {
+      writeEvents(x, on.events.recorded());
+    }
+  }
+
+  private static boolean wantsEvents(Args args) {
+    return args.count() % 2 == 0;
+  }
+
+  /** Each as the arguments of {@code notify}; the groups of their keys know which are wanted. */
+  private static void writeEvents(Execution x, List<Notice.KeyEvent> events) {
+    x.reply.array(3 * events.size());
+    for (Notice.KeyEvent event : events) {
+      x.reply.bulk(
+          Database.named(event.database(), event.key().getBytes(StandardCharsets.ISO_8859_1)));
+      x.reply.bulk(Integer.toString(event.classes()));
+      x.reply.bulk(event.event());
     }
   }
 }

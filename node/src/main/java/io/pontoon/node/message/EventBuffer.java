@@ -1,10 +1,16 @@
 package io.pontoon.node.message;
 
+import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.message.EventClass;
+import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.ring.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,6 +39,24 @@ public final class EventBuffer {
 
   private int previousEnd;
 
+  /** The events of reads, which not every replica carries out. */
+  private final List<Notice> misses = new ArrayList<>();
+
+  private ClusterSettings settings = ClusterSettings.DEFAULTS;
+  private int classes;
+
+  /** Whether all events are wanted, whatever is set and whoever listens. */
+  private boolean recordsAll;
+
+  /** Of the part of a transaction that is being committed; null outside of one. */
+  private Notice.PartEvents part;
+
+  private long transaction;
+  private Map<Integer, Queue<Integer>> places = Map.of();
+
+  /** See {@link #invalidateInTrial}. */
+  private boolean inTrial;
+
   /** {@code movesEpoch}: see {@link #movesEpoch()}. */
   public EventBuffer(Mailboxes mailboxes, LongSupplier movesEpoch) {
     this.mailboxes = mailboxes;
@@ -42,6 +66,21 @@ public final class EventBuffer {
   /** One that nobody listens to. */
   public EventBuffer() {
     this(new Mailboxes(), () -> 0);
+  }
+
+  /** One that keeps the events of all writes, for {@link #recorded}. */
+  public static EventBuffer recording() {
+    EventBuffer buffer = new EventBuffer();
+    buffer.recordsAll = true;
+    return buffer;
+  }
+
+  /** The events that were not posted yet. */
+  public List<Notice.KeyEvent> recorded() {
+    return pending.stream()
+        .filter(Notice.KeyEvent.class::isInstance)
+        .map(Notice.KeyEvent.class::cast)
+        .toList();
   }
 
   public Mailboxes mailboxes() {
@@ -68,14 +107,102 @@ public final class EventBuffer {
     pending.subList(mark, pending.size()).clear();
   }
 
+  /**
+   * The events of class {@link EventClass#MISS} in the current batch. The replica empties the list.
+   */
+  public List<Notice> misses() {
+    return misses;
+  }
+
+  /** The bits of {@link EventClass} that somebody would get under these settings. */
+  public int classes(ClusterSettings current) {
+    if (mailboxes.forEvents().isEmpty()) {
+      return recordsAll ? ~(EventClass.MISS.bit() | EventClass.CHANNELS) : 0;
+    }
+    if (current != settings) {
+      settings = current;
+      classes = EventClass.of(current);
+    }
+    return classes;
+  }
+
+  /**
+   * Adds a keyspace event, if it is wanted.
+   *
+   * @param name of the key, see {@link Database}
+   * @param place what {@link #nextPlace} has returned for the key, or 0
+   */
+  public void add(ClusterSettings current, EventClass of, String event, byte[] name, int place) {
+    int wanted = classes(current);
+    int database = Database.of(name, 0, name.length);
+    if (!of.isIn(wanted) || database >= Database.COUNT) {
+      return;
+    }
+    Notice.KeyEvent notice =
+        new Notice.KeyEvent(
+            of.bit() | wanted & EventClass.CHANNELS, event, database, key(name, 0, name.length));
+    if (of == EventClass.MISS) {
+      misses.add(notice);
+    } else if (part == null) {
+      pending.add(notice);
+    } else {
+      long next = part.events().isEmpty() ? 0 : part.events().lastKey() + 1;
+      part.events().put(Math.max((long) place << Integer.SIZE, next), notice);
+    }
+  }
+
+  /**
+   * Until {@link #endPart}, events are those of a transaction with this encoded {@link EventOrder},
+   * or with none.
+   */
+  public void beginPart(long id, int parts, byte[] order) {
+    transaction = id;
+    if (order != null && !mailboxes.forEvents().isEmpty()) {
+      part = new Notice.PartEvents(transaction, parts, new TreeMap<>());
+      places = EventOrder.places(order);
+    }
+  }
+
+  /** The place in its transaction of the next write to a key of this slot; 0 when none is known. */
+  public int nextPlace(int slot) {
+    Queue<Integer> left = places.get(slot);
+    return left == null || left.isEmpty() ? 0 : left.remove();
+  }
+
+  /** A part without events is posted too: routers wait for all. */
+  public void endPart() {
+    transaction = 0;
+    if (part != null) {
+      pending.add(part);
+      part = null;
+      places = Map.of();
+    }
+  }
+
+  /**
+   * Sets whether changed keys are invalidated when commands are tried, and not when they are
+   * carried out for good. That is for parts of transactions: their clients are answered before the
+   * commit, and until then nobody can read the keys.
+   */
+  public void invalidateInTrial(boolean early) {
+    inTrial = early;
+  }
+
+  /** A command has changed the key of this name, or would have if it were no {@code trial}. */
+  public void changed(byte[] name, int offset, int length, boolean trial) {
+    if (trial == inTrial) {
+      invalidate(name, offset, length);
+    }
+  }
+
   /** Whether some client caches keys. */
-  public boolean isTracked() {
+  private boolean isTracked() {
     return !mailboxes.forInvalidations().isEmpty();
   }
 
   /** The key of this name has changed; see {@link Database} for names. */
   public void invalidate(byte[] name, int offset, int length) {
-    if (isTracked() && Database.of(name, offset, length) != Database.SESSIONS) {
+    if (isTracked() && Database.of(name, offset, length) < Database.COUNT) {
       Notice notice = new Notice.Invalidated(key(name, offset, length), 0, 0);
       if (pending.size() <= commandStart || !pending.getLast().equals(notice)) {
         pending.add(notice);
@@ -86,7 +213,7 @@ public final class EventBuffer {
   /** Any key may have changed. */
   public void invalidateAll() {
     if (isTracked()) {
-      pending.add(new Notice.Flushed());
+      pending.add(new Notice.Flushed(transaction));
     }
   }
 

@@ -54,7 +54,8 @@ final class ExpirySweep {
     names.putVarint(keyLength);
     int at = names.extend(keyLength);
     keyspace.readKey(entry, names.array(), at);
-    if (!isWhole(entry, names.array(), at, keyLength)) {
+    // A key whose slot moves expires once, in the group that holds it: that one tells of it.
+    if (!held.test(Slots.of(names.array(), at, keyLength))) {
       names.truncate(start);
       return;
     }
@@ -75,7 +76,10 @@ final class ExpirySweep {
     for (int i = 0; i < keys; i++) {
       int keyLength = names.nextLength();
       int at = names.skip(keyLength);
-      if (isWhole(keyspace.find(payload, at, keyLength, Long.MIN_VALUE), payload, at, keyLength)) {
+      if (execution.isFollowed()
+          ? held.test(Slots.of(payload, at, keyLength))
+          : isWhole(
+              keyspace.find(payload, at, keyLength, Long.MIN_VALUE), payload, at, keyLength)) {
         fields -= execution.removeExpired(payload, at, keyLength, fields);
       }
     }

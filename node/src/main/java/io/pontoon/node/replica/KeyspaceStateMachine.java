@@ -465,12 +465,14 @@ public final class KeyspaceStateMachine implements StateMachine {
       // Replies to reads may differ between replicas: the order of a scan, when a key was last
       // used.
       alike &= spec.isWrite();
+      events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
       if ((redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
           || locks && waits(spec, flags, now, i)) {
+        events.endCommand();
         replies.add(reply);
         continue;
       }
@@ -487,13 +489,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         commands.run(execution);
         noteAllChanged();
       }
-      if (spec.isWrite()) {
-        alike &= execution.isAlike();
-        replies.add(reply, execution.ownBytes());
-      } else {
-        boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
-        replies.addRead(reply, keep, sessions.longReadsRoom());
-      }
+      events.endCommand();
+      addReply(spec, room);
       if (blocked.hasChanged()) {
         commands.wake(execution);
       }
@@ -512,6 +509,16 @@ public final class KeyspaceStateMachine implements StateMachine {
    */
   private boolean isRoutedEarlier(CommandSpec spec) {
     return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args());
+  }
+
+  private void addReply(CommandSpec spec, int room) {
+    if (spec.isWrite()) {
+      alike &= execution.isAlike();
+      replies.add(reply, execution.ownBytes());
+    } else {
+      boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
+      replies.addRead(reply, keep, sessions.longReadsRoom());
+    }
   }
 
   private String outOfMemory(CommandSpec spec) {
@@ -598,6 +605,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     // before any reply is sent.
     if (keyspace.expirySeen() >= stamp) {
       events.readers().clear();
+      events.misses().clear();
       return false;
     }
     notices.send(batchOrigin);
@@ -699,7 +707,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         watches.write(),
         blocked.write(replies),
         transactions.isEmpty() ? new byte[0] : transactions.write(),
-        settings.write(), mailboxes.write());
+        settings.write(),
+        mailboxes.write());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.message.Mailbox;
@@ -73,6 +74,21 @@ final class NoticeSender {
     if (posted != mailboxes.posted()) {
       posted = mailboxes.posted();
       readers.forEach(this::sendNew);
+    }
+    if (!events.misses().isEmpty()) {
+      sendMisses();
+    }
+  }
+
+  /** A loop that is not heard gets none: nothing else bounds what waits for it. */
+  private void sendMisses() {
+    List<byte[]> misses = events.misses().stream().map(Notice::encode).toList();
+    events.misses().clear();
+    for (Mailbox mailbox : mailboxes.forEvents()) {
+      Reader reader = readers.get(mailbox.id());
+      if (reader != null && reader.isConnected() && reader.silentMillis < BROKEN_MILLIS) {
+        write(new NoticeBatch(mailbox.id(), NoticeBatch.UNNUMBERED, misses), reader);
+      }
     }
   }
 

@@ -470,18 +470,24 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
 
   /** Sends commands to groups at the level that the client has set for its reads. */
   ClientSession session() {
-    if (session.consistency() != state.consistency || session.database() != state.database) {
-      session = session.at(state.consistency);
+    Consistency level = served(state.consistency);
+    if (session.consistency() != level || session.database() != state.database) {
+      session = session.at(level);
     }
     return session;
   }
 
   /** Sends a command to groups at a level of its own. */
-  ClientSession session(Consistency consistency) {
+  ClientSession session(Consistency asked) {
+    Consistency consistency = served(asked);
     if (sessionOnce.consistency() != consistency || sessionOnce.database() != state.database) {
       sessionOnce = session.at(consistency);
     }
     return sessionOnce;
+  }
+
+  private Consistency served(Consistency asked) {
+    return tracking() == null ? asked : ClientTracking.atLeastCurrent(asked);
   }
 
   @Override
@@ -511,10 +517,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return pushes;
   }
 
-  /** Ends its subscriptions. */
+  /** Null while {@code CLIENT TRACKING} is off. */
+  ClientTracking tracking() {
+    return pushes == null ? null : pushes.tracking;
+  }
+
+  /** Ends its subscriptions and its tracking. */
   void endPushes() {
     if (pushes != null) {
       loop.dispatcher().messages().end(this);
+      loop.dispatcher().tracking().end(this);
     }
   }
 

@@ -95,6 +95,10 @@ public final class ClientGateway {
     return clients.settings();
   }
 
+  public MessageMeters messageMeters() {
+    return clients.messageMeters();
+  }
+
   public int clients() {
     return clients.count();
   }
@@ -131,6 +135,7 @@ public final class ClientGateway {
       RouterFacts facts,
       Randomness randomness,
       Consumer<ClusterClient> onMap) {
+    clients.numberFor(self.id());
     for (int i = 0; i < loopList.size(); i++) {
       RouterLoop loop = loopList.get(i);
       int lane = i;
@@ -159,7 +164,12 @@ public final class ClientGateway {
                         new AdminCommands(facts.onLane(lane)),
                         new FanOut(table, randomness),
                         new MessageBus(
-                            table, clusterClient, loop, randomness, clients.messageMeters()),
+                            table,
+                            clusterClient,
+                            loop,
+                            randomness,
+                            clients.messageMeters(),
+                            limits.waitingBytes()),
                         facts.isNodePort()
                             ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
                             : null,

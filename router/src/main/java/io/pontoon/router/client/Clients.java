@@ -89,6 +89,14 @@ final class Clients {
     unsentBytes.addAndGet(by);
   }
 
+  /**
+   * Has ids begin at a number below 2^30 that the router's own id gives: an id that a client has
+   * from another router, as for {@code REDIRECT}, should name nobody here.
+   */
+  void numberFor(long router) {
+    ids.set(router >>> 34);
+  }
+
   long nextId() {
     return ids.incrementAndGet();
   }
@@ -140,6 +148,25 @@ final class Clients {
                 ended.addAndGet(loop.endWait(client, error) ? 1 : 0);
                 if (missing.decrementAndGet() == 0) {
                   caller.scheduler().execute(() -> then.accept(ended.get() > 0));
+                }
+              });
+    }
+  }
+
+  /**
+   * Tells {@code then}, on the loop {@code caller}, the client with this id; null when there is
+   * none.
+   */
+  void find(RouterLoop caller, long client, Consumer<ClientConnection> then) {
+    AtomicInteger missing = new AtomicInteger(loops.size());
+    AtomicReference<ClientConnection> found = new AtomicReference<>();
+    for (RouterLoop loop : loops) {
+      loop.scheduler()
+          .execute(
+              () -> {
+                loop.find(client).ifPresent(found::set);
+                if (missing.decrementAndGet() == 0) {
+                  caller.scheduler().execute(() -> then.accept(found.get()));
                 }
               });
     }

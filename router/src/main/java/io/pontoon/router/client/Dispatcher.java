@@ -68,6 +68,7 @@ final class Dispatcher {
   private final TransactionCoordinator coordinator;
   private final BackupCommands backups;
   private final PubSubCommands messages;
+  private final TrackingCommands tracking;
   private final SnapshotReads snapshotReads;
   private final LateCommands late;
   private final BlockingCommands blocking;
@@ -99,6 +100,7 @@ final class Dispatcher {
     this.coordinator = new TransactionCoordinator(table, loop, randomness);
     this.backups = new BackupCommands(table, loop, coordinator.endings());
     this.messages = new PubSubCommands(bus);
+    this.tracking = new TrackingCommands(bus);
     this.snapshotReads = new SnapshotReads(table, loop, this);
     this.late = new LateCommands(table, loop, randomness);
     this.blocking = new BlockingCommands(table, loop, this, late, coordinator, randomness);
@@ -129,6 +131,8 @@ final class Dispatcher {
                 (client, at, row, args, reply) -> transactions.watch(client, at, args, reply);
             case "unwatch" -> (client, at, row, args, reply) -> transactions.unwatch(client, reply);
             case "reset" -> endsTransaction(byRouter(spec));
+            case "client|tracking", "client|caching", "client|getredir", "client|trackinginfo" ->
+                (client, at, row, args, reply) -> tracking.run(client, row, args, reply);
             case "client|session" -> this::openSession;
             case "client|outcome" ->
                 (client, at, row, args, reply) -> outcomes.ask(client, args, reply);
@@ -225,6 +229,9 @@ final class Dispatcher {
     }
     int database = transaction.database(client.state().database);
     Args own = keyNames.of(database, spec, args);
+    if (client.tracking() != null) {
+      client.tracking().before(spec, own);
+    }
     if (transaction.isOpen() && !Transactions.isImmediate(spec)) {
       transactions.queue(client, spec, own, pendingReply);
     } else if (number > 0 && spec.isWrite()) {
@@ -521,6 +528,7 @@ final class Dispatcher {
       client.fail(pendingReply, refused);
     } else if (spec.isWrite()) {
       pendingReply.writes = group;
+      tracking.wrote(client, group);
     }
   }
 
@@ -553,6 +561,10 @@ final class Dispatcher {
 
   PubSubCommands messages() {
     return messages;
+  }
+
+  TrackingCommands tracking() {
+    return tracking;
   }
 
   LateCommands late() {

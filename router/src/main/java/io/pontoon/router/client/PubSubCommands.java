@@ -7,6 +7,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.Subscriber;
+import io.pontoon.router.message.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -191,7 +192,15 @@ final class PubSubCommands {
             pushes.awaitReply();
           }
           ReplySink sink = new Confirmation(client, pendingReply);
-          begin(client, kind, subscribes, names, sink);
+          if (subscribes
+              && !bus.getsEvents()
+              && names.stream().anyMatch(name -> Subscriptions.mayGetEvents(kind, name))) {
+            ReplySink holding = client.blocked().until(sink);
+            bus.whenGettingEvents(
+                () -> begin(client, kind, true, names, holding), holding::onError);
+          } else {
+            begin(client, kind, subscribes, names, sink);
+          }
         };
     pushes.lastChange = inTurn(client, pushes.lastChange, pendingReply, command);
   }

@@ -1,10 +1,13 @@
 package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.command.ClientState;
 import io.pontoon.router.message.OutputLimit;
 import io.pontoon.router.message.Recipient;
 import io.pontoon.router.message.Subscriber;
+import io.pontoon.router.message.TrackingOptions;
 import java.util.ArrayList;
 
 /**
@@ -17,6 +20,9 @@ final class Pushes implements Recipient {
 
   /** Null before its first subscription, and after RESET. */
   Subscriber subscriber;
+
+  /** Null while tracking is off. */
+  ClientTracking tracking;
 
   /** The number of its last PUBLISH among its commands; -1 for none. */
   long lastPublish = -1;
@@ -41,6 +47,23 @@ final class Pushes implements Recipient {
   Pushes(ClientConnection client) {
     this.client = client;
     this.loop = client.loop();
+    client.state().listening = this::listening;
+  }
+
+  private ClientState.Listening listening() {
+    Subscriber of = subscriber == null ? new Subscriber(this) : subscriber;
+    String flags =
+        tracking == null
+            ? ""
+            : "t"
+                + (tracking.broken ? "R" : "")
+                + (tracking.options.has(TrackingOptions.Flag.BCAST) ? "B" : "");
+    return new ClientState.Listening(
+        of.count(ChannelKind.CHANNEL),
+        of.count(ChannelKind.PATTERN),
+        of.count(ChannelKind.SHARD),
+        flags,
+        TrackingCommands.redirect(tracking));
   }
 
   @Override
@@ -127,6 +150,9 @@ final class Pushes implements Recipient {
 
   /** Appends what may leave, now that the replies that were ready are in {@code out}. */
   void writeTo(ByteBuf out) {
+    if (tracking != null) {
+      tracking.replied(client.replied());
+    }
     if (client.replied() >= notBefore) {
       for (int i = 0; i < queue.size(); i++) {
         out.writeBytes(queue.get(i));

@@ -14,6 +14,7 @@ import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * State that the connections of one event loop share, and the loop's tick. Whatever happens in one
@@ -353,6 +354,10 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     for (ClientConnection connection : connections) {
       lines.put(connection.state().id(), connection.currentState().line(time));
     }
+  }
+
+  Optional<ClientConnection> find(long client) {
+    return connections.stream().filter(each -> each.state().id() == client).findAny();
   }
 
   /** Ends the wait of a client of this loop; returns whether it waited for a key. */

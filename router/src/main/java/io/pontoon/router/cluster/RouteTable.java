@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.message.EventClass;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 
@@ -7,6 +8,7 @@ import io.pontoon.common.topology.GroupInfo;
 public final class RouteTable {
   private final ClusterMap map;
   private final int[] groups;
+  private final boolean keyspaceEvents;
 
   public RouteTable(ClusterMap map) {
     this(
@@ -21,6 +23,7 @@ public final class RouteTable {
   private RouteTable(ClusterMap map, int[] groups) {
     this.map = map;
     this.groups = groups;
+    this.keyspaceEvents = EventClass.of(map.settings()) != 0;
   }
 
   /** The table of the next map. */
@@ -41,6 +44,11 @@ public final class RouteTable {
   /** The epoch that requests carry: since then no slot has moved. */
   public long slotsEpoch() {
     return map.slotsEpoch();
+  }
+
+  /** Whether {@code notify-keyspace-events} turns any on. */
+  public boolean hasKeyspaceEvents() {
+    return keyspaceEvents;
   }
 
   public int groupOf(int slot) {

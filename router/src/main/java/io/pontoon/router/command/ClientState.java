@@ -3,6 +3,7 @@ package io.pontoon.router.command;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.LastRead;
 import io.pontoon.router.read.SessionIndexes;
+import java.util.function.Supplier;
 
 /** Settings, names and counters of one client connection. Used on the connection's loop. */
 public final class ClientState {
@@ -12,6 +13,21 @@ public final class ClientState {
     OFF,
     /** The reply to the next command is not written. */
     SKIP_NEXT
+  }
+
+  /**
+   * A client's subscriptions and tracking, as {@code CLIENT LIST} shows them.
+   *
+   * @param redirect as {@code CLIENT GETREDIR} answers
+   */
+  public record Listening(
+      int channels, int patterns, int shardChannels, String trackingFlags, long redirect) {
+    private static final Listening NONE = new Listening(0, 0, 0, "", -1);
+
+    /** Whether the client is of the type {@code pubsub}. */
+    public boolean isSubscribed() {
+      return channels + patterns + shardChannels > 0;
+    }
   }
 
   private final long id;
@@ -27,6 +43,8 @@ public final class ClientState {
 
   /** The numbered database that was selected. */
   public int database;
+
+  public Supplier<Listening> listening = () -> Listening.NONE;
 
   public boolean noEvict;
   public boolean noTouch;
@@ -115,8 +133,10 @@ public final class ClientState {
 
   private String flags() {
     String flags =
-        (blocked ? "b" : "")
+        (listening.get().isSubscribed() ? "P" : "")
+            + (blocked ? "b" : "")
             + (queued < 0 ? "" : "x")
+            + listening.get().trackingFlags
             + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
@@ -125,6 +145,7 @@ public final class ClientState {
   /** One line of {@code CLIENT LIST}, without the line end. */
   public String line(long now) {
     StringBuilder line = new StringBuilder(256);
+    Listening listens = listening.get();
     line.append("id=")
         .append(id)
         .append(" addr=")
@@ -141,7 +162,8 @@ public final class ClientState {
         .append(flags())
         .append(" db=")
         .append(database)
-        .append(" sub=0 psub=0 ssub=0 multi=")
+        .append(" sub=" + listens.channels + " psub=" + listens.patterns)
+        .append(" ssub=" + listens.shardChannels + " multi=")
         .append(queued)
         .append(" qbuf=")
         .append(queryBytes);
@@ -155,7 +177,7 @@ public final class ClientState {
         .append(queryBytes + outputBytes)
         .append(" events=r cmd=")
         .append(lastCommand);
-    line.append(" user=default redir=-1 resp=")
+    line.append(" user=default redir=" + listens.redirect + " resp=")
         .append(resp3 ? 3 : 2)
         .append(" lib-name=")
         .append(libName)

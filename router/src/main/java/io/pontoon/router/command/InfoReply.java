@@ -171,6 +171,7 @@ final class InfoReply {
         to,
         "blocked_clients",
         facts.counters().stream().mapToInt(CommandCounters::blockedClients).sum());
+    facts.messages().clientFields((name, value) -> line(to, name, value));
   }
 
   private EvictionPolicy policy() {
@@ -218,6 +219,7 @@ final class InfoReply {
     line(to, "evicted_keys", data.evicted());
     line(to, "keyspace_hits", data.hits());
     line(to, "keyspace_misses", data.misses());
+    facts.messages().statsFields((name, value) -> line(to, name, value));
     line(to, "total_error_replies", errors());
   }
 

@@ -8,6 +8,7 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.message.MessageMeters;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
  * @param cluster lines of INFO's cluster section besides {@code cluster_enabled}
  * @param liveness health of the nodes, given their status
  * @param metrics this router's metrics
+ * @param messages its subscriptions and tracked keys
  * @param settings the newest that any loop has found in a map
  */
 public record RouterFacts(
@@ -51,6 +53,7 @@ public record RouterFacts(
     Supplier<String> cluster,
     Function<ClusterStatus, NodeHealth> liveness,
     Metrics metrics,
+    MessageMeters messages,
     Supplier<ClusterSettings> settings) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
   public static final String REDIS_VERSION = RedisVersion.TEXT;
@@ -77,6 +80,7 @@ public record RouterFacts(
             cluster,
             liveness,
             metrics,
+            messages,
             settings);
   }
 

@@ -113,25 +113,24 @@ final class Inbox {
     if (wantsEvents != events || wantsInvalidations != invalidations) {
       events = wantsEvents;
       invalidations = wantsInvalidations;
-      askAgain();
+      open();
+      version++;
+      known = null;
+      loop.wake();
     }
-  }
-
-  /** Has every group confirm anew, behind all that it has posted so far. */
-  void askAgain() {
-    open();
-    version++;
-    known = null;
-    loop.wake();
   }
 
   /** Runs {@code then} as soon as every slot's group does what {@link #follow} has asked. */
   void whenFollowing(Runnable then, Consumer<String> failed) {
-    if (confirmed == version && waiters.isEmpty()) {
+    if (isConfirmed()) {
       then.run();
     } else {
       waiters.add(new Waiter(version, loop.now() + cluster.deadline(), then, failed));
     }
+  }
+
+  boolean isConfirmed() {
+    return confirmed == version && waiters.isEmpty();
   }
 
   boolean hasWaiters() {
@@ -199,7 +198,7 @@ final class Inbox {
         reader.poll(cluster.connectionToLeader(reader.group), loop.now());
       }
     }
-    if (confirmed < version) {
+    if (!isConfirmed()) {
       confirm();
     }
   }

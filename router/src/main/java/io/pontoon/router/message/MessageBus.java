@@ -1,5 +1,6 @@
 package io.pontoon.router.message;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.ChannelKind;
@@ -8,6 +9,7 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -25,16 +27,22 @@ public final class MessageBus {
   private final Inbox inbox;
   private final Channels channels;
   private final Subscriptions subscriptions;
+  private final EventMerger merger;
+  private final TrackingTable tracking;
+  private ClusterSettings settings;
+  private OutputLimit outputLimit;
 
   /** When last all that the groups tell was wanted. */
   private long wantedAt;
 
+  /** {@code trackingBytes}: heap for the keys that clients have cached. */
   public MessageBus(
       CommandTable table,
       ClusterClient cluster,
       MessageLoop loop,
       Randomness randomness,
-      MessageMeters meters) {
+      MessageMeters meters,
+      long trackingBytes) {
     this.cluster = cluster;
     this.loop = loop;
     this.meters = meters;
@@ -43,7 +51,18 @@ public final class MessageBus {
     this.channels = new Channels(meters);
     this.subscriptions =
         new Subscriptions(inbox, requests, channels, () -> loop.now() + cluster.deadline());
+    this.merger = new EventMerger(channels::deliver);
+    this.tracking = new TrackingTable(meters, trackingBytes);
+    configure(ClusterSettings.DEFAULTS);
     cluster.notices(inbox::receive);
+  }
+
+  private void configure(ClusterSettings current) {
+    if (current != settings) {
+      settings = current;
+      outputLimit = OutputLimit.of(current);
+      tracking.keysMax(current.number("tracking-table-max-keys"));
+    }
   }
 
   private final class Delivery implements Inbox.Listener {
@@ -52,23 +71,69 @@ public final class MessageBus {
       switch (notice) {
         case Notice.Published message -> channels.deliver(message);
         case Notice.Subscribed(long number) -> subscriptions.confirmed(number);
-        default -> {}
+        case Notice.KeyEvent event -> merger.add(event, loop.now());
+        case Notice.PartEvents part -> merger.add(part, loop.now());
+        case Notice.Invalidated(String key, long mailbox, long client) ->
+            tracking.changed(key, mailbox == inbox.id() ? client : 0);
+        case Notice.Flushed(long transaction) -> tracking.changedAll(transaction);
+        case Notice.Following _, Notice.SlotArrived _ -> {} // the inbox's own
       }
     }
 
     @Override
-    public void onUnreachable() {}
+    public void onUnreachable() {
+      tracking.changedAll(0); // other routers may reach it, and write
+    }
 
     @Override
     public void onLost() {
       meters.losses.increment();
       String why = "this router was too far behind a group, which has dropped its messages";
       subscriptions.disconnectAll(why);
+      tracking.abandonAll(why);
+      merger.clear();
     }
   }
 
   public OutputLimit outputLimit() {
-    return OutputLimit.STANDARD;
+    return outputLimit;
+  }
+
+  public TrackingTable tracking() {
+    return tracking;
+  }
+
+  /** Whether all groups send their keyspace events here. */
+  public boolean getsEvents() {
+    return inbox.followsEvents() && inbox.isConfirmed();
+  }
+
+  /**
+   * Runs {@code then} when they do. While events are off, a group that is down is no reason to
+   * fail.
+   */
+  public void whenGettingEvents(Runnable then, Consumer<String> failed) {
+    inbox.follow(true, inbox.followsInvalidations());
+    inbox.whenFollowing(
+        then,
+        error -> {
+          if (inbox.followsEvents() && !cluster.table().hasKeyspaceEvents()) {
+            then.run();
+          } else {
+            failed.accept(error);
+          }
+        });
+  }
+
+  /** Runs {@code then} when all groups tell this loop of changed keys. */
+  public void whenGettingInvalidations(Runnable then, Consumer<String> failed) {
+    inbox.follow(inbox.followsEvents(), true);
+    inbox.whenFollowing(then, failed);
+  }
+
+  /** Tells a group which client has sent the write that was added to its batch just now. */
+  public void writtenBy(int group, long client) {
+    requests.toGroup(group, "written_by", Requests.UNHEARD, inbox.id(), client);
   }
 
   public Subscriptions subscriptions() {
@@ -96,17 +161,31 @@ public final class MessageBus {
 
   /** At each tick of the loop, before batches and replies are sent. */
   public void tick() {
-    inbox.tick();
+    if (inbox.id() != 0) {
+      configure(cluster.table().map().settings());
+      inbox.tick();
+      tracking.tick();
+    }
   }
 
   /** About ten times a second. */
   public void onTimer() {
     subscriptions.onTimer(loop.now());
     inbox.onTimer();
-    if (inbox.id() == 0 || !subscriptions.isEmpty()) {
+    merger.expire(loop.now());
+    boolean idle = subscriptions.isEmpty() && tracking.isEmpty();
+    boolean tooMuch =
+        idle
+            || inbox.followsEvents() && !subscriptions.wantsEvents()
+            || inbox.followsInvalidations() && tracking.isEmpty();
+    if (inbox.id() == 0 || inbox.hasWaiters() || !tooMuch) {
       wantedAt = loop.now();
     } else if (loop.now() - wantedAt > LINGER_NANOS) {
-      inbox.close();
+      if (idle) {
+        inbox.close();
+      } else {
+        inbox.follow(subscriptions.wantsEvents(), !tracking.isEmpty());
+      }
     }
   }
 }

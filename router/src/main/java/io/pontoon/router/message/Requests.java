@@ -10,7 +10,6 @@ import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,10 +47,11 @@ final class Requests {
     return new ReplySink() {
       @Override
       public void onReply(byte[] from, int offset, int length) {
+        String line = new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1);
         if (from[offset] == '-') {
-          onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+          onError(line);
         } else {
-          done.accept(from[offset] == ':' ? ReplyScan.number(from, offset) : 0);
+          done.accept(from[offset] == ':' ? Long.parseLong(line) : 0);
         }
       }
 

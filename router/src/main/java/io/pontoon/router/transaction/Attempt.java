@@ -176,13 +176,16 @@ final class Attempt implements Endings.Listener {
         endings.commit(number, asked, this);
         return;
       }
-      if (reply == null) {
-        of.members().forEach(each -> each.committed(parts, null));
-      } else {
-        of.first().sink.onReply(reply, 0, reply.length);
-      }
-      endings.commitSoon(number, asked);
+      endings.commitSoon(number, asked, parts.eventOrder(), this::answer);
       of.end();
+    }
+  }
+
+  private void answer() {
+    if (reply == null) {
+      of.members().forEach(each -> each.committed(parts, null));
+    } else {
+      of.first().sink.onReply(reply, 0, reply.length);
     }
   }
 
@@ -253,7 +256,7 @@ final class Attempt implements Endings.Listener {
     if (ReplyScan.number(result, 0) == 1) {
       needs(TransactionParts.strings(result, ReplyScan.afterLine(result, 0)));
     } else {
-      decided(parts.take(result, context.assign, context.del));
+      decided(parts.take(result, context.assign, context.notify));
     }
   }
 

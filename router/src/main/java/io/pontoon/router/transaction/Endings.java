@@ -3,6 +3,7 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.message.EventOrder;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.ByteBuffer;
@@ -80,6 +81,25 @@ public final class Endings {
   }
 
   /**
+   * All groups have granted their parts; {@code answer} replies to the clients. While keyspace
+   * events are on, that waits for the commits, or the events of a client's next command could come
+   * first.
+   *
+   * @param order null while they are off
+   */
+  void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
+    if (order == null) {
+      answer.run();
+      commitSoon(number, groups);
+    } else {
+      Ending ending = new Ending(commit, number, groups, null);
+      ending.order = order.encode();
+      ending.answer = answer;
+      ending.send();
+    }
+  }
+
+  /**
    * All groups have granted their parts. Nobody waits for this: it leaves with the next command.
    */
   void commitSoon(long number, List<Integer> groups) {
@@ -124,6 +144,12 @@ public final class Endings {
     /** Who is told what the groups answer; null when nobody is. */
     private final Listener listener;
 
+    /** An encoded {@link EventOrder}; null for none. */
+    private byte[] order;
+
+    /** Runs once, when all groups have heard it or one does not answer; may be null. */
+    private Runnable answer;
+
     Ending(CommandSpec how, long number, List<Integer> groups, Listener listener) {
       this.listener = listener;
       this.how = how;
@@ -143,12 +169,24 @@ public final class Endings {
         return;
       }
       Heard heard = new Heard(this, group);
-      if (!context.send(link, how, false, name(number), heard)) {
+      Args name = name(number);
+      Args all =
+          order == null ? name : ElementPlan.args(List.of(name.bytes(0), name.bytes(1), order));
+      if (!context.send(link, how, false, all, heard)) {
         sendLater(group);
       }
     }
 
+    private void answer() {
+      Runnable once = answer;
+      answer = null;
+      if (once != null) {
+        once.run();
+      }
+    }
+
     private void sendLater(int group) {
+      answer();
       context.loop.later(AGAIN_NANOS, () -> send(group));
     }
 
@@ -160,6 +198,7 @@ public final class Endings {
     private void settle() {
       if (groups.isEmpty()) {
         unsettled.remove(number);
+        answer();
       }
     }
   }

@@ -21,7 +21,7 @@ final class TransactionContext {
   final CommandSpec fetch;
   final CommandSpec evaluate;
   final CommandSpec assign;
-  final CommandSpec del;
+  final CommandSpec notify;
 
   /** Valid until it is filled again. */
   final Args args = new Args();
@@ -36,7 +36,7 @@ final class TransactionContext {
     this.fetch = table.internal("fetch");
     this.evaluate = table.internal("evaluate");
     this.assign = table.internal("assign");
-    this.del = table.find("del");
+    this.notify = table.internal("notify");
     this.randomness = randomness;
   }
 

@@ -12,9 +12,11 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.CombinedReply;
 import io.pontoon.router.command.ReplyScan;
@@ -141,6 +143,9 @@ public final class TransactionParts {
   /** Those that concern all keys. */
   private final List<AllKeysCommand> ofAllKeys = new ArrayList<>();
 
+  /** Null while keyspace events are off. */
+  private final EventOrder eventOrder;
+
   private int added;
   private final KeyCursor keys = new KeyCursor();
   private boolean fits = true;
@@ -151,6 +156,7 @@ public final class TransactionParts {
   private TransactionParts(RouteTable table, int[] groups) {
     this.table = table;
     this.groups = groups;
+    this.eventOrder = table != null && table.hasKeyspaceEvents() ? new EventOrder() : null;
   }
 
   /**
@@ -205,6 +211,9 @@ public final class TransactionParts {
   /** Returns how many keys it has. */
   private int add(CommandSpec spec, int flags, Args args, boolean alone) {
     int place = added++;
+    if (eventOrder != null) {
+      eventOrder.add(spec, args);
+    }
     if (spec.isOfAllKeys()) {
       AllKeysCommand command = AllKeysCommand.of(place, spec, flags, args, groups);
       ofAllKeys.add(command);
@@ -392,6 +401,9 @@ public final class TransactionParts {
               words.add(key);
               words.add(value);
             });
+    if (table.map().version() >= ClusterVersion.MESSAGES) {
+      words.add(ByteBuffer.allocate(0)); // asks for the keyspace events
+    }
     return args(words);
   }
 
@@ -399,7 +411,7 @@ public final class TransactionParts {
    * Reads what the command has done to the values, so that the parts are that now. Returns the
    * reply to the command.
    */
-  byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec del) {
+  byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
     int reply = ReplyScan.afterLine(evaluated, 0);
     int end = ReplyScan.after(evaluated, reply);
     SortedMap<ByteBuffer, ByteBuffer> changed = new TreeMap<>();
@@ -413,14 +425,36 @@ public final class TransactionParts {
     clearCommands();
     if (!ofAllKeys.isEmpty()) {
       changed.values().removeIf(value -> !value.hasRemaining());
-      addOfOtherKeys(del);
+      addOfOtherKeys(assign);
     }
     for (Map.Entry<ByteBuffer, ByteBuffer> each : changed.entrySet()) {
       Args args = args(List.of(each.getKey(), each.getValue()));
       int slot = Slots.of(args.array(), args.offset(0), args.length(0));
       add(assign, args, part(table.groupOf(slot)));
     }
+    if (ReplyScan.number(evaluated, 0) > 2) {
+      addEvents(strings(evaluated, ReplyScan.after(evaluated, end)), notify);
+    }
     return Arrays.copyOfRange(evaluated, reply, end);
+  }
+
+  /** Each keyspace event, of three words, is emitted by the group of its key. */
+  private void addEvents(List<ByteBuffer> words, CommandSpec notify) {
+    if (eventOrder != null) {
+      eventOrder.clear();
+    }
+    for (int i = 0; i < words.size(); i += 3) {
+      Args event = args(words.subList(i, i + 3));
+      add(notify, event, partOf(event.bytes(0)));
+      if (eventOrder != null) {
+        eventOrder.add(notify, event);
+      }
+    }
+  }
+
+  /** Null while keyspace events are off. */
+  EventOrder eventOrder() {
+    return eventOrder;
   }
 
   /** The strings of the array that begins at {@code at}. */
@@ -440,13 +474,11 @@ public final class TransactionParts {
    * that the replies can be put together. Only SCAN comes before the values are taken away: what is
    * there all the time must be found.
    */
-  private void addOfOtherKeys(CommandSpec del) {
+  private void addOfOtherKeys(CommandSpec assign) {
     changes = true;
     ofAllKeys.stream().filter(AllKeysCommand::isScan).forEach(this::addOfAllKeys);
     for (Part part : parts.values()) {
-      if (!part.keys.isEmpty()) {
-        only(del, args(part.keys), part);
-      }
+      part.keys.forEach(key -> only(assign, args(List.of(key, ByteBuffer.allocate(0))), part));
     }
     ofAllKeys.stream().filter(each -> !each.isScan()).forEach(this::addOfAllKeys);
   }

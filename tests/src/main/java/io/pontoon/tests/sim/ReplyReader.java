@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** RESP2 as a client reads it, from bytes as they come. */
+/** RESP as a client reads it, from bytes as they come. */
 final class ReplyReader {
   private byte[] bytes = new byte[1024];
   private int from;
@@ -52,7 +52,9 @@ final class ReplyReader {
     return switch (kind) {
       case '+', '-', ':' -> new Reply(kind, line, null);
       case '$' -> bulk(Integer.parseInt(line));
-      case '*' -> array(Integer.parseInt(line));
+      case '_' -> new Reply(kind, null, null);
+      case '*', '>' -> array(kind, Integer.parseInt(line));
+      case '%' -> array(kind, 2 * Integer.parseInt(line));
       default -> throw new SimFailure("not RESP", kind + line);
     };
   }
@@ -69,7 +71,7 @@ final class ReplyReader {
     return new Reply('$', text, null);
   }
 
-  private Reply array(int length) {
+  private Reply array(char kind, int length) {
     List<Reply> elements = new ArrayList<>();
     for (int i = 0; i < length; i++) {
       Reply element = read();
@@ -78,7 +80,7 @@ final class ReplyReader {
       }
       elements.add(element);
     }
-    return new Reply('*', null, elements);
+    return new Reply(kind, null, elements);
   }
 
   static byte[] command(String... words) {

@@ -162,7 +162,7 @@ final class SimClient {
   private void hangUp(ClientSockets.Socket from) {
     if (socket == from) {
       from.close();
-      disconnected(from);
+      disconnected(from, false);
     }
   }
 
@@ -173,6 +173,10 @@ final class SimClient {
     reader.feed(bytes);
     for (Reply reply = reader.next(); reply != null && from == socket; reply = reader.next()) {
       Reply said = reply;
+      if (workload.takesPush(reply)) {
+        world.say(() -> "client" + number + " is told " + said);
+        continue;
+      }
       if (open.isEmpty()) {
         throw new SimFailure("a reply too many", "client" + number + " got " + reply);
       }
@@ -187,6 +191,10 @@ final class SimClient {
   }
 
   void disconnected(ClientSockets.Socket from) {
+    disconnected(from, true);
+  }
+
+  private void disconnected(ClientSockets.Socket from, boolean byServer) {
     if (from != socket) {
       return;
     }
@@ -194,6 +202,7 @@ final class SimClient {
     socket = null;
     connections++;
     open.forEach(PendingCommand::lost);
+    workload.disconnected(byServer);
     boolean waited = !open.isEmpty();
     open.clear();
     if (waited) {

@@ -43,6 +43,10 @@ final class SimWorld {
   private final Nemesis nemesis;
   private final Losses losses = new Losses();
   private final List<String> undecided = new ArrayList<>();
+
+  /** Null in most worlds. */
+  private MessageWork messages;
+
   private long time;
   private long turned;
   private SimThread current;
@@ -85,6 +89,12 @@ final class SimWorld {
     }
     this.severalKeys = new SeveralKeysWork(this, plan.spread());
     clients.addAll(severalKeys.clients());
+  }
+
+  /** Adds clients that publish, subscribe and cache; before it runs. */
+  void addMessages() {
+    messages = new MessageWork(this);
+    clients.addAll(messages.clients());
   }
 
   Plan plan() {
@@ -349,6 +359,9 @@ final class SimWorld {
     Aftermath aftermath = new Aftermath(this, clients);
     aftermath.groupsAnswer();
     aftermath.judge(severalKeys);
+    if (messages != null) {
+      messages.judge();
+    }
     aftermath.replicasAgree();
     aftermath.membersAgree();
     aftermath.readAll();
@@ -399,10 +412,10 @@ final class SimWorld {
 
   /** Keys that clients use together; none in most worlds. */
   List<String> keysUsedTogether() {
-    return severalKeys.keys();
+    return messages == null ? severalKeys.keys() : MessageWork.KEYS;
   }
 
   long commands() {
-    return workload.asked() + severalKeys.carriedOut();
+    return messages == null ? workload.asked() + severalKeys.carriedOut() : messages.judged();
   }
 }

@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Runs worlds. Any thread; each world on the thread that runs it. */
 public final class Simulation {
@@ -64,8 +65,13 @@ public final class Simulation {
   }
 
   static Outcome run(Plan plan, boolean traced) {
+    return run(plan, traced, world -> {});
+  }
+
+  static Outcome run(Plan plan, boolean traced, Consumer<SimWorld> prepare) {
     Trace trace = new Trace(traced);
     SimWorld world = new SimWorld(plan, trace);
+    prepare.accept(world);
     SimFailure failure = null;
     try {
       world.run();

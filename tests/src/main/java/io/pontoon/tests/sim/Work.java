@@ -15,6 +15,14 @@ interface Work {
     return world.server(chance);
   }
 
+  /** Takes what is no reply to a command; returns whether it is such. */
+  default boolean takesPush(Reply value) {
+    return false;
+  }
+
+  /** The connection has ended; {@code byServer}: the client has not hung up. */
+  default void disconnected(boolean byServer) {}
+
   /** What a client sends in one go: so many commands, or what belongs together. */
   List<PendingCommand> batch(SimClient client, int count);
 

@@ -1,6 +1,7 @@
 package io.pontoon.tests.model;
 
 import io.pontoon.tests.harness.RedisServer;
+import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -47,5 +48,95 @@ class MessagesConformanceTest {
         cluster.port(),
         cluster.clientPort("node1"),
         cluster.clientPort("node2"));
+  }
+
+  /** One command a line. The keys a, b and c are given other names, in one group or in several. */
+  private static final String WRITES =
+      """
+      SET a 1 | SET a 2 EX 9000 | SET a 3 KEEPTTL | SET a 4 NX | SETEX a 9000 5 | GETSET a 6
+      SETNX b 1 | INCR b | DECRBY c 2 | INCRBYFLOAT b 0.5 | APPEND b 1 | SETRANGE b 0 7
+      EXPIRE a 9000 | PERSIST a | PERSIST a | GETEX a EX 9000 | GETEX a PERSIST | EXPIRE a -1
+      GETDEL b | MSET a 1 b 2 c 3 a 4 | UNLINK c b nothing a | MSETNX c 1 b 2 | MSETNX a 1 b 2
+      RENAME b a | RENAME a c | RENAMENX c a | RENAME a a | COPY a b | COPY a b REPLACE
+      COPY a c DB 2 | MOVE a 3 | SETBIT a 9 1 | SETBIT a 9 1 | BITFIELD a SET u8 0 7
+      BITOP OR c a b | BITOP OR c nothing | DEL a b | PFADD a x | PFADD a x | PFMERGE b a | DEL a b
+      RPUSH a 1 2 3 4 5 6 7 8 9 | LPUSHX a 0 | LPUSHX b 0 | LINSERT a BEFORE 3 2 | LSET a 0 1
+      LREM a 1 2 | LPOP a | BRPOP b a 0 | LMPOP 2 b a LEFT COUNT 2 | SORT a STORE c
+      SORT nothing STORE c | RPOPLPUSH a b | LMOVE b a LEFT RIGHT | BLMOVE a a LEFT LEFT 0
+      INCR a | LTRIM a 0 -1 | LTRIM a 1 0
+      HSET a f 1 g 2 | HSETNX a f 1 | HMSET a f 2 | HINCRBY a f 1 | HINCRBYFLOAT a f 1 | HDEL a f g
+      SADD a x y | SADD a x | SMOVE a b x | SUNIONSTORE c a b | SMOVE a c y | SDIFFSTORE a c b
+      SINTERSTORE c a b | SPOP a | SREM b x
+      ZADD a 1 p 2 q 3 r 4 s 5 t 6 u 7 v | ZADD a 1 p | ZADD a INCR 1 v | ZINCRBY a 1 v
+      ZUNIONSTORE b 1 a | ZINTERSTORE c 2 a b | ZDIFFSTORE c 2 a b | ZRANGESTORE c a 0 0
+      ZPOPMIN c | BZPOPMAX c a 0 | ZMPOP 2 c a MIN | ZREM a q | ZREMRANGEBYRANK a 0 0
+      ZREMRANGEBYSCORE a 4 4 | ZREMRANGEBYLEX a - + | GEOADD a 13 52 x
+      GEORADIUS a 13 52 1 km STORE c | GEOSEARCHSTORE b a FROMMEMBER x BYRADIUS 1 km | DEL c a b
+      XGROUP CREATE a g 0 MKSTREAM | XADD a 1 f v | XADD a MAXLEN 1 2 f v | XADD a 3 f v
+      XREADGROUP GROUP g x STREAMS a > | XCLAIM a g y 0 2 | XACK a g 2 | XGROUP SETID a g 0
+      XGROUP CREATECONSUMER a g z | XGROUP DELCONSUMER a g z | XGROUP DESTROY a g | XDEL a 2
+      XTRIM a MAXLEN 0 | XSETID a 9 | DEL a
+      MULTI; SET a 1; SET b 2; DEL a; INCR c; LPOP c; INCR b; EXEC
+      MULTI; SET a 1; RENAME a b; EXPIRE b 9000; DEL c; EXEC | FLUSHALL
+      """;
+
+  @Test
+  void everyWriteHasRedisEventsInRedisOrder(Target target) {
+    String writes = WRITES.replace(" | ", "\n").replaceAll("(?m)^", "w: ");
+    compare(
+        "w: CONFIG SET notify-keyspace-events KEAn\ns: PSUBSCRIBE __key*\n"
+            + writes.replaceAll("\\b[abc]\\b", "{one}$0")
+            + writes.replaceAll("\\b[abc]\\b", "apart:$0"),
+        target.port());
+  }
+
+  @Test
+  void onlyTheClassesThatAreSetArePublished(Target target) {
+    compare(
+        """
+        s: SUBSCRIBE __keyevent@0__:rpush __keyspace@5__:k __keyevent@5__:keymiss
+        w: RPUSH k 1; CONFIG SET notify-keyspace-events El; RPUSH k 2; SET k 3
+        w: CONFIG SET notify-keyspace-events K$; SELECT 5; SET k 1; DEL k
+        w: CONFIG SET notify-keyspace-events A; SET k 1
+        w: CONFIG SET notify-keyspace-events Em; GET k; GET nothing
+        """,
+        target.port());
+  }
+
+  @Test
+  void clientsAreToldOfTheKeysThatTheyTrack(Target target) {
+    compare(
+        """
+        w: MSET a 1 b 2 c 3
+        t3: CLIENT GETREDIR; CLIENT TRACKINGINFO; CLIENT CACHING YES; CLIENT TRACKING maybe
+        t3: CLIENT TRACKING ON PREFIX a; CLIENT TRACKING ON OPTIN OPTOUT; CLIENT TRACKING ON what
+        t3: CLIENT TRACKING ON BCAST OPTIN; CLIENT TRACKING ON REDIRECT x
+        t3: CLIENT TRACKING ON REDIRECT 0; CLIENT TRACKING ON BCAST PREFIX a PREFIX ab
+        t3: CLIENT TRACKING ON; CLIENT TRACKING ON BCAST; CLIENT GETREDIR; MGET a b none
+        w: SET a 2; SET a 3; SET c 4; SETNX b 5
+        w: RENAME c none
+        w: SELECT 1; SET b 1; SELECT 0
+        t3: MULTI; GET a; INCR b; EXEC
+        w: MSET a 1 b 1 c 1
+        w: FLUSHALL
+        t3: CLIENT TRACKING ON OPTIN; GET a; CLIENT CACHING YES; CLIENT TRACKINGINFO; GET b; GET c
+        w: MSET a 1 b 1 c 1
+        t3: CLIENT CACHING YES; MULTI; PTTL none; GET a; EXEC; GET b; CLIENT CACHING NO
+        w: MSET a 1 b 1
+        t3: CLIENT TRACKING ON OPTOUT; CLIENT TRACKING OFF; CLIENT TRACKING ON OPTOUT NOLOOP
+        t3: GET a; CLIENT CACHING NO; GET b; GET own; CLIENT TRACKINGINFO
+        t3: SET own 1
+        w: MSET a 1 b 1
+        t3: CLIENT TRACKING OFF; CLIENT TRACKING ON BCAST PREFIX {u} PREFIX v NOLOOP
+        t3: CLIENT TRACKING ON BCAST PREFIX vv; CLIENT TRACKINGINFO; SET v 1
+        w: MSET {u}2 1 {u}1 1 x{u} 1
+        w: HSET v1 f 1 g 2
+        t3: RESET
+        s: SUBSCRIBE __redis__:invalidate
+        r: CLIENT TRACKING ON REDIRECT @s; GET v
+        w: SET v 2
+        w: FLUSHDB
+        """,
+        target.port());
   }
 }

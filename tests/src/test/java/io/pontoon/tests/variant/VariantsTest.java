@@ -56,13 +56,14 @@ class VariantsTest {
 
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
+  private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
   /** By what runs them, in the order of the tables. */
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
       new TreeMap<>(
           Comparator.comparing(
-              List.of(CORE, MEMBERSHIP, CLUSTER, SLOTS, TRANSACTIONS, READS, OVER_GROUPS)
+              List.of(CORE, MEMBERSHIP, CLUSTER, SLOTS, TRANSACTIONS, READS, OVER_GROUPS, MESSAGES)
                   ::indexOf));
 
   private static Level level;
@@ -112,6 +113,12 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofTransactionsOverGroupsAreCaught() {
     return hunts(OVER_GROUPS, TransactionVariants.SIMULATION, TransactionVariants.OVER_GROUPS);
+  }
+
+  @Tag("long")
+  @TestFactory
+  Stream<DynamicTest> ofMessagesAreCaught() {
+    return hunts(MESSAGES, MessageVariants.SIMULATION, MessageVariants.ALL);
   }
 
   private static List<Variant> inTurn(List<Variant> variants) {
@@ -181,7 +188,8 @@ class VariantsTest {
             SlotVariants.ALL,
             TransactionVariants.ALL,
             TransactionVariants.OVER_GROUPS,
-            ReadVariants.ALL)
+            ReadVariants.ALL,
+            MessageVariants.ALL)
         .flatMap(List::stream)
         .forEach(variant -> variant.applyTo(Build.read(variant)));
   }

@@ -1,0 +1,288 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.message.EventClass;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * The keyspace events of one command, by Redis's names and in its order:
+ * https://redis.io/docs/latest/develop/pubsub/keyspace-notifications/. Most follow from the
+ * command, the keys that it has changed, and whether these exist before and after. The few that do
+ * not are named by the command itself, with {@link Execution#event}. Exists only while somebody
+ * listens, so that commands cost nothing more otherwise.
+ */
+final class KeyspaceEvents {
+  /** A key that the command may write. */
+  private static final class Key {
+    final byte[] name;
+    boolean existed;
+    int place;
+
+    Key(byte[] name) {
+      this.name = name;
+    }
+  }
+
+  private record Named(String event, int argument) {}
+
+  private final Execution x;
+
+  /** By argument. */
+  private final SortedMap<Integer, Key> keys = new TreeMap<>();
+
+  private final Set<Integer> changed = new TreeSet<>();
+  private final Set<Named> named = new LinkedHashSet<>();
+  private final Set<ByteBuffer> created = new TreeSet<>();
+
+  /** Where COPY or MOVE has put the value. */
+  private Key destination;
+
+  private KeyspaceEvents(Execution x) {
+    this.x = x;
+  }
+
+  /** Carries out a command, and adds its events to those of {@code x}. */
+  static void run(Execution x, CommandFunction function) {
+    CommandSpec spec = x.spec();
+    if (spec.isInternal() || spec.group().equals("scripting")) {
+      function.run(x); // the commands that it holds come here themselves
+    } else if (spec.isWrite()) {
+      KeyspaceEvents events = new KeyspaceEvents(x);
+      events.before();
+      x.observer = events;
+      function.run(x);
+      x.observer = null;
+      events.after();
+    } else {
+      function.run(x);
+      addMisses(x);
+    }
+  }
+
+  private static void addMisses(Execution x) {
+    String name = x.spec().name();
+    if (EventClass.MISS.isIn(x.eventClasses())
+        && !name.startsWith("object")
+        && !name.startsWith("memory")) {
+      KeyCursor cursor = new KeyCursor();
+      for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
+        byte[] key = x.args.bytes(cursor.index());
+        if (x.keyspace.find(key, 0, key.length, x.now) == Keyspace.ABSENT) {
+          x.event(EventClass.MISS, "keymiss", key, 0);
+        }
+      }
+    }
+  }
+
+  /** The internal command {@code notify}. */
+  static void replay(Execution x) {
+    byte[] key = x.args.bytes(0);
+    for (EventClass each : EventClass.values()) {
+      if (x.args.is(1, Integer.toString(each.bit()))) {
+        x.event(each, x.args.text(2), key, x.events.nextPlace(Slots.of(key)));
+      }
+    }
+    x.reply.ok();
+  }
+
+  /** Removes a key whose time is up before it is overwritten: no sweep would tell of it later. */
+  static void expire(Execution x, byte[] key, int place) {
+    if (x.eventClasses() != 0 && ExpiryCommands.sweep(x.keyspace, key, 0, key.length, x.now)) {
+      x.changed(key);
+      x.events.invalidate(key, 0, key.length);
+      x.event(EventClass.EXPIRED, "expired", key, place);
+    }
+  }
+
+  private void before() {
+    KeyCursor cursor = new KeyCursor();
+    for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
+      if (cursor.spec().isWritten()) {
+        Key key = key(cursor.index());
+        key.place = x.events.nextPlace(cursor.slot());
+        expire(x, key.name, key.place);
+        key.existed = exists(key);
+      }
+    }
+  }
+
+  void changed(int argument) {
+    changed.add(argument);
+  }
+
+  void changed(byte[] name) {
+    destination = new Key(name);
+    destination.place = keys.isEmpty() ? 0 : keys.lastEntry().getValue().place;
+  }
+
+  void named(String event, int argument) {
+    named.add(new Named(event, argument));
+  }
+
+  private void after() {
+    if (!changed.isEmpty() || destination != null) {
+      switch (x.spec().name()) {
+        case "rename", "renamenx" -> moved("rename", key(1));
+        case "move" -> moved("move", destination);
+        case "copy" -> replaced("copy_to", destination);
+        case "restore" -> replaced("restore", key(0));
+        case "lmove", "blmove" -> pushedAndPopped(x.args.is(3, "LEFT"), x.args.is(2, "LEFT"));
+        case "rpoplpush", "brpoplpush" -> pushedAndPopped(true, false);
+        case "smove" -> {
+          modified("srem", key(0));
+          addIfNew(key(1));
+        }
+        case "set", "setex", "psetex", "setnx", "getset", "mset", "msetnx" ->
+            changed.forEach(argument -> set(key(argument)));
+        case "del",
+            "unlink",
+            "getdel",
+            "getex",
+            "persist",
+            "expire",
+            "pexpire",
+            "expireat",
+            "pexpireat" ->
+            changed.forEach(argument -> expiryChanged(key(argument)));
+        default -> changed.forEach(argument -> modified(name(), key(argument)));
+      }
+    }
+    addNamed();
+  }
+
+  /** The event of a command that changes one key; null when the command names its own. */
+  private String name() {
+    String command = x.spec().name();
+    return switch (command) {
+      case "incr", "decr", "decrby" -> "incrby";
+      case "bitop" -> "set";
+      case "bitfield" -> "setbit";
+      case "pfmerge" -> "pfadd";
+      case "hmset", "hsetnx", "hsetex" -> "hset";
+      case "lpushx", "rpushx" -> command.substring(0, command.length() - 1);
+      case "blpop", "brpop", "bzpopmin", "bzpopmax" -> command.substring(1);
+      case "lmpop", "blmpop" -> x.args.is(keys.lastKey() + 1, "LEFT") ? "lpop" : "rpop";
+      case "zmpop", "bzmpop" -> x.args.is(keys.lastKey() + 1, "MIN") ? "zpopmin" : "zpopmax";
+      case "sort" -> "sortstore";
+      case "georadius", "georadiusbymember" -> "georadiusstore";
+      case "zadd",
+          "zincrby",
+          "geoadd",
+          "xgroup|create",
+          "hexpire",
+          "hpexpire",
+          "hexpireat",
+          "hpexpireat",
+          "hpersist",
+          "hgetex",
+          "hgetdel" ->
+          null;
+      default -> command;
+    };
+  }
+
+  private EventClass eventClass() {
+    return switch (x.spec().group()) {
+      case "string", "bitmap", "hyperloglog" -> EventClass.STRING;
+      case "list" -> EventClass.LIST;
+      case "set" -> EventClass.SET;
+      case "hash" -> EventClass.HASH;
+      case "sorted-set", "geo" -> EventClass.SORTED_SET;
+      case "stream" -> EventClass.STREAM;
+      default -> x.spec().name().equals("sort") ? EventClass.LIST : EventClass.GENERIC;
+    };
+  }
+
+  /** A command that stores an empty result only deletes. */
+  private void modified(String event, Key key) {
+    addIfNew(key);
+    if (event != null && (exists(key) || !event.endsWith("store") && !event.equals("set"))) {
+      add(eventClass(), event, key);
+    }
+    if (changed.size() == 1) {
+      addNamed();
+    }
+    if (!exists(key)) {
+      add(EventClass.GENERIC, "del", key);
+    }
+  }
+
+  private void set(Key key) {
+    addIfNew(key);
+    add(EventClass.STRING, "set", key);
+    if (!exists(key) || expires(key) && !keepsExpiry()) {
+      add(EventClass.GENERIC, "expire", key);
+    }
+    if (!exists(key)) {
+      add(EventClass.EXPIRED, "expired", key);
+    }
+  }
+
+  private boolean keepsExpiry() {
+    return x.spec().name().equals("set")
+        && IntStream.range(2, x.args.count()).anyMatch(i -> x.args.is(i, "KEEPTTL"));
+  }
+
+  private void expiryChanged(Key key) {
+    add(EventClass.GENERIC, !exists(key) ? "del" : expires(key) ? "expire" : "persist", key);
+  }
+
+  private void moved(String verb, Key to) {
+    add(EventClass.NEW, "new", to);
+    add(EventClass.GENERIC, verb + "_from", key(0));
+    add(EventClass.GENERIC, verb + "_to", to);
+  }
+
+  /** Redis deletes what was there first, so the key is new in any case. */
+  private void replaced(String event, Key key) {
+    if (exists(key)) {
+      add(EventClass.NEW, "new", key);
+    }
+    add(EventClass.GENERIC, exists(key) ? event : "del", key);
+  }
+
+  private void pushedAndPopped(boolean toLeft, boolean fromLeft) {
+    modified(toLeft ? "lpush" : "rpush", key(1));
+    modified(fromLeft ? "lpop" : "rpop", key(0));
+  }
+
+  private void addIfNew(Key key) {
+    if (!key.existed && created.add(ByteBuffer.wrap(key.name))) {
+      add(EventClass.NEW, "new", key);
+    }
+  }
+
+  private void addNamed() {
+    named.forEach(each -> add(eventClass(), each.event, key(each.argument)));
+    named.clear();
+  }
+
+  private void add(EventClass of, String event, Key key) {
+    x.event(of, event, key.name, key.place);
+  }
+
+  private Key key(int argument) {
+    return keys.computeIfAbsent(argument, i -> new Key(x.args.bytes(i)));
+  }
+
+  private long entry(Key key) {
+    return x.keyspace.find(key.name, 0, key.name.length, x.now);
+  }
+
+  private boolean exists(Key key) {
+    return entry(key) != Keyspace.ABSENT;
+  }
+
+  private boolean expires(Key key) {
+    return x.keyspace.expireAt(entry(key)) != Keyspace.NO_EXPIRY;
+  }
+}

@@ -1,0 +1,213 @@
+package io.pontoon.router.client;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.router.message.TrackingOptions;
+import io.pontoon.router.message.TrackingTable;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.read.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One client with {@code CLIENT TRACKING} on: which of its reads are tracked, and how it is told. A
+ * key is tracked before its read is sent, so no change can fall between the two. An invalidation
+ * that comes while the read is under way is held until the reply is written; else the client would
+ * cache an old value for good.
+ */
+final class ClientTracking implements TrackingTable.Tracker {
+  private static final String CHANNEL = "__redis__:invalidate";
+
+  private final ClientConnection client;
+  private final TrackingTable table;
+  private final KeyCursor cursor = new KeyCursor();
+
+  /** Keys that are being read, with the number of the last command that does; ascending by that. */
+  private final LinkedHashMap<String, Long> reading = new LinkedHashMap<>();
+
+  /** Keys to be invalidated behind the reply to the command of a number. */
+  private final TreeMap<Long, Set<String>> held = new TreeMap<>();
+
+  /** The keys that are read when EXEC comes. */
+  private final List<String> queued = new ArrayList<>();
+
+  TrackingOptions options;
+
+  /** Who is told: the client itself, or one of any loop. */
+  ClientConnection target;
+
+  /** Whether {@code CLIENT CACHING} has made an exception of the next command. */
+  boolean exception;
+
+  /** Whether the target was found closed. */
+  boolean broken;
+
+  ClientTracking(ClientConnection client, TrackingTable table) {
+    this.client = client;
+    this.table = table;
+  }
+
+  /** Before a command is started or queued. */
+  void before(CommandSpec spec, Args args) {
+    boolean queues = client.transaction().isOpen() && !Transactions.isImmediate(spec);
+    boolean tracks = options.has(TrackingOptions.Flag.OPTIN) == exception;
+    if (tracks
+        && (spec.has(CommandSpec.Flag.READONLY) || spec.group().equals("scripting"))
+        && !client.transaction().isAborted()) {
+      for (cursor.reset(spec, args); cursor.next(); ) {
+        int i = cursor.index();
+        String key =
+            args.text(i)
+                .substring(Database.prefixLength(args.array(), args.offset(i), args.length(i)));
+        if (queues) {
+          queued.add(key);
+        } else {
+          reads(key);
+        }
+      }
+    }
+    switch (spec.name()) {
+      case "multi" -> {
+        if (!client.transaction().isOpen()) {
+          queued.clear();
+        }
+      }
+      case "exec" -> {
+        queued.forEach(this::reads);
+        queued.clear();
+        exception = false;
+      }
+      case "client|caching" -> exception |= queues && allowsException(args.is(1, "YES"));
+      default -> exception &= queues || spec.name().startsWith("client|");
+    }
+  }
+
+  /**
+   * The level at which its reads are served: a replica that lags could return what was invalidated
+   * already.
+   */
+  static Consistency atLeastCurrent(Consistency asked) {
+    return asked.level() == Level.SESSION || asked.level() == Level.ANY
+        ? Consistency.STRONG
+        : asked;
+  }
+
+  /** Whether {@code CLIENT CACHING} with YES, or with NO, fits the mode. */
+  boolean allowsException(boolean yes) {
+    return options.has(yes ? TrackingOptions.Flag.OPTIN : TrackingOptions.Flag.OPTOUT);
+  }
+
+  private void reads(String key) {
+    reading.putLast(key, client.state().commands);
+    if (!options.has(TrackingOptions.Flag.BCAST)) {
+      table.track(this, key);
+    }
+  }
+
+  /** The replies to so many commands have been written. */
+  void replied(long commands) {
+    while (!reading.isEmpty() && reading.firstEntry().getValue() <= commands) {
+      reading.pollFirstEntry();
+    }
+    while (!held.isEmpty() && held.firstKey() <= commands) {
+      send(List.copyOf(held.pollFirstEntry().getValue()));
+    }
+  }
+
+  @Override
+  public boolean ignores(long writer) {
+    return writer == client.state().id() && options.has(TrackingOptions.Flag.NOLOOP);
+  }
+
+  @Override
+  public void invalidate(List<String> keys) {
+    List<String> now = new ArrayList<>(keys.size());
+    for (String key : keys) {
+      if (reading.containsKey(key)) {
+        hold(key);
+      } else {
+        now.add(key);
+      }
+    }
+    if (!now.isEmpty()) {
+      send(now);
+    }
+  }
+
+  private void hold(String key) {
+    held.computeIfAbsent(reading.get(key), none -> new LinkedHashSet<>()).add(key);
+  }
+
+  @Override
+  public void invalidateAll() {
+    send(null);
+    reading.keySet().forEach(this::hold);
+  }
+
+  @Override
+  public void abandon(String why) {
+    send(null);
+    client.pushes().disconnect(why);
+  }
+
+  /** {@code keys}: null for all. */
+  private void send(List<String> keys) {
+    ClientConnection to = target;
+    if (to == client) {
+      push(to, keys);
+    } else {
+      to.loop().scheduler().execute(() -> redirect(to, keys));
+    }
+  }
+
+  /** On the loop of the target. */
+  private void redirect(ClientConnection to, List<String> keys) {
+    if (to.isClosed()) {
+      client.loop().scheduler().execute(() -> foundBroken(to));
+    } else {
+      push(to, keys);
+    }
+  }
+
+  private static void push(ClientConnection to, List<String> keys) {
+    RespWriter value = new RespWriter(128).protocol(to.state().resp3);
+    if (value.resp3()) {
+      value.push(2);
+      value.bulk("invalidate");
+    } else if (to.isSubscribed()) {
+      value.push(3);
+      value.bulk("message");
+      value.bulk(CHANNEL);
+    } else {
+      return; // RESP2 has no other way to say it
+    }
+    if (keys == null) {
+      value.nil();
+    } else {
+      value.array(keys.size());
+      keys.forEach(value::bulk);
+    }
+    to.pushes().push(value.toBytes());
+  }
+
+  private void foundBroken(ClientConnection closed) {
+    if (closed != target || client.tracking() != this) {
+      return;
+    }
+    broken = true;
+    if (client.state().resp3) {
+      RespWriter value = new RespWriter(64).protocol(true);
+      value.push(2);
+      value.bulk("tracking-redir-broken");
+      value.integer(options.redirect().orElse(0));
+      client.pushes().push(value.toBytes());
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.pontoon.router.client;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.message.MessageBus;
+import io.pontoon.router.message.TrackingOptions;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * CLIENT TRACKING, CACHING, GETREDIR and TRACKINGINFO:
+ * https://redis.io/docs/latest/develop/reference/client-side-caching/. One for each loop.
+ */
+final class TrackingCommands {
+  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  private final MessageBus bus;
+
+  TrackingCommands(MessageBus bus) {
+    this.bus = bus;
+  }
+
+  void run(ClientConnection client, CommandSpec spec, Args args, PendingReply pendingReply) {
+    if (spec.name().equals("client|tracking")) {
+      Args own = args.copy();
+      client.afterAll(pendingReply, () -> tracking(client, own, pendingReply));
+      return;
+    }
+    ClientTracking tracking = client.tracking();
+    RespWriter to = new RespWriter(128).protocol(client.state().resp3);
+    switch (spec.name()) {
+      case "client|caching" -> caching(tracking, args, pendingReply.parts() != null, to);
+      case "client|getredir" -> to.integer(redirect(tracking));
+      default -> info(tracking, to);
+    }
+    pendingReply.onReply(to.array(), 0, to.length());
+  }
+
+  private void tracking(ClientConnection client, Args args, PendingReply pendingReply) {
+    TrackingOptions options;
+    try {
+      TrackingOptions asked = TrackingOptions.parse(args);
+      options =
+          asked.on()
+              ? asked.after(client.tracking() == null ? null : client.tracking().options)
+              : asked;
+    } catch (IllegalArgumentException wrong) {
+      client.fail(pendingReply, wrong.getMessage());
+      return;
+    }
+    ReplySink sink = client.blocked().until(pendingReply);
+    Consumer<ClientConnection> withTarget =
+        target -> {
+          if (target == null) {
+            sink.onError("ERR The client ID you want redirect to does not exist");
+          } else if (options.on()) {
+            bus.whenGettingInvalidations(
+                () -> {
+                  begin(client, options, target, pendingReply.parts() != null);
+                  sink.onReply(OK, 0, OK.length);
+                },
+                sink::onError);
+          } else {
+            end(client);
+            sink.onReply(OK, 0, OK.length);
+          }
+        };
+    options
+        .redirect()
+        .ifPresentOrElse(
+            id -> client.loop().clients().find(client.loop(), id, withTarget),
+            () -> withTarget.accept(client));
+  }
+
+  /** {@code inTransaction}: its reads were carried out before this, and were not tracked. */
+  private void begin(
+      ClientConnection client,
+      TrackingOptions options,
+      ClientConnection target,
+      boolean inTransaction) {
+    if (client.isClosed()) {
+      return;
+    }
+    ClientTracking tracking =
+        client.tracking() == null ? new ClientTracking(client, bus.tracking()) : client.tracking();
+    tracking.options = options;
+    tracking.target = target;
+    tracking.broken = false;
+    tracking.exception &= tracking.allowsException(true) || tracking.allowsException(false);
+    client.pushes().tracking = tracking;
+    bus.tracking().add(tracking, options.prefixes());
+    if (inTransaction) {
+      client.pushes().awaitReply();
+      tracking.invalidateAll();
+    }
+  }
+
+  /** Turns tracking off. */
+  void end(ClientConnection client) {
+    if (client.tracking() != null) {
+      bus.tracking().remove(client.tracking());
+      client.pushes().tracking = null;
+    }
+  }
+
+  /** A client's write was added to a group's batch. */
+  void wrote(ClientConnection client, int group) {
+    if (client.tracking() != null && client.tracking().options.has(TrackingOptions.Flag.NOLOOP)) {
+      bus.writtenBy(group, client.state().id());
+    }
+  }
+
+  /** {@code wasQueued}: then it has had its effect on the commands that were queued behind it. */
+  private static void caching(
+      ClientTracking tracking, Args args, boolean wasQueued, RespWriter to) {
+    boolean yes = args.is(1, "YES");
+    if (tracking == null) {
+      to.error(
+          "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
+              + " OPTOUT mode enabled");
+    } else if (!yes && !args.is(1, "NO")) {
+      to.error("ERR syntax error");
+    } else if (!tracking.allowsException(yes)) {
+      to.error(
+          "ERR CLIENT CACHING %s is only valid when tracking is enabled in %s mode."
+              .formatted(yes ? "YES" : "NO", yes ? "OPTIN" : "OPTOUT"));
+    } else {
+      tracking.exception = !wasQueued;
+      to.ok();
+    }
+  }
+
+  /** As Redis tells it: -1 without tracking, 0 without redirection. */
+  static long redirect(ClientTracking tracking) {
+    return tracking == null ? -1 : tracking.options.redirect().orElse(0);
+  }
+
+  private static void info(ClientTracking tracking, RespWriter to) {
+    List<String> flags = tracking == null ? List.of("off") : flags(tracking);
+    List<String> prefixes = tracking == null ? List.of() : tracking.options.prefixes();
+    to.map(3);
+    to.bulk("flags");
+    to.set(flags.size());
+    flags.forEach(to::bulk);
+    to.bulk("redirect");
+    to.integer(redirect(tracking));
+    to.bulk("prefixes");
+    to.array(prefixes.size());
+    prefixes.forEach(to::bulk);
+  }
+
+  private static List<String> flags(ClientTracking tracking) {
+    List<String> flags = new ArrayList<>(List.of("on"));
+    for (TrackingOptions.Flag flag : tracking.options.flags()) {
+      flags.add(flag.name().toLowerCase(Locale.ROOT));
+      if (tracking.exception && flag != TrackingOptions.Flag.NOLOOP) {
+        flags.add(flag == TrackingOptions.Flag.OPTIN ? "caching-yes" : "caching-no");
+      }
+    }
+    if (tracking.broken) {
+      flags.add("broken_redirect");
+    }
+    return flags;
+  }
+}

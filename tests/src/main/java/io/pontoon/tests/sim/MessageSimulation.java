@@ -1,0 +1,21 @@
+package io.pontoon.tests.sim;
+
+/**
+ * The same as {@link Simulation}, in worlds whose clients publish, subscribe and cache, see {@link
+ * MessageWork}.
+ */
+public final class MessageSimulation {
+  private MessageSimulation() {}
+
+  /** See {@link Simulation#run(long, String, int)}. */
+  public static String run(long seed, String faults, int seconds) {
+    return run(seed, faults, seconds, false).failure();
+  }
+
+  static Simulation.Outcome run(long seed, String faults, int seconds, boolean traced) {
+    Settings settings =
+        new Settings(5, 2, 2, 4, seconds * 1_000_000_000L, FaultKind.parse(faults))
+            .withClientsOfNodes();
+    return Simulation.run(Plan.draw(seed, settings), traced, SimWorld::addMessages);
+  }
+}

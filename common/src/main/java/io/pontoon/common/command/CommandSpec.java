@@ -61,6 +61,7 @@ public record CommandSpec(
     ASKING,
     FAST,
     NO_AUTH,
+    NO_MANDATORY_KEYS,
     MOVABLEKEYS,
     ALLOW_BUSY;
 

@@ -2,6 +2,8 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A command that holds others, so that they are routed, refused and carried out as one: a
@@ -37,6 +39,8 @@ public final class CompoundCommand {
   private final CommandSpec notify;
   private final CommandSpec await;
   private final CommandSpec snapshotRead;
+  private final CommandSpec trial;
+  private final CommandSpec conditions;
   private final CommandSpec once;
   private final CommandSpec remember;
   private final CommandSpec openSession;
@@ -62,6 +66,8 @@ public final class CompoundCommand {
     this.notify = table.internal("notify");
     this.await = table.internal("await");
     this.snapshotRead = table.internal("snapshot_read");
+    this.trial = table.internal("trial");
+    this.conditions = table.internal("conditions");
     this.once = table.internal("once");
     this.remember = table.internal("remember");
     this.openSession = table.internal("open_session");
@@ -100,6 +106,22 @@ public final class CompoundCommand {
     return snapshotRead;
   }
 
+  /** The row for a trial run of planned commands. */
+  public CommandSpec trial() {
+    return trial;
+  }
+
+  /** The row that brings the {@link Conditions} of planned commands. */
+  public CommandSpec conditions() {
+    return conditions;
+  }
+
+  /** Whether the commands within a command were planned: the first one then is their conditions. */
+  public boolean isPlanned(Args args) {
+    int first = firstCommand(args);
+    return first < args.count() && args.length(first) >= 4 && command(args, first) == conditions;
+  }
+
   /** The row for a numbered write. */
   public CommandSpec once() {
     return once;
@@ -131,6 +153,7 @@ public final class CompoundCommand {
         || spec == block
         || spec == prepare
         || spec == snapshotRead
+        || spec == trial
         || spec == once;
   }
 
@@ -209,7 +232,21 @@ public final class CompoundCommand {
     return table.byId(CommandCodec.id(from, at));
   }
 
-  private static Args held(Args args, int i) {
+  /** The keys that a transaction's client watches: they stand behind those of its commands. */
+  public List<byte[]> watched(Args args) {
+    int first = firstCommand(args);
+    int from = 2;
+    KeyCursor keys = new KeyCursor();
+    for (int i = first; i < args.count(); i++) {
+      for (keys.reset(command(args, i), held(args, i)); keys.next(); ) {
+        from++;
+      }
+    }
+    return IntStream.range(from, first).mapToObj(args::bytes).toList();
+  }
+
+  /** The arguments of the command that argument {@code i} is. */
+  public static Args held(Args args, int i) {
     Args held = new Args();
     int at = args.offset(i);
     CommandCodec.readArgs(args.array(), at, at + args.length(i), held);
@@ -245,6 +282,9 @@ public final class CompoundCommand {
         || spec == openSession) {
       return; // whoever carries them out looks at what they hold
     }
+    if (ScriptRequest.isOfScripts(spec)) {
+      return; // likewise
+    }
     if (!is(spec)) {
       checkIds(spec, args);
       return;
@@ -257,6 +297,10 @@ public final class CompoundCommand {
             && (spec != block && spec != once || firstCommand(args) == args.count() - 1);
     if (!sound) {
       throw new IllegalArgumentException("damaged batch: a command without its keys");
+    }
+    if (spec == trial || spec == prepare && isPlanned(args)) {
+      checkPlanned(spec, args, scratch);
+      return;
     }
     boolean ofAllKeys = isOfAllKeys(spec, args);
     for (int i = firstCommand(args); i < args.count(); i++) {
@@ -275,6 +319,26 @@ public final class CompoundCommand {
       if (isTransaction(command)) {
         check(command, scratch, new Args());
       }
+    }
+  }
+
+  private void checkPlanned(CommandSpec spec, Args args, Args scratch) {
+    int first = firstCommand(args);
+    boolean sound = isPlanned(args);
+    for (int i = first; sound && i < args.count(); i++) {
+      int end = args.offset(i) + args.length(i);
+      CommandSpec command = args.length(i) < 4 ? null : command(args, i);
+      sound =
+          command != null
+              && CommandCodec.readArgs(args.array(), args.offset(i), end, scratch) == end
+              && (i == first
+                  ? scratch.count() == 1
+                      && scratch.length(0) == Conditions.length(args.count() - first - 1)
+                  : !command.isInternal() || mayHold(prepare, command));
+    }
+    if (!sound) {
+      throw new IllegalArgumentException(
+          "damaged batch: planned commands in '" + spec.name() + "'");
     }
   }
 

@@ -25,6 +25,16 @@ public final class SortSyntax {
     return found;
   }
 
+  /** Whether the command is a SORT that may read keys which it does not name. */
+  public static boolean hasPatterns(CommandSpec spec, Args args) {
+    for (int i = 2; spec.name().startsWith("sort") && i < args.count(); i++) {
+      if (args.text(i).indexOf('*') >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether a pattern may lead to keys of other slots than that of the sorted key. */
   public static boolean leavesSlot(Args args) {
     for (int i = 1; i + 1 < args.count(); i++) {

@@ -37,6 +37,13 @@ public final class EventOrder {
     }
   }
 
+  /** Appends another order. */
+  public void add(EventOrder later) {
+    for (byte each : later.encode()) {
+      slots.putByte(each);
+    }
+  }
+
   public void clear() {
     slots.clear();
   }

@@ -381,6 +381,13 @@ public enum MetricName {
       "reason",
       "Commands that failed by the cluster's fault and not the client's, by the first word of the"
           + " error"),
+  SCRIPTS(
+      Of.ROUTER,
+      "pontoon_scripts_total",
+      Kind.COUNT,
+      "run",
+      "Runs of scripts: sent to a group, planned in the router, or replanned there after a"
+          + " conflict"),
   SLOW_COMMANDS(
       Of.ROUTER,
       "pontoon_slow_commands_total",

@@ -53,7 +53,10 @@ public final class Commands {
     GatherCommands.bind(binder, table, this);
     ValueCommands.bind(binder, table, this);
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);
-    prepared = PreparedTransactions.bind(binder, table, transactions);
+    prepared =
+        PreparedTransactions.bind(
+            binder, table, transactions, PlannedCommands.bind(binder, table, this));
+    ScriptCommands.bind(binder, table, this);
     SnapshotRead.bind(binder, table, transactions);
     SessionCommands.bind(binder, table, this);
     OutcomeCommands.bind(binder, table);

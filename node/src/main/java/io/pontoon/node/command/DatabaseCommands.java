@@ -3,6 +3,7 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -21,6 +22,7 @@ import java.util.Set;
  */
 final class DatabaseCommands {
   private static final int FLUSHED_AT_ONCE = 1024;
+  private static final byte[] CATALOG = CatalogKey.name();
 
   private DatabaseCommands() {}
 
@@ -43,15 +45,36 @@ final class DatabaseCommands {
       return;
     }
     x.removingAll(false);
-    x.keyspace.clear();
+    byte[] catalog = catalog(x);
+    if (x.keyspace.isUndoable()) {
+      removeEach(x, x::addFound);
+    } else {
+      x.keyspace.clear();
+    }
+    if (catalog != null) {
+      x.keyspace.putString(
+          CATALOG, 0, CATALOG.length, catalog, 0, catalog.length, Keyspace.NO_EXPIRY);
+    }
     x.reply.ok();
+  }
+
+  /** The function libraries, which outlive a flush; null when this group does not have them. */
+  private static byte[] catalog(Execution x) {
+    long entry = find(x, CATALOG);
+    if (entry == ABSENT || x.keyspace.nextHidden(Slots.of(CATALOG)) == Slots.of(CATALOG)) {
+      return null;
+    }
+    byte[] value = new byte[x.keyspace.valueLength(entry)];
+    x.keyspace.readValue(entry, 0, value, 0, value.length);
+    return value;
   }
 
   /**
    * The keys of one database, one by one where others have keys too: as long as Redis's own takes.
    */
   private static void flushDatabase(Execution x) {
-    if (x.keyspace.size() == x.keyspace.size(x.database()) || x.args.count() > 0 && !isWay(x)) {
+    long keys = x.keyspace.size() - (catalog(x) == null ? 0 : 1);
+    if (keys == x.keyspace.size(x.database()) || x.args.count() > 0 && !isWay(x)) {
       flush(x);
       return;
     }
@@ -60,9 +83,15 @@ final class DatabaseCommands {
       return;
     }
     x.removingAll(true);
+    removeEach(x, entry -> addOwn(x, entry));
+    x.reply.ok();
+  }
+
+  /** Removes the entries that {@code finder} adds to those found. */
+  private static void removeEach(Execution x, Keyspace.EntryVisitor finder) {
     x.forgetFound();
     for (long cursor = 0; ; ) {
-      cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, entry -> addOwn(x, entry));
+      cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, finder);
       for (int i = 0; i < x.foundCount(); i++) {
         // Removing one entry moves no other: these handles stay good.
         x.keyspace.remove(x.found(i));
@@ -72,7 +101,6 @@ final class DatabaseCommands {
         break;
       }
     }
-    x.reply.ok();
   }
 
   private static void addOwn(Execution x, long entry) {

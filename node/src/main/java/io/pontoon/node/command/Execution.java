@@ -104,6 +104,8 @@ public final class Execution {
   private BatchOutcomes outcomes = BatchOutcomes.NONE;
   private GroupSettings settings;
   private Execution nested;
+  private ScriptSources sources = new ScriptSources();
+  private boolean overMemory;
   private byte[] scratch = new byte[1024];
   private long[] found = new long[64];
   private int foundCount;
@@ -142,6 +144,7 @@ public final class Execution {
     this.spec = spec;
     this.reads = spec.has(CommandSpec.Flag.READONLY);
     this.trial = false;
+    this.overMemory = false;
     this.now = now;
     this.seed = seed;
     this.replyStart = reply.length();
@@ -220,6 +223,43 @@ public final class Execution {
     keepMax = outer.keepMax == Integer.MAX_VALUE ? outer.keepMax : keepMax(outer.keepMax - used);
     replyMax = outer.replyMax - used;
     lookedAt = outer.lookedAt;
+  }
+
+  /**
+   * As {@link #begin}, for a command that a script calls. Its reply goes to the script and is not
+   * kept, so it may be as long as that of a read.
+   */
+  void beginCall(Execution outer, CommandSpec called, long time, long chance) {
+    begin(called, time, chance);
+    unixAhead = outer.unixAhead;
+    trial = outer.trial;
+  }
+
+  /** A command that a script has called is done. Returns how many elements all have looked at. */
+  long endCall(Execution inner) {
+    allChanged |= inner.takeAllChanged();
+    lookedAt += inner.lookedAt;
+    return lookedAt;
+  }
+
+  /** Sets the sources of scripts that the group keeps. */
+  public void sources(ScriptSources kept) {
+    sources = kept;
+  }
+
+  ScriptSources sources() {
+    return sources;
+  }
+
+  /**
+   * After {@link #begin}: whether the leader was short of memory. A script decides what follows.
+   */
+  public void overMemory(boolean isOver) {
+    overMemory = isOver;
+  }
+
+  boolean isOverMemory() {
+    return overMemory;
   }
 
   /** The command has waited for its keys, and this one has changed: no other is looked at. */
@@ -577,6 +617,9 @@ public final class Execution {
 
   /** All keys are about to be removed, or with {@code onlyOwn} those of the selected database. */
   void removingAll(boolean onlyOwn) {
+    if (trial) {
+      return;
+    }
     allChanged();
     for (ByteBuffer key : watches.all()) {
       if (isRemoved(key, onlyOwn)) {
@@ -605,6 +648,9 @@ public final class Execution {
 
   /** Two databases are about to exchange their keys. */
   void swapping(int one, int other) {
+    if (trial) {
+      return;
+    }
     allChanged();
     for (ByteBuffer key : watches.all()) {
       if (isSwapped(key, one, other)) {

@@ -121,6 +121,9 @@ public final class LockedKeys {
     if (spec.isInternal() && !compound.is(spec) && !looks(spec)) {
       return false; // what ends transactions and waits must pass, and the others hold no keys
     }
+    if (spec == compound.trial() && args.length(0) > 0) {
+      return false; // its transaction holds locks; what it reads beside them is validated later
+    }
     if (!spec.hasKeys()) {
       return spec.isWrite() ? locks.mustWait(LockRequest.ofEverything()) : locks.hasHolders();
     }
@@ -171,7 +174,7 @@ public final class LockedKeys {
   /** Internal rows that use keys, besides those that hold commands. */
   private static boolean looks(CommandSpec spec) {
     return switch (spec.name()) {
-      case "watch", "gather", "open_session", "remember" -> true;
+      case "watch", "gather", "open_session", "remember", "run_script", "run_script_ro" -> true;
       default -> false;
     };
   }

@@ -6,6 +6,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CommandTrace;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Outcome;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.node.transaction.Transactions.Id;
 import io.pontoon.node.transaction.Transactions.State;
 import java.nio.ByteBuffer;
@@ -49,11 +51,14 @@ final class OutcomeCommands {
   }
 
   private static void done(Execution x, byte[] reply) {
-    if (x.outcomes().isTurnedAway(reply) || Blocked.is(Blocked.ENDED, reply, 0, reply.length)) {
+    if (x.outcomes().isTurnedAway(reply)
+        || ScriptRefusal.of(reply, 0, reply.length) != null
+        || Blocked.is(Blocked.ENDED, reply, 0, reply.length)) {
       x.reply.raw(Outcome.NEVER.word());
     } else if (x.fits(reply.length)) {
+      int prefix = reply.length == 0 ? 0 : Publications.prefixLength(reply, 0);
       x.reply.raw(Outcome.DONE.word());
-      x.reply.raw(reply);
+      x.reply.raw(reply, prefix, reply.length - prefix);
     }
   }
 

@@ -26,16 +26,22 @@ final class PreparedTransactions {
   private final CompoundCommand compound;
   private final TransactionCommands transactions;
   private final LockedKeys keys;
+  private final PlannedCommands planned;
 
-  private PreparedTransactions(CommandTable table, TransactionCommands transactions) {
+  private PreparedTransactions(
+      CommandTable table, TransactionCommands transactions, PlannedCommands planned) {
     this.compound = new CompoundCommand(table);
     this.transactions = transactions;
+    this.planned = planned;
     this.keys = new LockedKeys(table);
   }
 
   static PreparedTransactions bind(
-      Commands.Binder binder, CommandTable table, TransactionCommands transactions) {
-    PreparedTransactions functions = new PreparedTransactions(table, transactions);
+      Commands.Binder binder,
+      CommandTable table,
+      TransactionCommands transactions,
+      PlannedCommands planned) {
+    PreparedTransactions functions = new PreparedTransactions(table, transactions, planned);
     binder.bind(table.internal("prepare"), functions::prepare);
     binder.bind(table.internal("commit"), functions::commit);
     binder.bind(table.internal("abort"), PreparedTransactions::abort);
@@ -57,8 +63,21 @@ final class PreparedTransactions {
       x.reply.error(TOO_MANY);
     } else if (held == null && !isUnchanged(x, header)) {
       x.reply.raw(Refusal.CHANGED.reply());
+    } else if (compound.isPlanned(x.args)) {
+      preparePlanned(x, header, id, held);
     } else {
       prepare(x, header, id, held);
+    }
+  }
+
+  /** A plan that was made under locks may need further keys. It gets them only if they are free. */
+  private void preparePlanned(Execution x, PartHeader header, Id id, Part held) {
+    Part holding =
+        held == null ? null : x.transactions.extend(held, keys.of(x.spec(), x.args), x.now);
+    if (held != null && holding == null) {
+      x.reply.raw(Refusal.LOCKED.reply());
+    } else if (planned.validate(x, id, held == null ? null : held.keys())) {
+      keep(x, header, id, holding);
     }
   }
 
@@ -113,6 +132,11 @@ final class PreparedTransactions {
     if (!isTried) {
       x.reply.array(0);
     }
+    keep(x, header, id, held);
+  }
+
+  /** Locks the keys of a part that was granted, and remembers it. */
+  private void keep(Execution x, PartHeader header, Id id, Part held) {
     LockRequest locked = held == null ? keys.of(x.spec(), x.args) : held.keys();
     long holding = held == null ? x.transactions.hold(locked) : held.holding();
     byte[] command = header.has(PartHeader.HOLDS) ? new byte[0] : encoded(x);
@@ -201,7 +225,12 @@ final class PreparedTransactions {
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
     x.events.invalidateInTrial(isTried);
-    runAll(x, part.id());
+
+    if (compound.isPlanned(x.args)) {
+      planned.commit(x, part.id());
+    } else {
+      runAll(x, part.id());
+    }
     x.events.invalidateInTrial(false);
     boolean same = wanted && x.isAlike();
     final byte[] replies =

@@ -1,16 +1,20 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.ValueDump;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
+import java.util.Arrays;
 
 /** Writes keys of one group into a dump that Redis reads; those that have expired are left out. */
 final class KeyExport {
   /** A long value is handed on when so much of it is written. */
   private static final int HANDED_ON = 1 << 20;
+
+  private static final byte[] CATALOG = CatalogKey.name();
 
   private final RdbWriter to;
   private final long stamp;
@@ -54,6 +58,11 @@ final class KeyExport {
     }
     keyspace.readKey(entry, name, 0);
     int its = Database.of(name, 0, length);
+    if (Arrays.equals(name, 0, length, CATALOG, 0, CATALOG.length)) {
+      byte[] libraries = new byte[keyspace.valueLength(entry) - CatalogKey.HEADER];
+      keyspace.readValue(entry, CatalogKey.HEADER, libraries, 0, libraries.length);
+      to.write(libraries, 0, libraries.length);
+    }
     if (its >= Database.COUNT) {
       return; // no client can select it, and no Redis has it
     }

@@ -20,7 +20,11 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   /** Version 1 has so many parts, and each later version one more. */
   private static final int PARTS_OF_FIRST = 3;
 
-  /** Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes. */ private static final int VERSION_MAX = 4;
+  /**
+   * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
+   * scripts.
+   */
+  private static final int VERSION_MAX = 5;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;

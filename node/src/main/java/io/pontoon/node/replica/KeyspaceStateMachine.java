@@ -9,6 +9,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Outcome;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -22,6 +23,7 @@ import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.LockedKeys;
+import io.pontoon.node.command.ScriptSources;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.message.Mailboxes;
@@ -87,6 +89,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final BlockedCommands blocked = new BlockedCommands();
   private final LateReplies lateReplies = new LateReplies(blocked);
   private final Transactions transactions = new Transactions();
+  private final ScriptSources scripts = new ScriptSources();
   private final LockedKeys lockedKeys;
   private final Mailboxes mailboxes;
   private final EventBuffer events;
@@ -171,6 +174,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     execution.outcomes(outcomes);
     execution.settings(settings);
     execution.events(events);
+    execution.sources(scripts);
   }
 
   public Keyspace keyspace() {
@@ -476,7 +480,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         replies.add(reply);
         continue;
       }
-      if (overMemory && grows(spec, execution.args())) {
+      if (overMemory && grows(spec, execution.args()) && !ScriptRequest.is(spec)) {
         reply.error(outOfMemory(spec));
       } else if (!spec.isWrite() && replies.length() > ORDERED_REPLIES_MAX) {
         reply.error(TOO_MUCH);
@@ -485,6 +489,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         execution.begin(spec, now, seed + i * 0x9e3779b97f4a7c15L);
         if (spec.isWrite()) {
           execution.limitReply(room - replies.charge());
+          execution.overMemory(overMemory);
         }
         commands.run(execution);
         noteAllChanged();
@@ -508,7 +513,8 @@ public final class KeyspaceStateMachine implements StateMachine {
    * parts of a transaction are made at its beginning, and some are sent rounds later.
    */
   private boolean isRoutedEarlier(CommandSpec spec) {
-    return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args());
+    return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args())
+        || spec == compound.trial();
   }
 
   private void addReply(CommandSpec spec, int room) {
@@ -625,6 +631,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         + sessions.bytes()
         + watches.bytes()
         + blocked.bytes()
+        + scripts.bytes()
         + transactions.bytes();
   }
 
@@ -708,7 +715,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         blocked.write(replies),
         transactions.isEmpty() ? new byte[0] : transactions.write(),
         settings.write(),
-        mailboxes.write());
+        mailboxes.write(),
+        scripts.write());
   }
 
   @Override
@@ -763,6 +771,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       }
       settings.read(loader.part(4));
       mailboxes.read(loader.part(5));
+      scripts.read(loader.part(6));
       sessions.read(loader.sessions());
     }
   }

@@ -393,6 +393,11 @@ public final class Keyspace implements AutoCloseable {
     writer.keepsIn(journal);
   }
 
+  /** Whether {@link #undo} may follow. */
+  public boolean isUndoable() {
+    return journal != null;
+  }
+
   /** Undoes everything since {@link #begin}. */
   public void undo() {
     UndoJournal changes = journal;

@@ -52,6 +52,24 @@ public final class LockRequest {
     bytes += name.length + 150;
   }
 
+  /** Whether the key is among them. */
+  public boolean covers(byte[] key, int offset, int length) {
+    return everything || keys.containsKey(name(key, offset, length));
+  }
+
+  /** Adds the keys of another that are not here yet, and returns just these. */
+  LockRequest addAll(LockRequest other) {
+    LockRequest added = new LockRequest();
+    other.keys.forEach(
+        (name, changes) -> {
+          if (!keys.containsKey(name)) {
+            put(name.array(), changes);
+            added.put(name.array(), changes);
+          }
+        });
+    return added;
+  }
+
   Map<ByteBuffer, Boolean> keys() {
     return keys;
   }

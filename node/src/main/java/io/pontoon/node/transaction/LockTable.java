@@ -304,7 +304,9 @@ public final class LockTable {
     orders = last;
   }
 
-  /** Gives keys to one who had them when the table was written, by the same number. */
+  /**
+   * Gives keys by a number that is known: further ones, or those held when the table was written.
+   */
   void holdAgain(long number, LockRequest request) {
     hold(number, request);
   }

@@ -239,6 +239,36 @@ public final class Transactions {
     return locks.hold(keys);
   }
 
+  /**
+   * Gives further keys to a part that holds its own exclusively. Returns the part as it is then;
+   * null when it would have to wait for one, which could close a circle.
+   */
+  public Part extend(Part part, LockRequest wanted, long now) {
+    if (part.keys().isEverything()) {
+      return part;
+    }
+    LockRequest all = new LockRequest();
+    all.addAll(part.keys());
+    LockRequest more = all.addAll(wanted);
+    if (locks.mustWait(more) || isLeaving(more, now)) {
+      return null;
+    }
+    locks.holdAgain(part.holding(), more);
+    Part extended =
+        new Part(
+            part.id(),
+            part.groups(),
+            all,
+            part.command(),
+            part.stamp(),
+            part.seed(),
+            part.unixAhead(),
+            part.room(),
+            part.holding());
+    put(extended);
+    return extended;
+  }
+
   /** Remembers a part that holds its keys, in the place of what was known of it. */
   public void put(Part part) {
     Part before = parts.put(part.id(), part);

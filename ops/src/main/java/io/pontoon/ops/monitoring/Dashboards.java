@@ -143,6 +143,12 @@ final class Dashboards {
                       "One far above the others has a hot key, or a hash tag that many keys share.")
                   .with(rates("cluster, group", MetricName.GROUP_COMMANDS), "group {{group}}"),
               graph(
+                      "Scripts",
+                      Unit.PER_SECOND,
+                      "Those that one group can run are the cheapest. Many replanned ones compete"
+                          + " for keys: a hash tag helps.")
+                  .with(rates("run", MetricName.SCRIPTS), "{{run}}"),
+              graph(
                       "Slow commands",
                       Unit.PER_SECOND,
                       "Those that took more than 10 ms, by command.")

@@ -109,7 +109,11 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
 
   @Override
   public void function(byte[] code) {
-    report.notTaken("libraries of functions", null);
+    CommandBytes load = command(replaces ? 4 : 3).add("FUNCTION").add("LOAD");
+    Reply reply = pipelines.getFirst().ask((replaces ? load.add(REPLACE) : load).add(code));
+    if (reply.isError()) {
+      report.notTaken("libraries of functions", reply.text());
+    }
   }
 
   @Override

@@ -44,8 +44,9 @@ final class WriteStream {
       case "PUBLISH", "SPUBLISH" -> {
         // nothing is kept, and who listens to the source has heard it
       }
-      case "FLUSHALL", "SWAPDB" -> send(name, words); // whichever database is selected
-      case "FUNCTION", "SCRIPT" -> report.notTaken("commands " + name, null);
+      case "FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT" ->
+          send(name, words); // whichever database is selected
+
       default -> {
         if (isForUs) {
           send(name, words);

@@ -104,6 +104,13 @@ final class ClientTracking implements TrackingTable.Tracker {
     return options.has(yes ? TrackingOptions.Flag.OPTIN : TrackingOptions.Flag.OPTOUT);
   }
 
+  /** The client's script reads keys, which it need not have declared. */
+  void readByScript(CommandSpec spec, Args args) {
+    for (cursor.reset(spec, args); cursor.next(); ) {
+      reads(args.text(cursor.index()));
+    }
+  }
+
   private void reads(String key) {
     reading.putLast(key, client.state().commands);
     if (!options.has(TrackingOptions.Flag.BCAST)) {

@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.router.message.MessageMeters;
+import io.pontoon.router.script.RunningScripts;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -24,6 +25,7 @@ final class Clients {
   private final List<RouterLoop> loops;
   private final BackupMeters backupMeters;
   private final MessageMeters messageMeters;
+  private final RunningScripts scripts = new RunningScripts(Runtime.getRuntime().maxMemory());
   private volatile int max;
   private volatile int silenceMax;
   private volatile Runnable whenEmpty = () -> {};
@@ -47,6 +49,10 @@ final class Clients {
 
   MessageMeters messageMeters() {
     return messageMeters;
+  }
+
+  RunningScripts scripts() {
+    return scripts;
   }
 
   BackupMeters backupMeters() {

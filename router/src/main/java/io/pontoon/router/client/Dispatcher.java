@@ -5,6 +5,7 @@ import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.RespWriter;
@@ -20,6 +21,7 @@ import io.pontoon.router.command.FanOut;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
+import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -73,6 +75,7 @@ final class Dispatcher {
   private final LateCommands late;
   private final BlockingCommands blocking;
   private final NumberedWrites numberedWrites;
+  private final ScriptCommands scripts;
   private final Outcomes outcomes;
   private final Args inner = new Args();
   private final RespWriter writer = new RespWriter(4096);
@@ -98,6 +101,7 @@ final class Dispatcher {
     this.levels = new ConsistencyCommand(loop);
     this.transactions = new Transactions(table, this, randomness);
     this.coordinator = new TransactionCoordinator(table, loop, randomness);
+    this.scripts = new ScriptCommands(table, loop, this, coordinator, randomness);
     this.backups = new BackupCommands(table, loop, coordinator.endings());
     this.messages = new PubSubCommands(bus);
     this.tracking = new TrackingCommands(bus);
@@ -138,7 +142,7 @@ final class Dispatcher {
                 (client, at, row, args, reply) -> outcomes.ask(client, args, reply);
             case "backup|path", "backup|begin", "backup|read", "backup|end" ->
                 (client, at, row, args, reply) -> backups.run(row, args, reply);
-            default -> byRouter(spec);
+            default -> ScriptCommands.takes(spec) ? scripts::run : byRouter(spec);
           };
       case ONE_GROUP, SPLIT_KEYS ->
           spec.has(CommandSpec.Flag.BLOCKING)
@@ -150,20 +154,12 @@ final class Dispatcher {
             case "scan" -> (client, at, row, args, reply) -> fanOut.scan(row, args, at, reply);
             case "randomkey" -> (client, at, row, args, reply) -> fanOut.randomKey(row, at, reply);
             case "cluster|countkeysinslot", "cluster|getkeysinslot" -> this::inSlot;
-            case "unblock",
-                "late",
-                "compute",
-                "evaluate",
-                "commit",
-                "abort",
-                "resolve",
-                "release",
-                "wait_on",
-                "outcome",
-                "outcome_of_part",
-                "keep_replies" ->
-                this::byKeys; // sent by the router itself
-            default -> throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
+            default -> {
+              if (!spec.isInternal()) {
+                throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
+              }
+              yield this::byKeys; // sent by the router itself
+            }
           };
     };
   }
@@ -234,7 +230,8 @@ final class Dispatcher {
     }
     if (transaction.isOpen() && !Transactions.isImmediate(spec)) {
       transactions.queue(client, spec, own, pendingReply);
-    } else if (number > 0 && spec.isWrite()) {
+      scripts.queued(spec, own);
+    } else if (number > 0 && WriteSession.isWrite(spec)) {
       numberedWrites.run(client, session, spec, own, number, pendingReply);
     } else {
       transaction.number(number);
@@ -320,6 +317,7 @@ final class Dispatcher {
     if (wrongLevel != null
         || spec.route() == CommandSpec.Route.ROUTER
             && spec.clusterVersion() < ClusterVersion.MESSAGES) {
+
       return wrongLevel;
     }
     RouteTable routes = loop.clusterClient().table();
@@ -411,6 +409,11 @@ final class Dispatcher {
     client.afterAll(
         pendingReply,
         () -> {
+          if (scripts.mustPlan(spec, own)) {
+            loop.cachedReads().wrote(spec, own);
+            scripts.plan(client, session, spec, own, pendingReply);
+            return;
+          }
           ReplySink sink = client.blocked().until(pendingReply);
           if (spec.isWrite()) {
             loop.cachedReads().wrote(spec, own);
@@ -452,7 +455,8 @@ final class Dispatcher {
 
   /** Whether the command needs keys that it does not name, of any group. */
   boolean reachesFurther(CommandSpec spec, Args args) {
-    return spec.name().startsWith("sort") && servesAllKeys() && SortSyntax.leavesSlot(args);
+    return ScriptCatalog.isInvocation(spec)
+        || spec.name().startsWith("sort") && servesAllKeys() && SortSyntax.leavesSlot(args);
   }
 
   /** Whether a command may need keys of any group. */
@@ -510,7 +514,8 @@ final class Dispatcher {
     return word.equalsIgnoreCase("post") || word.equalsIgnoreCase("host:");
   }
 
-  private void send(
+  /** Sends a command to the group that has all its keys. */
+  void send(
       ClientConnection client,
       ClientSession session,
       int group,

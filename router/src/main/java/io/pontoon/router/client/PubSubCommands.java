@@ -10,6 +10,7 @@ import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * SUBSCRIBE, PUBLISH, PUBSUB and their like: https://redis.io/docs/latest/develop/pubsub/. Each
@@ -127,6 +128,11 @@ final class PubSubCommands {
               new Publication(words.get(0).length() + words.get(1).length(), sink));
         };
     pushes.lastPublish = inTurn(client, pushes.lastPublish, pendingReply, send);
+  }
+
+  /** Tells what this PUBLISH or SPUBLISH would answer now; 0 when the cluster does not say. */
+  void receivers(CommandSpec spec, Args args, LongConsumer then) {
+    bus.receivers(args.bytes(0), spec.hasShardChannels(), count -> then.accept(Math.max(0, count)));
   }
 
   /** Counts a message while it is under way. */

@@ -6,6 +6,8 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
@@ -51,7 +53,8 @@ final class Resubmitter implements Rerouter, Submitter {
     CommandSpec spec = table.byId(command.id());
     command.args(args);
     int group = keyGroups.of(spec, args, clusterClient.table());
-    boolean ofSeveral = compound.isPart(spec) || spec == compound.snapshotRead();
+    boolean ofSeveral =
+        compound.isPart(spec) || spec == compound.snapshotRead() || spec == compound.trial();
     if (group == KeyGroups.NONE || ofSeveral) { // whoever has made the parts makes others now
       command.sink().onMoved();
     } else if (group != KeyGroups.SEVERAL) {
@@ -59,6 +62,9 @@ final class Resubmitter implements Rerouter, Submitter {
       if (refused != null) {
         command.sink().onError(refused);
       }
+    } else if (ScriptRequest.is(spec)) {
+      byte[] refusal = ScriptRefusal.NOT_LOCAL.reply();
+      command.sink().onReply(refusal, 0, refusal.length);
     } else if (spec == compound.block()
         && isTransaction(spec)) { // it has to wait in each of the groups now
       command.sink().onReply(Blocked.AGAIN, 0, Blocked.AGAIN.length);

@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.transaction.CommandList;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class Transaction {
 
   private boolean ofAllKeys;
   private boolean leavesSlots;
+  private boolean hasScripts;
 
   /** What a SELECT among the commands chose; -1: there was none. */
   private int selected = -1;
@@ -92,8 +94,13 @@ final class Transaction {
     boolean fits = commands.add(spec, flags, args);
     count += fits ? 1 : 0;
     ofAllKeys |= spec.isOfAllKeys();
+    hasScripts |= ScriptCatalog.isInvocation(spec);
     leavesSlots |= spec.name().startsWith("sort") && SortSyntax.leavesSlot(args);
     return fits;
+  }
+
+  boolean hasScripts() {
+    return hasScripts;
   }
 
   /** Whether a command concerns all keys. */
@@ -140,7 +147,7 @@ final class Transaction {
 
   /** Whether it needs a place in the log. */
   boolean writes() {
-    return commands.writes() || watch != null;
+    return commands.writes() || hasScripts || watch != null;
   }
 
   /**
@@ -187,6 +194,7 @@ final class Transaction {
     aborted = false;
     ofAllKeys = false;
     leavesSlots = false;
+    hasScripts = false;
     selected = -1;
     count = 0;
     commands.clear();

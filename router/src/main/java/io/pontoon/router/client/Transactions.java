@@ -15,6 +15,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -99,12 +100,13 @@ final class Transactions {
   /** Queues a command that may run. */
   void queue(ClientConnection client, CommandSpec spec, Args command, PendingReply pendingReply) {
     Transaction transaction = client.transaction();
-    boolean beside = spec.route() == CommandSpec.Route.ROUTER;
+    boolean isScript = ScriptCatalog.isInvocation(spec);
+    boolean beside = spec.route() == CommandSpec.Route.ROUTER && !isScript;
     int database = transaction.database(client.state().database) << CommandCodec.DATABASE_SHIFT;
     boolean added =
         beside
             ? transaction.addBeside(spec, command)
-            : transaction.add(spec, spec.isOfAllKeys() ? database : 0, command);
+            : transaction.add(spec, spec.isOfAllKeys() || isScript ? database : 0, command);
     if (!added) {
       transaction.abort();
       client.fail(pendingReply, TOO_LARGE);
@@ -300,6 +302,7 @@ final class Transactions {
       boolean several =
           transaction.isWatchOfSeveral()
               || ofAllKeys
+              || transaction.hasScripts()
               || transaction.leavesSlots() && dispatcher.servesAllKeys();
       transaction.close();
       transaction.unwatch();

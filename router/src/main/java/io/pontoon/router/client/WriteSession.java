@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.TreeMap;
@@ -58,7 +59,14 @@ final class WriteSession {
 
   /** Whether a command that has arrived is a write with a number of its own. */
   static boolean counts(CommandSpec spec, boolean queued) {
-    return spec.name().equals("exec") || spec.isWrite() && !queued;
+    return spec.name().equals("exec") || isWrite(spec) && !queued;
+  }
+
+  /** Whether the command may change keys. */
+  static boolean isWrite(CommandSpec spec) {
+    return ScriptCatalog.isInvocation(spec)
+        ? !spec.has(CommandSpec.Flag.READONLY)
+        : spec.isWrite() && spec.route() != CommandSpec.Route.ROUTER;
   }
 
   /** The next write's number. */

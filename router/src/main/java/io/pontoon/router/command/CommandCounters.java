@@ -34,6 +34,9 @@ public final class CommandCounters {
   private final Instruments[] commands;
   private final SingleWriterCounter[] failures =
       new SingleWriterCounter[ClusterFailure.values().length];
+  private final SingleWriterCounter scriptsInGroup;
+  private final SingleWriterCounter scriptsPlanned;
+  private final SingleWriterCounter scriptsReplanned;
   private final SingleWriterCounter accepted;
   private final SingleWriterCounter refused;
   private final SingleWriterCounter protocolErrors;
@@ -46,6 +49,9 @@ public final class CommandCounters {
   public CommandCounters(Metrics metrics, CommandTable table) {
     this.metrics = metrics;
     this.table = table;
+    this.scriptsInGroup = metrics.counter(MetricName.SCRIPTS, "group");
+    this.scriptsPlanned = metrics.counter(MetricName.SCRIPTS, "planned");
+    this.scriptsReplanned = metrics.counter(MetricName.SCRIPTS, "replanned");
     this.commands = new Instruments[table.rows().getLast().id() + 1];
     this.accepted = metrics.counter(MetricName.CLIENTS_ACCEPTED);
     this.refused = metrics.counter(MetricName.CLIENTS_REFUSED);
@@ -109,6 +115,14 @@ public final class CommandCounters {
             row != null && row.has(CommandSpec.Flag.BLOCKING) ? Long.MAX_VALUE : SLOW_NANOS,
             metrics.histogram(MetricName.COMMAND, name));
     return commands[id];
+  }
+
+  public void scriptSent() {
+    scriptsInGroup.increment();
+  }
+
+  public void scriptPlanned(boolean again) {
+    (again ? scriptsReplanned : scriptsPlanned).increment();
   }
 
   public SingleWriterCounter accepted() {

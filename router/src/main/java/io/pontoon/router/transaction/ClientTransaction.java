@@ -231,10 +231,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
 
   void failed(String error) {
     boolean whole = error.startsWith("INDETERMINATE") || error.startsWith("NOSESSION");
-    String text =
-        isExec() && !whole
-            ? TransactionCoordinator.ABORTED_BY + error.replaceFirst("^ERR ", "")
-            : error;
+    String text = isExec() ? TransactionCoordinator.ofExec(error) : error;
     if (numbered == null || whole) {
       sink.onError(text);
     } else {

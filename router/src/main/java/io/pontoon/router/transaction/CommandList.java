@@ -9,6 +9,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.protocol.ClientBatch;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** Commands that are to travel within another, see {@link CompoundCommand}. */
 public final class CommandList {
@@ -49,6 +50,16 @@ public final class CommandList {
     ends[count++] = end;
     writes |= spec.isWrite();
     return true;
+  }
+
+  /** Visits them in their order, each with arguments of its own. */
+  void forEach(CompoundCommand compound, BiConsumer<CommandSpec, Args> visitor) {
+    Args args = new Args();
+    for (int i = 0, from = 0; i < count; i++) {
+      CommandSpec spec = compound.command(bytes.array(), from);
+      from = CommandCodec.readArgs(bytes.array(), from, ends[i], args);
+      visitor.accept(spec, args.copy());
+    }
   }
 
   /** Takes back what was added last. */

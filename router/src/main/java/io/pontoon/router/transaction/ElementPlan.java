@@ -63,6 +63,14 @@ public final class ElementPlan {
         || from(spec, args) != null && isWellFormed(spec, args);
   }
 
+  /** Whether commands of this row are such. */
+  public static boolean takesElements(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "smove", "lmove", "blmove", "rpoplpush", "brpoplpush" -> true;
+      default -> isPop(spec);
+    };
+  }
+
   /** Whether the command pops from the first of its keys that is there. */
   private static boolean isPop(CommandSpec spec) {
     return switch (spec.name()) {

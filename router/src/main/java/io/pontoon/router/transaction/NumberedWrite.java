@@ -46,7 +46,7 @@ public record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec
   }
 
   /** Reads what {@link #write} has written. */
-  static NumberedWrite read(CompoundCommand compound, Args once) {
+  public static NumberedWrite read(CompoundCommand compound, Args once) {
     int last = once.count() - 1;
     Args args = new Args();
     int end = once.offset(last) + once.length(last);

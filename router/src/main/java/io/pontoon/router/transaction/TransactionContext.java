@@ -23,6 +23,8 @@ final class TransactionContext {
   final CommandSpec assign;
   final CommandSpec notify;
 
+  final CommandSpec memoryUsage;
+
   /** Valid until it is filled again. */
   final Args args = new Args();
 
@@ -37,6 +39,8 @@ final class TransactionContext {
     this.evaluate = table.internal("evaluate");
     this.assign = table.internal("assign");
     this.notify = table.internal("notify");
+
+    this.memoryUsage = table.find("memory|usage");
     this.randomness = randomness;
   }
 
@@ -59,6 +63,11 @@ final class TransactionContext {
   boolean isLeaderless(int group) {
     GroupLink link = link(group);
     return link != null && link.leader() == 0;
+  }
+
+  /** Adds a strong read to a group's next batch; returns false when too much waits there. */
+  boolean read(GroupLink link, CommandSpec spec, Args command, ReplySink sink) {
+    return link.add(spec.id(), 0, false, new ClientReads(), command, sink, loop.now());
   }
 
   /** Adds a write to a group's next batch; returns false when too much waits there. */

@@ -52,6 +52,12 @@ public final class TransactionCoordinator {
     }
   }
 
+  /** The error of an EXEC that has failed for this reason. */
+  public static String ofExec(String error) {
+    boolean stays = error.startsWith("INDETERMINATE") || error.startsWith("NOSESSION");
+    return stays ? error : ABORTED_BY + error.replaceFirst("^ERR ", "");
+  }
+
   public Endings endings() {
     return endings;
   }

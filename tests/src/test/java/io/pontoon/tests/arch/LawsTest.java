@@ -222,6 +222,7 @@ class LawsTest {
                           "io.pontoon.node.message..",
                           "io.pontoon.common.rdb..",
                           "io.pontoon.common.resp..",
+                          "io.pontoon.common.script..",
                           "io.pontoon.common.ring..")));
 
   @ArchTest
@@ -257,7 +258,7 @@ class LawsTest {
   static final ArchRule TRANSACTIONS_KNOW_NO_CONNECTION =
       noClasses()
           .that()
-          .resideInAPackage("io.pontoon.router.transaction..")
+          .resideInAnyPackage("io.pontoon.router.transaction..", "io.pontoon.router.script..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.pontoon.router.client..")

@@ -106,18 +106,14 @@ final class MixedVersionsTest {
   }
 
   private void tried(Reply reply) {
-    boolean refused = reply.isError() && reply.text().startsWith("CROSSSLOT");
+    boolean refused = reply.isError() && reply.text().contains("UPGRADE FINISH");
     assertTrue(refused || finished, () -> "carried out: " + reply);
     tried |= !refused;
   }
 
-  /** Something that came with the newest version: a write whose keys are in several groups. */
+  /** Something that came with the newest version: a script. */
   private static String[] newCommand() {
-    List<String> words = new ArrayList<>(List.of("MSETNX"));
-    for (int i = 0; i < 20; i++) {
-      words.addAll(List.of("new" + i, "1"));
-    }
-    return words.toArray(String[]::new);
+    return new String[] {"EVAL", "return redis.call('incr', KEYS[1])", "1", "new"};
   }
 
   private static final class Question extends PendingCommand {

@@ -1,22 +1,19 @@
-package io.pontoon.router.client;
+package io.pontoon.common.command;
 
-import io.pontoon.common.command.Args;
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.ring.Database;
 import java.util.Arrays;
 
 /**
  * Puts the names by which nodes know keys in the place of a client's keys: those of databases other
- * than 0 have a prefix, see {@link Database}. Owned by one loop's thread.
+ * than 0 have a prefix, see {@link Database}. Owned by one thread.
  */
-final class KeyNames {
+public final class KeyNames {
   private static final int NO_KEY = -1;
 
   private final KeyCursor keys = new KeyCursor();
 
   /** The same arguments, when all keys are their own names; else others. */
-  Args of(int database, CommandSpec spec, Args args) {
+  public Args of(int database, CommandSpec spec, Args args) {
     int copied = spec.name().equals("copy") ? databaseOfCopy(database, args) : database;
     if (!spec.hasKeys()
         || database == 0 && copied == 0 && !mayHavePrefix(args)

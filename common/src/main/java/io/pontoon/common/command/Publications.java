@@ -1,0 +1,71 @@
+package io.pontoon.common.command;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+
+/**
+ * The PUBLISH and SPUBLISH commands of a script. They are put off until it has committed, since a
+ * message cannot be undone. From a group they travel in front of the script's reply.
+ *
+ * <p>Not thread-safe: owned by whoever runs the script.
+ */
+public final class Publications {
+  private static final byte MARK = 17;
+  private static final int HEAD = 1 + Integer.BYTES;
+
+  /** One after the other, as {@link CommandCodec} writes them. */
+  private final ByteWriter commands = new ByteWriter(0);
+
+  /** Whether commands of this row belong here. */
+  public static boolean takes(CommandSpec spec) {
+    return spec.name().equals("publish") || spec.name().equals("spublish");
+  }
+
+  public void add(CommandSpec spec, Args args) {
+    int at = commands.extend(CommandCodec.sizeBound(args));
+    commands.truncate(CommandCodec.write(commands.array(), at, spec.id(), 0, args));
+  }
+
+  /** What they take; 0 when there are none. */
+  public int bytes() {
+    return commands.length();
+  }
+
+  public void clear() {
+    commands.clear();
+  }
+
+  /** Visits them in their order; the arguments stay valid until {@link #clear}. */
+  public void forEach(CommandTable table, BiConsumer<CommandSpec, Args> visitor) {
+    for (int at = 0; at < commands.length(); ) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.array(), at));
+      Args args = new Args();
+      at = CommandCodec.readArgs(commands.array(), at, commands.length(), args);
+      visitor.accept(spec, args);
+    }
+  }
+
+  /** Writes what stands before the reply: nothing when there are none. */
+  public void write(RespWriter to) {
+    if (bytes() > 0) {
+      to.raw(ByteBuffer.allocate(HEAD).put(MARK).putInt(bytes()).array());
+      to.raw(commands.array(), 0, bytes());
+    }
+  }
+
+  /** How many bytes {@link #write} has put before this reply. */
+  public static int prefixLength(byte[] reply, int offset) {
+    return reply[offset] == MARK ? HEAD + ByteBuffer.wrap(reply).getInt(offset + 1) : 0;
+  }
+
+  /** Adds those that stand before this reply. */
+  public void read(byte[] reply, int offset) {
+    int length = prefixLength(reply, offset) - HEAD;
+    if (length > 0) {
+      int at = commands.extend(length);
+      System.arraycopy(reply, offset + HEAD, commands.array(), at, length);
+    }
+  }
+}

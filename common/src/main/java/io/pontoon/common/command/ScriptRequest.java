@@ -1,0 +1,66 @@
+package io.pontoon.common.command;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The arguments of the internal rows {@code run_script} and {@code run_script_ro}: a header (one
+ * byte of flags, then the SHA1 in 40 hexadecimal digits), the function's name, the source, and from
+ * the number of keys on what the client gave to EVAL.
+ */
+public final class ScriptRequest {
+  /** The index of the function's name; empty for EVAL. */
+  public static final int FUNCTION = 1;
+
+  /** The index of the source; empty with {@link #STORED}. */
+  public static final int SOURCE = 2;
+
+  /** The index of the number of keys. */
+  public static final int NUMKEYS = 3;
+
+  /** The source is that of a library. */
+  public static final int LIBRARY = 1;
+
+  /** The group should have the source. */
+  public static final int STORED = 2;
+
+  /** The group is to keep the source. */
+  public static final int STORE = 4;
+
+  /** The client's next commands do not wait for this one. */
+  public static final int PIPELINED = 8;
+
+  private static final int HEADER = 41;
+
+  private ScriptRequest() {}
+
+  /** Argument 0. */
+  public static byte[] header(int flags, String sha1) {
+    return ((char) flags + sha1).getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether argument 0 can be a header. */
+  public static boolean hasHeader(Args args) {
+    return args.length(0) == HEADER;
+  }
+
+  public static boolean has(Args args, int flag) {
+    return (args.array()[args.offset(0)] & flag) != 0;
+  }
+
+  public static String sha1(Args args) {
+    return new String(args.array(), args.offset(0) + 1, HEADER - 1, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether the row is one of the two. */
+  public static boolean is(CommandSpec spec) {
+    return spec.name().startsWith("run_script");
+  }
+
+  /** Whether the row is one of the two, or one by which groups keep sources. */
+  static boolean isOfScripts(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "run_script", "run_script_ro", "store_script", "script_source", "flush_scripts" -> true;
+      default -> false;
+    };
+  }
+}

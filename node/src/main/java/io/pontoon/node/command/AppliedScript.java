@@ -1,0 +1,193 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyNames;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.script.ScriptRun;
+import io.pontoon.node.transaction.LockTable;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One script as a replica runs it, within one entry of the log. Its budget is counted and not
+ * timed, so all replicas come to the same end. When it cannot be finished here, all that it did is
+ * undone and the reply is a {@link ScriptRefusal}.
+ */
+final class AppliedScript {
+  /** Some 10 ms of a lane. */
+  private static final long STEPS = 2_000_000;
+
+  /** For a script that the router cannot run again, since later commands have followed it. */
+  private static final long STEPS_PIPELINED = 5 * STEPS;
+
+  private static final long STEPS_OF_CALL = 100;
+  private static final long STEPS_OF_ELEMENT = 10;
+  private static final int BYTES_OF_STEP = 16;
+  private static final long MEMORY = 32 << 20;
+
+  private static final String OUT_OF_MEMORY =
+      "OOM command not allowed when used memory > 'maxmemory'.";
+
+  private final Execution x;
+  private final Commands commands;
+  private final Invocation invocation;
+  private final KeyNames keyNames = new KeyNames();
+  private final KeyCursor cursor = new KeyCursor();
+  private final Publications publications = new Publications();
+
+  /** Null until the script uses another key than its first. */
+  private Set<ByteBuffer> declared;
+
+  private BitSet slots;
+
+  private int calls;
+  private long bytes;
+  private long elements;
+  private boolean mayGrow;
+
+  AppliedScript(Execution x, Commands commands, Invocation invocation) {
+    this.x = x;
+    this.commands = commands;
+    this.invocation = invocation;
+    this.mayGrow = !x.isOverMemory() || invocation.function().flags().contains("allow-oom");
+  }
+
+  void run() {
+    if (!mayGrow && invocation.function().hasFlags() && !invocation.readOnly()) {
+      x.reply.error(OUT_OF_MEMORY);
+      return;
+    }
+    int begin = x.reply.length();
+    boolean resp3 = x.reply.resp3();
+    ScriptRun run = invocation.start(MEMORY, x.seed);
+    int events = x.events.mark();
+    x.keyspace.begin();
+    ScriptRefusal refusal = finish(run);
+    x.reply.protocol(resp3);
+    if (refusal == null) {
+      publications.write(x.reply);
+      run.writeResult(x.reply);
+      refusal = x.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
+    }
+    if (refusal == null) {
+      x.keyspace.keep();
+    } else {
+      x.keyspace.undo();
+      x.events.rollBack(events);
+      x.reply.truncate(begin);
+      x.reply.raw(refusal.reply());
+    }
+  }
+
+  /** Runs the script to its end; returns null, or why that cannot be here. */
+  private ScriptRefusal finish(ScriptRun run) {
+    long budget = ScriptRequest.has(x.args, ScriptRequest.PIPELINED) ? STEPS_PIPELINED : STEPS;
+    int begin = x.reply.length();
+    while (true) {
+      long left =
+          budget
+              - run.steps()
+              - calls * STEPS_OF_CALL
+              - elements * STEPS_OF_ELEMENT
+              - bytes / BYTES_OF_STEP;
+      ScriptRun.State state = left > 0 ? run.run(left) : ScriptRun.State.PAUSED;
+      if (state != ScriptRun.State.CALL) {
+        return state == ScriptRun.State.DONE ? null : ScriptRefusal.OVER_BUDGET;
+      }
+      calls++;
+      bytes += CommandCodec.sizeBound(run.args());
+      x.reply.protocol(run.resp3());
+      ScriptRefusal refusal = call(run.command(), run.args(), run.isResultUsed());
+      if (refusal != null) {
+        return refusal;
+      }
+      bytes += x.reply.length() - begin;
+      run.reply(x.reply.array(), begin, x.reply.length() - begin);
+      x.reply.truncate(begin);
+    }
+  }
+
+  /** Writes the command's reply; returns null, or why it cannot be called here. */
+  private ScriptRefusal call(CommandSpec spec, Args args, boolean isResultUsed) {
+    String error = invocation.refusal(spec, args);
+    if (error != null) {
+      x.reply.error(error);
+    } else if (spec.denyOom() && !mayGrow) {
+      x.reply.error(OUT_OF_MEMORY);
+    } else if (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER) {
+      return callOnKeys(spec, args);
+    } else if (spec.name().equals("time")) {
+      long millis = x.toUnix(x.now);
+      x.reply.array(2);
+      x.reply.bulk(Long.toString(millis / 1000));
+      x.reply.bulk(Long.toString(millis % 1000 * 1000));
+    } else if (Publications.takes(spec) && !isResultUsed) {
+      publications.add(spec, args);
+      x.reply.integer(0);
+    } else {
+      return ScriptRefusal.NOT_LOCAL;
+    }
+    return null;
+  }
+
+  private ScriptRefusal callOnKeys(CommandSpec spec, Args args) {
+    Args named = keyNames.of(x.database(), spec, args);
+    LockTable locks = x.transactions.locks();
+    if (SortSyntax.hasPatterns(spec, args)) {
+      return ScriptRefusal.NOT_LOCAL;
+    }
+    for (cursor.reset(spec, args); cursor.next(); ) {
+      int key = cursor.index();
+      if (isDeclared(args, key)) {
+        continue;
+      }
+      // Only routers know who has which slot. That of a declared key is here.
+      if (!slots.get(cursor.slot())) {
+        return ScriptRefusal.NOT_LOCAL;
+      }
+      if (locks.isEverythingTaken()
+          || locks.mustWait(named.array(), named.offset(key), named.length(key), true)) {
+        return ScriptRefusal.LOCKED;
+      }
+    }
+    Execution each = x.nested();
+    each.args.reset(named.array());
+    for (int i = 0; i < named.count(); i++) {
+      each.args.add(named.offset(i), named.length(i));
+    }
+    each.database(x.database());
+    each.beginCall(x, spec, x.now, x.seed + calls * 0xd1342543de82ef95L);
+    commands.run(each);
+    elements = x.endCall(each);
+    mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end
+    return each.isAlike() ? null : ScriptRefusal.NOT_LOCAL;
+  }
+
+  private boolean isDeclared(Args args, int i) {
+    ByteBuffer key = ByteBuffer.wrap(args.array(), args.offset(i), args.length(i));
+    List<byte[]> keys = invocation.keys();
+    if (!keys.isEmpty() && key.equals(ByteBuffer.wrap(keys.getFirst()))) {
+      return true;
+    }
+    if (declared == null) {
+      declared = new LinkedHashSet<>();
+      slots = new BitSet();
+      for (byte[] each : keys) {
+        declared.add(ByteBuffer.wrap(each));
+        slots.set(Slots.of(each));
+      }
+    }
+    return declared.contains(key);
+  }
+}

@@ -1,0 +1,106 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.script.Script;
+import io.pontoon.common.script.ScriptCache;
+import io.pontoon.common.script.ScriptException;
+import io.pontoon.common.script.ScriptFunction;
+import java.util.Arrays;
+
+/**
+ * Scripts whose keys are in one group, and the sources that a group keeps for them:
+ * https://redis.io/docs/latest/develop/programmability/eval-intro/. One instance serves all lanes.
+ */
+final class ScriptCommands {
+  private static final long COMPILED_BYTES_MAX = 16 << 20;
+  private static final String DAMAGED = "ERR a damaged script request";
+
+  private final Commands commands;
+  private final ScriptCache compiled = new ScriptCache(COMPILED_BYTES_MAX);
+
+  private ScriptCommands(Commands commands) {
+    this.commands = commands;
+  }
+
+  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+    ScriptCommands functions = new ScriptCommands(commands);
+    binder.bind(table.internal("run_script"), functions::run);
+    binder.bind(table.internal("run_script_ro"), functions::run);
+    binder.bind(table.internal("store_script"), ScriptCommands::store);
+    binder.bind(table.internal("script_source"), ScriptCommands::source);
+    binder.bind(table.internal("flush_scripts"), ScriptCommands::flush);
+  }
+
+  private static void store(Execution x) {
+    x.sources().add(x.args.bytes(0), x.args.is(1, "1"));
+    x.reply.ok();
+  }
+
+  private static void source(Execution x) {
+    byte[] source = x.sources().get(x.args.text(0));
+    if (source == null) {
+      x.reply.nil();
+    } else {
+      x.reply.bulk(source);
+    }
+  }
+
+  private static void flush(Execution x) {
+    x.sources().clear();
+    x.reply.ok();
+  }
+
+  private void run(Execution x) {
+    Args args = x.args;
+    if (!ScriptRequest.hasHeader(args)
+        || Invocation.numkeysError(args, ScriptRequest.NUMKEYS, false) != null) {
+      x.reply.error(DAMAGED);
+      return;
+    }
+    String sha1 = ScriptRequest.sha1(args);
+    byte[] source =
+        ScriptRequest.has(args, ScriptRequest.STORED)
+            ? x.sources().get(sha1)
+            : args.bytes(ScriptRequest.SOURCE);
+    if (source == null) {
+      x.reply.raw(ScriptRefusal.NO_SOURCE.reply());
+      return;
+    }
+    Script script = compile(sha1, source, ScriptRequest.has(args, ScriptRequest.LIBRARY));
+    ScriptFunction function =
+        script == null ? null : script.function(args.text(ScriptRequest.FUNCTION));
+    if (function == null) {
+      x.reply.error(DAMAGED);
+      return;
+    }
+    boolean writes = x.spec().isWrite();
+    if (writes && ScriptRequest.has(args, ScriptRequest.STORE)) {
+      x.sources().add(source, false);
+    }
+    new AppliedScript(
+            x, commands, Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !writes))
+        .run();
+  }
+
+  /**
+   * Null when the source does not compile, though a router has compiled it before. The source
+   * decides and the SHA1 only finds it, so that replicas agree whatever each has cached.
+   */
+  private Script compile(String sha1, byte[] source, boolean isLibrary) {
+    Script script = compiled.get(sha1);
+    if (script != null
+        && script.isLibrary() == isLibrary
+        && Arrays.equals(script.source(), source)) {
+      return script;
+    }
+    try {
+      return compiled.add(isLibrary ? Script.library(source) : Script.compile(source));
+    } catch (ScriptException damaged) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.script.Script;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/**
+ * The sources of scripts that a group keeps by SHA1, so that a long one need not stand in the log
+ * with every call. At the bounds the oldest go. Those of SCRIPT LOAD have a bound of their own, so
+ * that a flood of EVALs does not push them out.
+ *
+ * <p>Part of a group's replicated state. Not thread-safe: owned by the lane of its group.
+ */
+public final class ScriptSources {
+  private final Tier evaluated = new Tier(2 << 20);
+  private final Tier loaded = new Tier(17 << 20);
+
+  /** Sources in the order in which they came. */
+  private static final class Tier {
+    private static final int OVERHEAD = 160;
+
+    private final LinkedHashMap<String, byte[]> sources = new LinkedHashMap<>();
+    private final int bytesMax;
+    private int bytes;
+
+    Tier(int bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    void add(byte[] source) {
+      if (OVERHEAD + source.length <= bytesMax
+          && sources.putIfAbsent(Script.sha1(source), source) == null) {
+        bytes += OVERHEAD + source.length;
+      }
+      while (bytes > bytesMax) {
+        bytes -= OVERHEAD + sources.pollFirstEntry().getValue().length;
+      }
+    }
+
+    void clear() {
+      sources.clear();
+      bytes = 0;
+    }
+  }
+
+  /** Null when it is not kept. */
+  byte[] get(String sha1) {
+    byte[] source = evaluated.sources.get(sha1);
+    return source != null ? source : loaded.sources.get(sha1);
+  }
+
+  void add(byte[] source, boolean isLoaded) {
+    (isLoaded ? loaded : evaluated).add(source);
+  }
+
+  public void clear() {
+    evaluated.clear();
+    loaded.clear();
+  }
+
+  /** Bytes on the heap, about; 0 when nothing is kept. */
+  public int bytes() {
+    return evaluated.bytes + loaded.bytes;
+  }
+
+  /** Encodes everything for snapshots and digests; no bytes when there is nothing. */
+  public byte[] write() {
+    ByteWriter to = new ByteWriter(bytes());
+    for (Tier tier : List.of(evaluated, loaded)) {
+      to.putVarint(tier.sources.size());
+      tier.sources.values().forEach(source -> to.putSized(source, 0, source.length));
+    }
+    return bytes() == 0 ? new byte[0] : to.toBytes();
+  }
+
+  /** Replaces everything by what {@link #write} encoded. */
+  public void read(byte[] encoded) {
+    clear();
+    ByteReader from = new ByteReader(encoded, 0, encoded.length);
+    for (Tier tier : List.of(evaluated, loaded)) {
+      for (int left = from.hasMore() ? from.nextLength() : 0; left > 0; left--) {
+        int length = from.nextLength();
+        int at = from.skip(length);
+        tier.add(Arrays.copyOfRange(encoded, at, at + length));
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.pontoon.router.client;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.script.ScriptCaller;
+import io.pontoon.router.transaction.PlannedTransaction;
+import io.pontoon.router.transaction.Procedure;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Between a script and its client, whose next commands it blocks. When the script has committed it
+ * publishes the script's messages, and then passes on the reply.
+ */
+final class ScriptResult implements ScriptCaller, ReplySink {
+  private final CommandTable table;
+  private final ClientConnection client;
+  private final PendingReply pendingReply;
+  private final ReplySink sink;
+  private final boolean isExec;
+  private final Publications publications = new Publications();
+  private int attempts;
+
+  ScriptResult(
+      CommandTable table, ClientConnection client, PendingReply pendingReply, boolean isExec) {
+    this.table = table;
+    this.client = client;
+    this.pendingReply = pendingReply;
+    this.sink = client.blocked().until(pendingReply);
+    this.isExec = isExec;
+  }
+
+  /** The transaction that runs the procedure for this client. */
+  PlannedTransaction transaction(
+      ClientSession session, CommandSpec spec, Args args, Procedure procedure) {
+    return new PlannedTransaction(
+        session,
+        spec,
+        args,
+        (planner, reply) -> {
+          publications.clear(); // those of an attempt that was given up
+          client.loop().counters().scriptPlanned(attempts++ > 0);
+          procedure.run(planner, reply);
+        },
+        this);
+  }
+
+  @Override
+  public boolean resp3() {
+    return client.state().resp3;
+  }
+
+  @Override
+  public long now() {
+    return client.now();
+  }
+
+  @Override
+  public void reads(CommandSpec spec, Args args) {
+    if (client.tracking() != null) {
+      client.tracking().readByScript(spec, args);
+    }
+  }
+
+  @Override
+  public void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply) {
+    PendingReply part = new PendingReply();
+    part.partOf(client, pendingReply.whole(), new Copying(reply));
+    client.loop().dispatcher().handle(client, client.session(), spec, args, part);
+  }
+
+  @Override
+  public boolean publishLater(CommandSpec spec, Args args) {
+    publications.add(spec, args);
+    return publications.bytes() <= ClientBatch.COMMAND_MAX;
+  }
+
+  @Override
+  public void receivers(CommandSpec spec, Args args, LongConsumer then) {
+    client.loop().dispatcher().messages().receivers(spec, args, then);
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    publications.read(from, offset);
+    boolean watchFailed = isExec && (from[offset] == '_' || from[offset + 1] == '-');
+    if (publications.bytes() == 0 || watchFailed) {
+      sink.onReply(from, offset, length);
+      return;
+    }
+    byte[] reply =
+        Arrays.copyOfRange(from, offset + Publications.prefixLength(from, offset), offset + length);
+    List<Map.Entry<CommandSpec, Args>> commands = new ArrayList<>();
+    publications.forEach(table, (spec, args) -> commands.add(Map.entry(spec, args)));
+    publish(commands.iterator(), reply);
+  }
+
+  private void publish(Iterator<Map.Entry<CommandSpec, Args>> left, byte[] reply) {
+    if (!left.hasNext()) {
+      sink.onReply(reply, 0, reply.length);
+      return;
+    }
+    Map.Entry<CommandSpec, Args> next = left.next();
+    runAtRouter(
+        next.getKey(),
+        next.getValue(),
+        count -> client.loop().later(0, () -> publish(left, reply)));
+  }
+
+  @Override
+  public void onError(String text) {
+    String error = isExec ? TransactionCoordinator.ofExec(text) : text;
+    sink.onError(error.replace('\r', ' ').replace('\n', ' '));
+  }
+
+  private record Copying(Consumer<byte[]> then) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      then.accept(Arrays.copyOfRange(from, offset, offset + length));
+    }
+
+    @Override
+    public void onError(String text) {
+      then.accept(("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** The client for which a router runs a script. Used on its loop. */
+public interface ScriptCaller {
+  /** Whether its replies are in RESP3. */
+  boolean resp3();
+
+  /** Monotonic nanoseconds. */
+  long now();
+
+  /** The script is about to call a command that reads, with the keys as the client knows them. */
+  void reads(CommandSpec spec, Args args);
+
+  /** Runs a command that the router answers itself and that changes nothing. */
+  void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply);
+
+  /** Notes a PUBLISH for when the script has committed; returns false when there are too many. */
+  boolean publishLater(CommandSpec spec, Args args);
+
+  /** Tells how many would receive this PUBLISH now. */
+  void receivers(CommandSpec spec, Args args, LongConsumer then);
+}

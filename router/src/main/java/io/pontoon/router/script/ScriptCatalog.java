@@ -1,0 +1,406 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CatalogKey;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.script.Script;
+import io.pontoon.common.script.ScriptCache;
+import io.pontoon.common.script.ScriptException;
+import io.pontoon.common.script.ScriptFunction;
+import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.command.Submitter;
+import io.pontoon.router.transaction.ElementPlan;
+import io.pontoon.router.transaction.PlannedQueue;
+import io.pontoon.router.transaction.PlannedTransaction;
+import io.pontoon.router.transaction.Procedure;
+import io.pontoon.router.transaction.TransactionLoop;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * The scripts and functions of the cluster, as one loop has cached them. Sources of scripts are
+ * kept by the group with the lowest number, libraries in the {@link CatalogKey}.
+ *
+ * <p>The cache is under a lease: it counts for 100 ms from when the key's header was last asked
+ * for, and whoever changes the key answers only when all leases have run out. So after FUNCTION
+ * LOAD REPLACE or SCRIPT FLUSH no router begins the old code, and a call costs no round trip.
+ */
+public final class ScriptCatalog {
+  private static final long LEASE_NANOS = 100_000_000;
+
+  /** A lease by a clock whose rate differs by a quarter. */
+  private static final long EXPIRY_NANOS = LEASE_NANOS * 5 / 4;
+
+  private static final long CACHE_BYTES = 16 << 20;
+  private static final byte[] KEY = CatalogKey.name();
+  private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
+
+  private final CommandTable table;
+  private final TransactionLoop loop;
+  private final PlannedQueue planned;
+  private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
+  private Libraries libraries = Libraries.NONE;
+  private long leaseEnd;
+  private boolean renews;
+
+  /** Who waits for a lease: at most one command or transaction of each client. */
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  private record Waiter(long since, Runnable then, Consumer<String> failed) {}
+
+  public ScriptCatalog(CommandTable table, TransactionLoop loop, PlannedQueue planned) {
+    this.table = table;
+    this.loop = loop;
+    this.planned = planned;
+    this.leaseEnd = loop.now();
+  }
+
+  /** Whether the row is EVAL, FCALL or one of their forms. */
+  public static boolean isInvocation(CommandSpec spec) {
+    return spec.has(CommandSpec.Flag.NO_MANDATORY_KEYS);
+  }
+
+  private static boolean isFunction(CommandSpec spec) {
+    return spec.name().startsWith("fcall");
+  }
+
+  private static boolean isBySha1(CommandSpec spec) {
+    return spec.name().startsWith("evalsha");
+  }
+
+  /** What such a command runs, if that is known at once and may run; else null. */
+  public Invocation cached(CommandSpec spec, Args args) {
+    Script script =
+        !hasLease()
+            ? null
+            : isFunction(spec)
+                ? libraries.of(args.text(0))
+                : cache.get(isBySha1(spec) ? args.text(0) : Script.sha1(args.bytes(0)));
+    return script == null || refusal(script, spec, args) != null
+        ? null
+        : invocation(script, spec, args);
+  }
+
+  /** Finds what such a command runs, or Redis's error. {@code args} are kept. */
+  public void resolve(
+      CommandSpec spec, Args args, Consumer<Invocation> then, Consumer<String> failed) {
+    Consumer<Script> found =
+        script -> {
+          String error =
+              script != null
+                  ? refusal(script, spec, args)
+                  : isFunction(spec) ? "ERR Function not found" : NO_SCRIPT;
+          if (error == null) {
+            then.accept(invocation(script, spec, args));
+          } else {
+            failed.accept(error);
+          }
+        };
+    String numkeys = Invocation.numkeysError(args, 1, false);
+    if (isFunction(spec)) {
+      libraries(all -> found.accept(all.of(args.text(0))), failed);
+    } else if (isBySha1(spec) && args.length(0) != 40) {
+      failed.accept(NO_SCRIPT);
+    } else if (numkeys != null) {
+      failed.accept(numkeys);
+    } else if (isBySha1(spec)) {
+      find(args.text(0), found);
+    } else {
+      add(args.bytes(0), false, found, failed);
+    }
+  }
+
+  private static ScriptFunction function(Script script, Args args) {
+    return script.function(script.isLibrary() ? args.text(0) : "");
+  }
+
+  private static String refusal(Script script, CommandSpec spec, Args args) {
+    ScriptFunction function = function(script, args);
+    String numkeys = Invocation.numkeysError(args, 1, isFunction(spec));
+    boolean writes = function.hasFlags() && !Invocation.hasNoWrites(function);
+    return numkeys == null && writes && spec.has(CommandSpec.Flag.READONLY)
+        ? "ERR Can not execute a script with write flag using *_ro command."
+        : numkeys;
+  }
+
+  private static Invocation invocation(Script script, CommandSpec spec, Args args) {
+    return Invocation.of(
+        script, function(script, args), args, 1, spec.has(CommandSpec.Flag.READONLY));
+  }
+
+  /**
+   * Finds a script; null when there is none or nobody tells, since clients then send the source.
+   */
+  void find(String name, Consumer<Script> then) {
+    String sha1 = name.toLowerCase(Locale.ROOT);
+    withScripts(
+        () -> {
+          Script script = cache.get(sha1);
+          if (script != null) {
+            then.accept(script);
+            return;
+          }
+          ask(
+              home(),
+              table.internal("script_source"),
+              List.of(bytes(sha1)),
+              reply -> then.accept(reply[1] == '-' ? null : compileStored(bulk(reply))),
+              error -> then.accept(null));
+        });
+  }
+
+  /** Null for the source of a library, which a group keeps in the same place. */
+  private Script compileStored(byte[] source) {
+    try {
+      return cache.add(Script.compile(source));
+    } catch (ScriptException library) {
+      return null;
+    }
+  }
+
+  /**
+   * Compiles a script and makes it known to all routers.
+   *
+   * @param isLoad for SCRIPT LOAD, which fails if the source cannot be stored; EVAL goes on then
+   */
+  public void add(byte[] source, boolean isLoad, Consumer<Script> then, Consumer<String> failed) {
+    withScripts(
+        () -> {
+          Script known = cache.get(Script.sha1(source));
+          Script script;
+          try {
+            script = known != null ? known : cache.add(Script.compile(source));
+          } catch (ScriptException wrong) {
+            failed.accept(wrong.getMessage());
+            return;
+          }
+          if (!isLoad && known != null) {
+            then.accept(script);
+            return;
+          }
+          boolean awaits = isLoad || hasLeader(home());
+          Runnable stored = awaits ? () -> then.accept(script) : () -> {};
+          ask(
+              home(),
+              table.internal("store_script"),
+              List.of(source, bytes(isLoad ? "1" : "0")),
+              reply -> stored.run(),
+              isLoad ? failed : error -> stored.run());
+          if (!awaits) {
+            then.accept(script);
+          }
+        });
+  }
+
+  /** SCRIPT FLUSH. */
+  void flush(Submitter session, Runnable then, Consumer<String> failed) {
+    ask(
+        home(),
+        table.internal("flush_scripts"),
+        List.of(),
+        reply -> change(session, Libraries::scriptsFlushed, then, failed),
+        failed);
+  }
+
+  /** The libraries as they are now. */
+  void libraries(Consumer<Libraries> then, Consumer<String> failed) {
+    withLease(() -> then.accept(libraries), failed);
+  }
+
+  /** Changes the libraries in a transaction; {@code change} may throw a {@link ScriptException}. */
+  void change(
+      Submitter session, UnaryOperator<Libraries> change, Runnable then, Consumer<String> failed) {
+    CommandSpec get = table.find("get");
+    Args key = ElementPlan.args(List.of(KEY));
+    Procedure update =
+        (planner, result) ->
+            planner.call(
+                get,
+                0,
+                key,
+                true,
+                reply -> {
+                  byte[] next;
+                  try {
+                    next = change.apply(libraries.decode(bulk(reply))).encode();
+                  } catch (ScriptException refused) {
+                    planner.cancel(refused.getMessage());
+                    return;
+                  }
+                  planner.call(
+                      table.find("set"), 0, ElementPlan.args(List.of(KEY, next)), false, result);
+                });
+    planned.run(
+        new PlannedTransaction(
+            session,
+            get,
+            key,
+            update,
+            new Answer(reply -> loop.later(EXPIRY_NANOS, then), failed)));
+  }
+
+  /** A SHA1 always stands for the same code, so scripts go on where no lease is to be had. */
+  private void withScripts(Runnable then) {
+    if (hasLeader(groupOfKey())) {
+      withLease(then, error -> then.run());
+    } else {
+      then.run();
+    }
+  }
+
+  private void withLease(Runnable then, Consumer<String> failed) {
+    if (hasLease()) {
+      then.run();
+      return;
+    }
+    waiters.add(new Waiter(loop.now(), then, failed));
+    renew();
+  }
+
+  /** Renews a lease in its second half, so that steady calls never wait. */
+  private boolean hasLease() {
+    long left = leaseEnd - loop.now();
+    if (left > 0 && left < LEASE_NANOS / 2) {
+      renew();
+    }
+    return left > 0;
+  }
+
+  private void renew() {
+    if (renews) {
+      return;
+    }
+    renews = true;
+    long end = loop.now() + LEASE_NANOS;
+    ask(
+        groupOfKey(),
+        table.find("getrange"),
+        List.of(KEY, bytes("0"), bytes(Integer.toString(CatalogKey.HEADER - 1))),
+        header -> {
+          if (libraries.hasHeader(bulk(header))) {
+            renewed(libraries, end);
+          } else {
+            ask(
+                groupOfKey(),
+                table.find("get"),
+                List.of(KEY),
+                value -> renewed(libraries.decode(bulk(value)), end),
+                this::notRenewed);
+          }
+        },
+        this::notRenewed);
+  }
+
+  private void renewed(Libraries current, long end) {
+    if (current.flushes() != libraries.flushes()) {
+      cache.clear();
+    }
+    libraries = current;
+    leaseEnd = end;
+    for (Waiter waiter : takeWaiters()) {
+      if (end - waiter.since() > 0) {
+        waiter.then().run();
+      } else {
+        withLease(waiter.then(), waiter.failed());
+      }
+    }
+  }
+
+  private void notRenewed(String error) {
+    takeWaiters().forEach(waiter -> waiter.failed().accept(error));
+  }
+
+  private List<Waiter> takeWaiters() {
+    List<Waiter> all = List.copyOf(waiters);
+    waiters.clear();
+    renews = false;
+    return all;
+  }
+
+  private int home() {
+    return loop.clusterClient().table().groups()[0];
+  }
+
+  private int groupOfKey() {
+    return loop.clusterClient().table().groupOf(Slots.of(KEY));
+  }
+
+  private boolean hasLeader(int group) {
+    return loop.clusterClient().leader(group) != 0;
+  }
+
+  private void ask(
+      int group,
+      CommandSpec spec,
+      List<byte[]> words,
+      Consumer<byte[]> then,
+      Consumer<String> failed) {
+    Args args = ElementPlan.args(words);
+    GroupLink link = loop.clusterClient().link(group);
+    // Only keyless commands come back so, behind another one whose slot has moved.
+    Runnable again = () -> ask(home(), spec, words, then, failed);
+    if (CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX) {
+      failed.accept("ERR the command is larger than 16 MiB, the most that one command may bring");
+    } else if (link == null
+        || !link.add(
+            spec.id(),
+            0,
+            spec.isWrite(),
+            new ClientReads(),
+            args,
+            new Answer(then, failed, again),
+            loop.now())) {
+      failed.accept("BUSY group " + group + " has too much to do; not executed");
+    }
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** The content of a bulk string of RESP2; empty for nil. */
+  private static byte[] bulk(byte[] reply) {
+    return reply[1] == '-'
+        ? new byte[0]
+        : Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, 0), reply.length - 2);
+  }
+
+  private record Answer(Consumer<byte[]> then, Consumer<String> failed, Runnable moved)
+      implements ReplySink {
+    Answer(Consumer<byte[]> then, Consumer<String> failed) {
+      this(then, failed, () -> failed.accept("TRYAGAIN slots are on the move; not executed"));
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (from[offset] == '-') {
+        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      } else {
+        then.accept(Arrays.copyOfRange(from, offset, offset + length));
+      }
+    }
+
+    @Override
+    public void onError(String text) {
+      failed.accept(text);
+    }
+
+    @Override
+    public void onMoved() {
+      moved.run();
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyNames;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.script.ScriptRun;
+import io.pontoon.router.command.AdminCommands;
+import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.transaction.Planner;
+import io.pontoon.router.transaction.Procedure;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A script as a router runs it: in slices, with each {@code redis.call} answered by a {@link
+ * Planner}. Nothing is written before its end, so it can always be stopped. Owned by one loop.
+ */
+public final class ScriptProcedure implements Procedure {
+  private static final Logger log = LoggerFactory.getLogger(ScriptProcedure.class);
+
+  /** Steps in one turn of the loop: well under a millisecond. */
+  private static final long SLICE = 50_000;
+
+  /** From here on a script is long: SCRIPT KILL finds it, and nobody queues behind it. */
+  private static final long STEPS_LONG = 2_000_000;
+
+  private static final long STEPS_MAX = 1_000_000_000;
+  private static final long STEPS_OF_CALL = 200;
+  private static final long STEPS_OF_ROUND_TRIP = 5_000;
+
+  private static final long RETRY_NANOS = 10_000_000;
+  private static final String TOO_MANY =
+      "BUSY too many scripts run in this router; wait, or call SCRIPT KILL; not executed";
+
+  /** Commands of the router that scripts may call, with their subcommands. */
+  private static final Set<String> AT_ROUTER =
+      Set.of(
+          "ping",
+          "echo",
+          "time",
+          "info",
+          "lastsave",
+          "lolwut",
+          "command",
+          "pubsub",
+          "cluster",
+          "object",
+          "memory");
+
+  private final Invocation invocation;
+  private final int firstDatabase;
+  private final ScriptCaller caller;
+  private final RunningScripts running;
+
+  /** The same for all attempts, so that a later one needs the keys that were locked for it. */
+  private final long seed;
+
+  private boolean isLarge;
+
+  public ScriptProcedure(
+      Invocation invocation, int database, ScriptCaller caller, RunningScripts running, long seed) {
+    this.seed = seed;
+    this.invocation = invocation;
+    this.firstDatabase = database;
+    this.caller = caller;
+    this.running = running;
+  }
+
+  @Override
+  public void run(Planner planner, Consumer<byte[]> result) {
+    RunningScripts.Run permit = running.begin(invocation, isLarge, caller.now());
+    if (permit == null) {
+      planner.retry(RETRY_NANOS, TOO_MANY);
+    } else {
+      planner.onGiveUp(permit::close);
+      new Pass(planner, permit, result).proceed();
+    }
+  }
+
+  /** One run from the script's beginning. */
+  private final class Pass {
+    private final Planner planner;
+    private final RunningScripts.Run permit;
+    private final Consumer<byte[]> result;
+    private final ScriptRun script;
+    private final KeyNames keyNames = new KeyNames();
+    private int database = firstDatabase;
+    private long stepsOfCalls;
+    private boolean isLong;
+
+    /**
+     * Whether {@link #proceed} is on the stack, so that a reply that comes at once need not call
+     * it.
+     */
+    private boolean proceeds;
+
+    private boolean waits;
+
+    Pass(Planner planner, RunningScripts.Run permit, Consumer<byte[]> result) {
+      this.planner = planner;
+      this.permit = permit;
+      this.result = result;
+      this.script = invocation.start(permit.memoryMax(), seed);
+    }
+
+    private long steps() {
+      return script.steps() + stepsOfCalls;
+    }
+
+    /** Runs one slice, or up to a call whose reply comes later. */
+    void proceed() {
+      if (!mayProceed()) {
+        return;
+      }
+      long end = steps() + SLICE;
+      proceeds = true;
+      waits = false;
+      while (!waits) {
+        waits = true;
+        switch (steps() < end ? script.run(end - steps()) : ScriptRun.State.PAUSED) {
+          case CALL -> call(script.command(), script.args().copy());
+          case PAUSED -> planner.pause(this::proceed);
+          case OUT_OF_MEMORY -> outOfMemory();
+          case DONE -> done();
+        }
+      }
+      proceeds = false;
+    }
+
+    private boolean mayProceed() {
+      if (permit.isKilled()) {
+        planner.cancel("ERR Script killed by user with SCRIPT KILL...");
+      } else if (steps() > STEPS_MAX) {
+        planner.exceeded(
+            "ERR the script was stopped at its limit of " + STEPS_MAX + " steps; not executed");
+        return false;
+      } else if (!isLong && steps() > STEPS_LONG && planner.detach()) {
+        isLong = true;
+        if (!permit.becomeLong()) {
+          planner.retry(10 * RETRY_NANOS, TOO_MANY);
+        }
+      }
+      return !planner.isOver();
+    }
+
+    private void outOfMemory() {
+      if (isLarge) {
+        planner.exceeded(
+            "ERR the script was stopped at its limit of "
+                + (permit.memoryMax() >> 20)
+                + " MiB of memory; not executed");
+      } else {
+        isLarge = true;
+        planner.retry(0, TOO_MANY);
+      }
+    }
+
+    private void done() {
+      RespWriter to = new RespWriter(64).protocol(caller.resp3());
+      script.writeResult(to);
+      script
+          .logLines()
+          .forEach(line -> log.info("script {}: {}", invocation.script().sha1(), line));
+      planner.onGiveUp(() -> {});
+      permit.close();
+      result.accept(to.toBytes());
+    }
+
+    private void call(CommandSpec spec, Args args) {
+      stepsOfCalls += STEPS_OF_CALL;
+      String refusal = invocation.refusal(spec, args);
+      if (refusal != null) {
+        replyLine("-" + refusal);
+      } else if (spec.route() != CommandSpec.Route.ROUTER) {
+        int flags =
+            (script.resp3() ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
+        if (!spec.isWrite()) {
+          caller.reads(spec, args);
+        }
+        planner.call(
+            spec, flags, keyNames.of(database, spec, args), script.isResultUsed(), this::reply);
+      } else if (spec.name().equals("select")) {
+        select(args);
+      } else if (Publications.takes(spec)) {
+        publish(spec, args);
+      } else if (AT_ROUTER.contains(spec.name().split("\\|", 2)[0])
+          && !spec.has(CommandSpec.Flag.ADMIN)) {
+        caller.runAtRouter(
+            spec, args, reply -> reply(script.resp3() ? reply : withoutFormat(reply)));
+      } else {
+        replyLine("-ERR This Redis command is not allowed from script");
+      }
+    }
+
+    private void select(Args args) {
+      Integer selected = AdminCommands.database(args);
+      if (selected != null) {
+        database = selected;
+        replyLine("+OK");
+      } else {
+        replyLine(
+            args.text(0).matches("-?[0-9]{1,9}")
+                ? "-ERR DB index is out of range"
+                : "-ERR value is not an integer or out of range");
+      }
+    }
+
+    private void publish(CommandSpec spec, Args args) {
+      if (!caller.publishLater(spec, args)) {
+        planner.cancel("ERR the script's messages are larger than 16 MiB together; not executed");
+      } else if (script.isResultUsed()) {
+        caller.receivers(spec, args, count -> replyLine(":" + count));
+      } else {
+        replyLine(":0");
+      }
+    }
+
+    private void replyLine(String line) {
+      reply((line + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private void reply(byte[] reply) {
+      script.reply(reply, 0, reply.length);
+      if (proceeds) {
+        waits = false;
+      } else {
+        stepsOfCalls += STEPS_OF_ROUND_TRIP;
+        proceed();
+      }
+    }
+  }
+
+  /** A verbatim string, which INFO is to a client of RESP3, as a bulk string. */
+  private static byte[] withoutFormat(byte[] reply) {
+    if (reply[0] != '=') {
+      return reply;
+    }
+    int text = ReplyScan.afterLine(reply, 0) + "txt:".length();
+    RespWriter to = new RespWriter(reply.length);
+    to.bulk(reply, text, reply.length - 2 - text);
+    return to.toBytes();
+  }
+}

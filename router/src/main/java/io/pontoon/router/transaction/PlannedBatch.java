@@ -1,0 +1,119 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.CommandSpec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Procedures that are planned one behind the other and committed as one, mostly a single one,
+ * through all their attempts. The first attempt takes no locks until it prepares. After a conflict
+ * the next locks the keys that were used before it plans, and at last all keys: so it comes to an
+ * end.
+ */
+final class PlannedBatch {
+  /** After so many conflicts, each with keys that were not known before, all keys are locked. */
+  private static final int CONFLICTS_MAX = 8;
+
+  private static final String CONFLICTS =
+      "BUSY others change its keys for longer than the deadline; not executed";
+
+  private final TransactionCoordinator coordinator;
+  private final TransactionContext context;
+  private final List<PlannedTransaction> members;
+
+  /** Lets those begin that wait in this router for the same keys; null when that has happened. */
+  private Runnable release;
+
+  private final Set<ByteBuffer> locks = new LinkedHashSet<>();
+  private boolean locksAll;
+  private int conflicts;
+
+  /** Ids of rows whose commands were assumed to succeed and did not. */
+  private final BitSet failing = new BitSet();
+
+  PlannedBatch(
+      TransactionCoordinator coordinator, List<PlannedTransaction> members, Runnable release) {
+    this.coordinator = coordinator;
+    this.context = coordinator.context();
+    this.members = new ArrayList<>(members);
+    this.release = release;
+  }
+
+  List<PlannedTransaction> members() {
+    return members;
+  }
+
+  /** The keys to lock before planning. */
+  Set<ByteBuffer> locks() {
+    return locks;
+  }
+
+  boolean locksAll() {
+    return locksAll;
+  }
+
+  boolean mayAssume(CommandSpec spec) {
+    return !failing.get(spec.id());
+  }
+
+  /** Begins an attempt, without those whose deadline has passed: they get the error. */
+  void begin(String error) {
+    long now = context.loop.now();
+    List<PlannedTransaction> late = members.stream().filter(each -> now >= each.deadline).toList();
+    members.removeAll(late);
+    late.forEach(each -> each.sink.onError(error));
+    if (members.isEmpty()) {
+      release();
+    } else {
+      coordinator.endings().sendCommits();
+      new PlannedAttempt(context, coordinator.endings(), this).begin();
+    }
+  }
+
+  void retry(long nanos, String error) {
+    context.loop.later(nanos, () -> begin(error));
+  }
+
+  /** Others have changed or locked some of these keys. */
+  void conflict(Set<ByteBuffer> keys, long pauseNanos) {
+    if (locks.addAll(keys) && ++conflicts > CONFLICTS_MAX) {
+      locksAll = true;
+    }
+    retry(pauseNanos, CONFLICTS);
+  }
+
+  /** A procedure has called a command that concerns all keys. */
+  void lockAll() {
+    locksAll = true;
+    retry(0, CONFLICTS);
+  }
+
+  /** From now on commands of this row are tried even if nobody uses their reply. */
+  void distrust(CommandSpec spec) {
+    failing.set(spec.id());
+    retry(0, CONFLICTS);
+  }
+
+  /** Nothing was done. Of several, each begins again by itself: perhaps only one is to blame. */
+  void fail(String error) {
+    if (members.size() == 1) {
+      members.getFirst().sink.onError(error);
+    } else {
+      members.forEach(each -> new PlannedBatch(coordinator, List.of(each), null).retry(0, error));
+    }
+    release();
+  }
+
+  /** Whoever waits in this router for the same keys may begin. */
+  void release() {
+    Runnable once = release;
+    release = null;
+    if (once != null) {
+      once.run();
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.command.Submitter;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One client's {@link Procedure}, through all its attempts. Owned by one loop. */
+public final class PlannedTransaction implements TransactionQueue.Member<PlannedTransaction> {
+  /** Counts for so much in the queue, so that at most 32 are planned as one. */
+  private static final int BYTES_LEAST = 8 << 10;
+
+  final Submitter session;
+  final Procedure procedure;
+  final ReplySink sink;
+
+  /** What the client watches; 0 for nothing. */
+  long watch;
+
+  List<byte[]> watched = List.of();
+
+  /** Null when the write has no number. */
+  NumberedWrite numbered;
+
+  /** After this it is not begun again, monotonic nanoseconds. */
+  long deadline;
+
+  /** What the procedure has answered in the current attempt. */
+  byte[] reply;
+
+  private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
+  private final int bytes;
+
+  /**
+   * @param command of the client, by whose keys it queues behind others of this loop
+   * @param sink gets the reply when the transaction is committed, and otherwise an error
+   */
+  public PlannedTransaction(
+      Submitter session, CommandSpec spec, Args command, Procedure procedure, ReplySink sink) {
+    this.session = session;
+    this.procedure = procedure;
+    this.sink = sink;
+    this.bytes = Math.max(BYTES_LEAST, CommandCodec.sizeBound(command));
+    KeyCursor cursor = new KeyCursor();
+    for (cursor.reset(spec, command); cursor.next(); ) {
+      keys.put(ByteBuffer.wrap(command.bytes(cursor.index())), true);
+    }
+  }
+
+  /** It is answered nil, and nothing is done, when one of these keys has changed. */
+  public void watch(long id, List<byte[]> names) {
+    watch = id;
+    watched = names;
+  }
+
+  /** The client's session keeps its reply. */
+  public void number(NumberedWrite write) {
+    numbered = write;
+  }
+
+  @Override
+  public Map<ByteBuffer, Boolean> keys() {
+    return keys;
+  }
+
+  @Override
+  public int bytes() {
+    return bytes;
+  }
+
+  @Override
+  public boolean mayJoin(PlannedTransaction first) {
+    return isUnconditional() && first.isUnconditional();
+  }
+
+  private boolean isUnconditional() {
+    return watch == 0 && numbered == null;
+  }
+}

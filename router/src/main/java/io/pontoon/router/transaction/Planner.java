@@ -1,0 +1,330 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Conditions;
+import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.transaction.Plan.Call;
+import io.pontoon.router.transaction.TransactionParts.Part;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Answers the commands of a {@link Procedure} by trial runs and adds them to a {@link Plan}. A
+ * trial is a read at a group's leader: it runs the planned writes to the same keys and then the
+ * command, and undoes all of it. A command with keys in several groups is taken apart first. Owned
+ * by one loop.
+ */
+public final class Planner {
+  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  /**
+   * After so many writes to a small value, trials begin with the value instead of repeating them.
+   */
+  private static final int CHECKPOINT_WRITES = 128;
+
+  /** A value is small with so many bytes for each of these writes. */
+  private static final int CHECKPOINT_BYTES = 64;
+
+  private final TransactionContext context;
+  private final PlannedAttempt attempt;
+  private final Plan plan;
+  private final RouteTable routes;
+
+  Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
+    this.context = context;
+    this.attempt = attempt;
+    this.plan = plan;
+    this.routes = routes;
+  }
+
+  /**
+   * Plans a command that groups carry out.
+   *
+   * @param flags of {@link CommandCodec}: protocol and database
+   * @param args are kept; keys have the names by which nodes know them
+   * @param isReplyUsed if not, the command is assumed to succeed, which saves its trial. Should it
+   *     fail when it is prepared, the procedure runs again and gets the error
+   * @param then takes the reply, at once or in a later turn
+   */
+  public void call(
+      CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
+    TransactionParts parts = TransactionParts.none(routes, attempt.groups());
+    parts.join(spec, flags, args, context.compound);
+    boolean needsValues =
+        parts.carriesData()
+            || SortSyntax.hasPatterns(spec, args)
+            || TransactionParts.isOfNewKeys(spec) && parts.parts().size() > 1;
+    if (!needsValues) {
+      finish(
+          parts,
+          flags,
+          !isReplyUsed && !spec.isOfAllKeys() && attempt.mayAssume(spec) ? OK : null,
+          then);
+    } else if (context.plan.takes(spec, args)) {
+      parts.clearCommands();
+      context.plan.ask(spec, args, parts);
+      tryParts(
+          parts,
+          flags,
+          () -> finish(parts, flags, context.plan.decide(spec, args, parts, writer(flags)), then));
+    } else {
+      byte[] to = new byte[CommandCodec.sizeBound(args)];
+      evaluate(
+          Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), 0, args)), parts, flags, then);
+    }
+  }
+
+  /** Lets the loop do other work, then goes on. */
+  public void pause(Runnable then) {
+    context.loop.later(0, then);
+  }
+
+  /**
+   * The procedure takes long, so nobody is to wait for it in this router. Returns whether the run
+   * goes on; if not, it begins again by itself.
+   */
+  public boolean detach() {
+    return attempt.detach();
+  }
+
+  /** Sets what is done should the run be given up, in place of what was set before. */
+  public void onGiveUp(Runnable action) {
+    attempt.onGiveUp(action);
+  }
+
+  /** Whether the run has been given up. */
+  public boolean isOver() {
+    return attempt.isOver();
+  }
+
+  /** Gives the run up and begins it again after so many nanoseconds, or fails at its deadline. */
+  public void retry(long nanos, String error) {
+    attempt.retry(nanos, error);
+  }
+
+  /** Ends the procedure with an error, and nothing done. */
+  public void cancel(String error) {
+    attempt.fail(error);
+  }
+
+  /**
+   * As {@link #cancel}, if the replies that the procedure has had still hold. Trials take no locks,
+   * so it may have been misled by a mixture of states; then it runs again.
+   */
+  public void exceeded(String error) {
+    List<Integer> groups = List.copyOf(plan.groups());
+    Runnable checked = new Countdown(groups.size() + 1, () -> cancel(error));
+    for (int group : groups) {
+      attempt.trial(group, plan.calls(group), true, reply -> checked.run());
+    }
+    checked.run();
+  }
+
+  private RespWriter writer(int flags) {
+    return context.writer((flags & CommandCodec.RESP3) != 0);
+  }
+
+  /** Plans the parts' commands; {@code reply}: null when it is to be made of theirs. */
+  private void finish(TransactionParts parts, int flags, byte[] reply, Consumer<byte[]> then) {
+    if (parts.eventOrder() != null) {
+      plan.eventOrder().add(parts.eventOrder());
+    }
+    if (reply == null) {
+      tryParts(
+          parts,
+          flags,
+          () -> {
+            RespWriter writer = writer(flags);
+            parts.write(false, context.randomness, writer);
+            then.accept(writer.toBytes());
+          });
+      return;
+    }
+    for (Part part : parts.parts()) {
+      for (Call call : calls(part, flags)) {
+        call.expected = Conditions.NO_ERROR;
+        plan.add(call);
+      }
+    }
+    if (fits(parts)) {
+      then.accept(reply);
+    }
+  }
+
+  private boolean fits(TransactionParts parts) {
+    boolean fits = parts.fits() && !plan.isTooLarge();
+    if (!fits) {
+      attempt.tooLarge();
+    }
+    return fits;
+  }
+
+  private List<Call> calls(Part part, int flags) {
+    List<Call> calls = new ArrayList<>(1);
+    part.commands.forEach(
+        context.compound,
+        (spec, args) ->
+            calls.add(new Call(part.group, spec, flags, args, context.randomness.nextLong())));
+    return calls;
+  }
+
+  /** Fetches the command's values, has a replica run it on them, and plans what has changed. */
+  private void evaluate(byte[] command, TransactionParts parts, int flags, Consumer<byte[]> then) {
+    parts.fetch(context.fetch);
+    tryParts(
+        parts,
+        flags,
+        () -> {
+          for (Part part : parts.parts()) {
+            int first = ReplyScan.afterLine(part.replies, 0);
+            if (first < part.replies.length && part.replies[first] == '-') {
+              then.accept(Arrays.copyOfRange(part.replies, first, part.replies.length));
+              return;
+            }
+          }
+          attempt.evaluate(
+              parts.parts().iterator().next().group,
+              flags & CommandCodec.RESP3,
+              parts.withValues(command),
+              result -> evaluated(command, result, parts, flags, then));
+        });
+  }
+
+  private void evaluated(
+      byte[] command, byte[] result, TransactionParts parts, int flags, Consumer<byte[]> then) {
+    if (ReplyScan.number(result, 0) > 1) {
+      finish(parts, flags, parts.take(result, context.assign, context.notify), then);
+      return;
+    }
+    for (ByteBuffer key : TransactionParts.strings(result, ReplyScan.afterLine(result, 0))) {
+      parts.needs(Arrays.copyOfRange(result, key.position(), key.limit())); // by a pattern of SORT
+    }
+    evaluate(command, parts, flags, then);
+  }
+
+  /** Gets the replies of all parts: the groups at once, and in each one command after the other. */
+  private void tryParts(TransactionParts parts, int flags, Runnable then) {
+    if (!fits(parts)) {
+      return;
+    }
+    Runnable replied = new Countdown(parts.parts().size(), then);
+    for (Part part : List.copyOf(parts.parts())) {
+      RespWriter replies = new RespWriter(64);
+      replies.array(part.commands.count());
+      tryEach(
+          calls(part, flags).iterator(),
+          replies,
+          () -> {
+            part.replies = replies.toBytes();
+            replied.run();
+          });
+    }
+  }
+
+  private void tryEach(Iterator<Call> calls, RespWriter replies, Runnable then) {
+    while (calls.hasNext()) {
+      Call call = calls.next();
+      byte[] cached = plan.cachedReply(call);
+      if (cached == null) {
+        checkpoint(
+            call,
+            () ->
+                tryOne(
+                    call,
+                    reply -> {
+                      replies.raw(reply);
+                      tryEach(calls, replies, then);
+                    }));
+        return;
+      }
+      replies.raw(cached);
+    }
+    then.run();
+  }
+
+  private void tryOne(Call call, Consumer<byte[]> then) {
+    List<Call> calls = plan.writesBefore(call);
+    calls.add(call);
+    plan.add(call);
+    if (plan.isTooLarge()) {
+      attempt.tooLarge();
+      return;
+    }
+    attempt.trial(
+        call.group,
+        calls,
+        false,
+        reply -> {
+          plan.replied(call, reply);
+          then.accept(reply);
+        });
+  }
+
+  /** Keeps a long loop over one small value from taking time by the square of its length. */
+  private void checkpoint(Call call, Runnable then) {
+    List<Call> writes = plan.writesBefore(call);
+    if (writes.size() < CHECKPOINT_WRITES
+        || Integer.bitCount(writes.size() / 2) > 1
+        || !writes.stream().allMatch(each -> isOfSameKey(each, call))) {
+      then.run();
+      return;
+    }
+    byte[] key = call.args.bytes(0);
+    byte[] usage = "USAGE".getBytes(StandardCharsets.US_ASCII);
+    peek(
+        writes,
+        context.memoryUsage,
+        List.of(usage, key),
+        size -> {
+          if (size[0] != ':'
+              || ReplyScan.number(size, 0) > (long) CHECKPOINT_BYTES * writes.size()) {
+            then.run();
+            return;
+          }
+          peek(
+              writes,
+              context.fetch,
+              List.of(key),
+              fetched -> {
+                if (fetched[0] == '*') {
+                  ByteBuffer value = TransactionParts.strings(fetched, 0).getFirst();
+                  Args args =
+                      ElementPlan.args(
+                          List.of(
+                              key, Arrays.copyOfRange(fetched, value.position(), value.limit())));
+                  plan.checkpoint(
+                      new Call(call.group, context.assign, call.flags, args, call.seed));
+                }
+                then.run();
+              });
+        });
+  }
+
+  /** Whether a write concerns the call's only key, in its database, and no other. */
+  private static boolean isOfSameKey(Call write, Call call) {
+    return call.keys.size() == 1
+        && call.spec.firstKey() == 1
+        && write.keys.equals(call.keys)
+        && !write.spec.name().equals("move")
+        && Arrays.equals(write.args.bytes(0), call.args.bytes(0));
+  }
+
+  /** A trial of a read that is no part of the plan. */
+  private void peek(
+      List<Call> writes, CommandSpec read, List<byte[]> words, Consumer<byte[]> then) {
+    int group = writes.getFirst().group;
+    List<Call> calls = new ArrayList<>(writes);
+    calls.add(new Call(group, read, 0, ElementPlan.args(words), 0));
+    attempt.trial(group, calls, false, then);
+  }
+}

@@ -41,6 +41,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jedis.version>7.0.0</jedis.version>
     <lettuce.version>7.0.0.RELEASE</lettuce.version>
+    <bucket4j.version>8.15.0</bucket4j.version>
     <redisson.version>4.1.0</redisson.version>
     <spring-data.version>4.0.9</spring-data.version>
     <spring-session.version>4.0.6</spring-session.version>
@@ -129,6 +130,8 @@
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version><scope>test</scope></dependency>
       <!-- Java's collections on a Redis, run against the router. -->
       <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version><scope>test</scope></dependency>
+      <!-- A rate limiter made of scripts, run against the router. -->
+      <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-lettuce</artifactId><version>${bucket4j.version}</version><scope>test</scope></dependency>
       <!-- Spring's templates and transactions, run against the router. -->
       <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data.version}</version><scope>test</scope></dependency>
       <!-- Sessions of web applications, kept in a cluster while it changes. -->

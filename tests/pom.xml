@@ -16,6 +16,7 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId></dependency>
+    <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-lettuce</artifactId></dependency>
     <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId></dependency>
     <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId></dependency>
     <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId></dependency>

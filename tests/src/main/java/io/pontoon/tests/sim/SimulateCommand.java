@@ -83,7 +83,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       defaultValue = "none",
       description =
           "some clients more work on several keys at once, by transactions and otherwise; the keys"
-              + " are in one-slot or in all-groups; default none")
+              + " are in one-slot or in all-groups, or that run scripts; default none")
   private String severalKeys;
 
   @Option(names = "--threads", defaultValue = "0", description = "default: one for each processor")

@@ -58,6 +58,9 @@ final class AppendedLists implements SharedTask {
     }
     Recorded deed = new Recorded(client.number(), steps);
     List<String[]> commands = steps.stream().map(AppendedLists::command).toList();
+    if (spread.drawsScript(client)) {
+      return deed.script(client, commands);
+    }
     return commands.size() == 1 && client.percent(50)
         ? deed.alone(commands.getFirst())
         : deed.transaction(commands);

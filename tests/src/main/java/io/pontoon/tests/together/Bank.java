@@ -14,6 +14,14 @@ import java.util.Map;
 final class Bank implements SharedTask {
   private static final int ACCOUNTS = 20;
 
+  /**
+   * Reads both balances and writes them back: without isolation another's transfer would be lost.
+   */
+  private static final String TRANSFER =
+      "local a, b = KEYS[1], KEYS[2] or ARGV[2]"
+          + " redis.call('set', a, (redis.call('get', a) or 0) - ARGV[1])"
+          + " redis.call('set', b, (redis.call('get', b) or 0) + ARGV[1]) return 1";
+
   private final Spread spread;
   private final Map<Integer, Watched> watches = new HashMap<>();
 
@@ -43,6 +51,9 @@ final class Bank implements SharedTask {
     for (int i = 0; i < 3; i++) {
       Collections.swap(some, i, i + client.below(ACCOUNTS - i));
     }
+    if (spread.drawsScript(client)) {
+      return script(client, some);
+    }
     return switch (client.below(20)) {
       case 0, 1 -> new Audit().transaction(some.stream().map(Bank::get).toList());
       case 2, 3 -> new Audit().alone(Watched.words("MGET", some));
@@ -52,6 +63,18 @@ final class Bank implements SharedTask {
         yield begun.commands();
       }
       default -> new Movement().transaction(move(client, some));
+    };
+  }
+
+  private List<Request> script(Asker client, List<String> some) {
+    String amount = Integer.toString(1 + client.below(100));
+    String[] declared = {"EVAL", TRANSFER, "2", some.get(0), some.get(1), amount};
+    String[] undeclared = {"EVAL", TRANSFER, "1", some.get(1), amount, some.get(2)};
+    return switch (client.below(8)) {
+      case 0 -> new Audit().script(client, some.stream().map(Bank::get).toList());
+      case 1 -> new Movement().transaction(List.of(declared, undeclared));
+      case 2, 3, 4 -> new Movement().alone(declared);
+      default -> new Movement().alone(undeclared);
     };
   }
 

@@ -67,6 +67,42 @@ abstract class Deed {
     return parts;
   }
 
+  /**
+   * These commands as a script that returns their replies. It declares all of their first keys, or
+   * only some, and now and then is so long that groups keep its source.
+   */
+  final List<Request> script(Asker client, List<String[]> commands) {
+    StringBuilder source = new StringBuilder("local r = {}");
+    List<String> keys = new ArrayList<>();
+    List<String> argv = new ArrayList<>();
+    boolean declaresAll = client.percent(50);
+    for (String[] command : commands) {
+      source.append(" r[#r + 1] = redis.call('").append(command[0]).append("'");
+      for (int i = 1; i < command.length; i++) {
+        boolean declared = i == 1 && (declaresAll || client.percent(50));
+        (declared ? keys : argv).add(command[i]);
+        source.append(declared ? ", KEYS[" + keys.size() : ", ARGV[" + argv.size()).append(']');
+      }
+      source.append(')');
+    }
+    source.append(" return r").append(" ".repeat(client.percent(5) ? 4200 : 0));
+    List<String> words = new ArrayList<>(List.of("EVAL", source.toString(), "" + keys.size()));
+    words.addAll(keys);
+    words.addAll(argv);
+    return List.of(
+        new Part(words.toArray(String[]::new)) {
+          @Override
+          public void sent() {
+            begins();
+          }
+
+          @Override
+          public void replied(Reply reply) {
+            executed(reply, commands);
+          }
+        });
+  }
+
   private void executed(Reply reply, List<String[]> commands) {
     if (reply.isError()) {
       ended(reply, null);

@@ -12,10 +12,18 @@ public enum Spread {
   /** The keys have one hash tag: no command needs more than one group. */
   ONE_SLOT,
   /** They lie in all groups. */
-  ALL_GROUPS;
+  ALL_GROUPS,
+  /** Most transactions are scripts. Half of the keys have one hash tag, the others lie anywhere. */
+  SCRIPTS;
+
+  /** Whether the client's next transaction is to be a script. */
+  boolean drawsScript(Asker client) {
+    return this == SCRIPTS && client.percent(70);
+  }
 
   String key(String name) {
-    return this == ONE_SLOT ? "{together}" + name : name;
+    boolean tagged = this == ONE_SLOT || this == SCRIPTS && name.hashCode() % 2 == 0;
+    return tagged ? "{together}" + name : name;
   }
 
   /**
@@ -29,7 +37,7 @@ public enum Spread {
       }
     }
     throw new IllegalArgumentException(
-        "keys are not in '" + word + "'; there are none, one-slot, all-groups");
+        "keys are not in '" + word + "'; there are none, one-slot, all-groups, scripts");
   }
 
   private String word() {

@@ -56,6 +56,11 @@ final class TravellingItems implements SharedTask {
   public List<Request> next(Asker client) {
     int from = client.below(KEYS);
     int to = client.below(KEYS);
+    if (spread.drawsScript(client) && client.percent(50)) {
+      String[] there = {"RPOPLPUSH", list(from), list(to)};
+      String[] on = {"RENAMENX", list(to), list(client.below(KEYS))};
+      return new Move().script(client, List.of(there, client.percent(50) ? there : on));
+    }
     return switch (client.below(made < ITEMS ? 20 : 16)) {
       case 0, 1, 2 -> new Move().alone("LMOVE", list(from), list(to), side(client), side(client));
       case 3, 4 -> new Move().alone("RPOPLPUSH", list(from), list(to));

@@ -95,8 +95,8 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       defaultValue = "all-groups",
       description =
           "Some clients more use several keys together, by transactions and otherwise. The keys are"
-              + " in one-slot, or in all-groups; none: no such clients (default:"
-              + " ${DEFAULT-VALUE}).")
+              + " in one-slot, or in all-groups; scripts: they run scripts too; none: no such"
+              + " clients (default: ${DEFAULT-VALUE}).")
   private String severalKeys;
 
   @Option(

@@ -38,10 +38,7 @@ import org.redisson.api.stream.StreamMessageId;
 import org.redisson.api.stream.StreamReadGroupArgs;
 import org.redisson.config.Config;
 
-/**
- * Redisson's collections, by those of their methods that send commands. Others send Lua scripts,
- * which Pontoon does not run: {@code node/docs/types.md} names them.
- */
+/** Redisson's collections. What it makes of scripts is in {@link ScriptedLibrariesTest}. */
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

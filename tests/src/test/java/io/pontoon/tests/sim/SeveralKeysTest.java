@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.together.Spread;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -43,13 +44,22 @@ final class SeveralKeysTest {
 
   @Test
   void nothingIsDoneByHalves() {
+    simulate(SETTINGS, WORLDS);
+  }
+
+  @Test
+  void scriptsAreAtomicAndIsolated() {
+    simulate(SETTINGS.with(Spread.SCRIPTS), (WORLDS + 1) / 2);
+  }
+
+  private static void simulate(Settings settings, int count) {
     Long given = Long.getLong("sim.seed");
     long first = given == null ? TestSeed.FIRST_WORLD : given;
-    int worlds = given == null ? WORLDS : 1;
+    int worlds = given == null ? count : 1;
     List<Simulation.Outcome> outcomes =
         LongStream.range(first, first + worlds)
             .parallel()
-            .mapToObj(seed -> Simulation.run(seed, SETTINGS))
+            .mapToObj(seed -> Simulation.run(seed, settings))
             .toList();
     for (Simulation.Outcome outcome : outcomes) {
       if (outcome.failed()) {
@@ -58,7 +68,7 @@ final class SeveralKeysTest {
       }
     }
     long commands = outcomes.stream().mapToLong(Simulation.Outcome::commands).sum();
-    long again = Simulation.run(first, SETTINGS).hash();
+    long again = Simulation.run(first, settings).hash();
     assertEquals(outcomes.getFirst().hash(), again, first + " differs from itself");
     assertTrue(commands > worlds * 200L, "the worlds are too hard to show anything: " + commands);
   }

@@ -9,7 +9,7 @@ final class TransactionVariants {
   private static final String ROUTER = "router/src/main/java/io/pontoon/router/";
 
   /** Whichever clients are the first to see a transaction that is not atomic, or not isolated. */
-  private static final String TORN =
+  static final String TORN =
       "^(a wrong sum|half a|a later write|a lost|an item|a write not once|a wrong"
           + " outcome|G[012-]|aborted read|lost append|doubled|incompatible order|internal)";
 

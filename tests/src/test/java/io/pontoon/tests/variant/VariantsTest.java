@@ -57,13 +57,23 @@ class VariantsTest {
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
+  private static final String SCRIPTS = "Scripts";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
   /** By what runs them, in the order of the tables. */
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
       new TreeMap<>(
           Comparator.comparing(
-              List.of(CORE, MEMBERSHIP, CLUSTER, SLOTS, TRANSACTIONS, READS, OVER_GROUPS, MESSAGES)
+              List.of(
+                      CORE,
+                      MEMBERSHIP,
+                      CLUSTER,
+                      SLOTS,
+                      TRANSACTIONS,
+                      READS,
+                      OVER_GROUPS,
+                      MESSAGES,
+                      SCRIPTS)
                   ::indexOf));
 
   private static Level level;
@@ -107,6 +117,12 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofReadsAtLevelsAreCaught() {
     return hunts(READS, ReadVariants.SIMULATION, ReadVariants.ALL);
+  }
+
+  @Tag("long")
+  @TestFactory
+  Stream<DynamicTest> ofScriptsAreCaught() {
+    return hunts(SCRIPTS, ScriptVariants.SIMULATION, ScriptVariants.ALL);
   }
 
   @Tag("long")
@@ -189,7 +205,8 @@ class VariantsTest {
             TransactionVariants.ALL,
             TransactionVariants.OVER_GROUPS,
             ReadVariants.ALL,
-            MessageVariants.ALL)
+            MessageVariants.ALL,
+            ScriptVariants.ALL)
         .flatMap(List::stream)
         .forEach(variant -> variant.applyTo(Build.read(variant)));
   }

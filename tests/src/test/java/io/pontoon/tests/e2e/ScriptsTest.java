@@ -1,0 +1,229 @@
+package io.pontoon.tests.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Reply;
+import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.tests.harness.Target;
+import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.harness.TestCluster;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Scripts and functions through a router of six groups: what a comparison with Redis cannot show.
+ */
+@ExtendWith(TargetExtension.class)
+@ResourceLock(TargetExtension.LOCK)
+@Tag("integration")
+class ScriptsTest {
+  private static final String LIBRARY =
+      "#!lua name=lib\nredis.register_function('f', function() return %d end)";
+
+  private RespConnection client;
+
+  @BeforeEach
+  void connect(Target target) {
+    client = target.connect();
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  private Reply eval(String script, String... keys) {
+    return client.call(
+        Stream.concat(Stream.of("EVAL", script, "" + keys.length), Stream.of(keys))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void whatAGroupHasBegunIsUndoneBeforeTheRouterRunsItAgain() {
+    assertEquals(
+        20,
+        eval(
+                "redis.call('incr', KEYS[1]) for i = 1, 20 do redis.call('incr', 'k' .. i) end"
+                    + " return #redis.call('keys', 'k*')",
+                "a")
+            .number());
+    assertEquals(
+        2,
+        eval("local n = redis.call('incr', KEYS[1]) for i = 1, 5e6 do end return n", "a").number());
+    assertEquals(List.of("2", "1", "1"), client.call("MGET", "a", "k1", "k20").texts());
+  }
+
+  @Test
+  void anErrorKeepsWhatWasDoneBeforeItThoughNobodyReadsTheReply() {
+    Reply reply =
+        eval("redis.call('set', 'a', 'x')\nredis.call('lpush', 'a', 1)\nredis.call('set', 'b', 1)");
+    assertTrue(reply.text().matches("WRONGTYPE .*user_script:2\\."), reply.text());
+    assertEquals(Arrays.asList("x", null), client.call("MGET", "a", "b").texts());
+  }
+
+  @Test
+  void idsAndRandomPicksAreThoseThatTheScriptSaw() {
+    List<String> seen =
+        eval("for i = 1, 300 do redis.call('sadd', 'set', 'm' .. i) end return {redis.call('xadd',"
+                + " 'log', '*', 'f', 1), redis.call('spop', 'set')}")
+            .texts();
+    assertEquals(1, client.call("XRANGE", "log", seen.getFirst(), seen.getFirst()).parts().size());
+    assertEquals(0, client.call("SISMEMBER", "set", seen.getLast()).number());
+  }
+
+  @Test
+  void aLongLoopSeesItsOwnWrites() {
+    assertEquals(
+        400 * 401 / 2,
+        eval("local sum = 0 for i = 1, 400 do sum = sum + redis.call('hincrby', 'h', 'f', 1) end"
+                + " return sum")
+            .number());
+    assertEquals("400", client.call("HGET", "h", "f").text());
+  }
+
+  @Test
+  void pipelinedCommandsKeepTheirPlaceAroundScripts() {
+    for (int i = 0; i < 20; i++) {
+      client.send("EVAL", "return redis.call('incr', KEYS[1])", "1", "n");
+      client.send("EVAL", "return redis.call('incr', ARGV[1])", "1", "other" + i, "n");
+      client.send("INCR", "n");
+    }
+    for (int i = 1; i <= 60; i++) {
+      assertEquals(i, client.read().number());
+    }
+  }
+
+  @Test
+  void anEndlessScriptHoldsUpNobodyAndLeavesNothing(TestCluster cluster) {
+    client.send(
+        "EVAL", "redis.call('set', KEYS[1], 'x') while true do redis.call('ping') end", "1", "a");
+    try (RespConnection other = cluster.connect()) {
+      assertEquals(
+          1,
+          other
+              .call("EVAL", "redis.call('incr', 'b') return redis.call('incr', KEYS[1])", "1", "a")
+              .number());
+      Await.until("it is killed", Await.PATIENCE, () -> !other.call("SCRIPT", "KILL").isError());
+    }
+    assertTrue(client.read().text().startsWith("ERR Script killed"));
+    assertEquals("1", client.call("GET", "a").text());
+  }
+
+  @Test
+  void aScriptThatFillsMemoryLeavesNothing(TestCluster unused) {
+    Reply reply =
+        eval("redis.call('set', KEYS[1], 1) local s = 'x' while true do s = s .. s end", "a");
+    assertTrue(reply.text().contains("of memory; not executed"), reply.text());
+    assertEquals(0, client.call("EXISTS", "a").number());
+  }
+
+  @Test
+  void aWatchGuardsTheScriptsOfATransaction() {
+    for (boolean changes : List.of(true, false)) {
+      client.call("WATCH", "w1", "w2");
+      client.call(changes ? "INCR" : "GET", "w2");
+      client.call("MULTI");
+      client.call("EVAL", "return redis.call('incr', 'a') + redis.call('incr', 'b')", "0");
+      assertEquals(changes, client.call("EXEC").isNil());
+    }
+    assertEquals(List.of("1", "1"), client.call("MGET", "a", "b").texts());
+  }
+
+  @Test
+  void aNumberedScriptThatIsSentAgainRunsOnce(TestCluster cluster) {
+    for (int i = 0; i < 2; i++) {
+      try (RespConnection again = cluster.connect()) {
+        again.call("CLIENT", "SESSION", "scripts", "FROM", "1");
+        assertEquals(
+            1, again.call("EVAL", "return redis.call('incr', KEYS[1])", "1", "a").number());
+      }
+    }
+    assertEquals("1", client.call("GET", "a").text());
+  }
+
+  @Test
+  void allProcessesKnowTheSameScriptsAndFunctionsAtOnce(TestCluster cluster) {
+    try (RespConnection other = RespConnection.open(cluster.clientPort("node2"))) {
+      String sha1 = client.call("SCRIPT", "LOAD", "return 7").text();
+      assertEquals(7, other.call("EVALSHA", sha1, "0").number());
+      client.call("SCRIPT", "FLUSH");
+      assertTrue(other.call("EVALSHA", sha1, "0").text().startsWith("NOSCRIPT"));
+      for (int version = 1; version <= 3; version++) {
+        client.call("FUNCTION", "LOAD", "REPLACE", LIBRARY.formatted(version));
+        client.call("FLUSHALL");
+        assertEquals(version, other.call("FCALL", "f", "0").number());
+      }
+      assertEquals("OK", client.call("FUNCTION", "DELETE", "lib").text());
+      assertEquals("ERR Function not found", other.call("FCALL", "f", "0").text());
+    }
+  }
+
+  @Test
+  void messagesArePublishedOnceThoughTheScriptRunsTwice(Target target) {
+    try (RespConnection subscriber = target.connect()) {
+      subscriber.call("SUBSCRIBE", "news");
+      eval("redis.call('publish', 'news', 'in a group')", "a");
+      assertEquals(
+          1,
+          eval(
+                  "local n = redis.call('publish', 'news', 'planned') redis.call('dbsize') return"
+                      + " n",
+                  "a")
+              .number());
+      client.call("PUBLISH", "news", "end");
+      for (String expected : List.of("in a group", "planned", "end")) {
+        assertEquals(expected, subscriber.read().texts().getLast());
+      }
+    }
+  }
+
+  @Test
+  void aTransactionMovesElementsOfAListTooLargeToTravel() {
+    for (int i = 0; i < 18; i++) {
+      client.call("RPUSH", "large", "x".repeat(1 << 20));
+    }
+    client.call("RPUSH", "large", "1", "2", "3", "4");
+    client.call("MULTI");
+    for (String to : List.of("a", "b", "c", "d")) {
+      client.call("RPOPLPUSH", "large", to);
+    }
+    assertEquals(List.of("4", "3", "2", "1"), client.call("EXEC").texts());
+  }
+
+  @Test
+  void undeclaredKeysThatAScriptReadsAreTracked(TestCluster cluster) {
+    client.call("HELLO", "3");
+    client.call("CLIENT", "TRACKING", "ON");
+    eval("return redis.call('get', '{a}undeclared')", "a");
+    try (RespConnection other = cluster.connect()) {
+      other.call("EVAL", "redis.call('set', '{a}undeclared', 1)", "0");
+    }
+    assertEquals(List.of("{a}undeclared"), client.read().parts().getLast().texts());
+  }
+
+  @Test
+  void keyspaceEventsComeOnceAndInTheOrderOfTheCalls(Target target) {
+    client.call("CONFIG", "SET", "notify-keyspace-events", "KA");
+    try (RespConnection subscriber = target.connect()) {
+      subscriber.call("PSUBSCRIBE", "__keyspace@0__:*");
+      eval(
+          "redis.call('set', 'a', 1) redis.call('rename', 'a', 'b') redis.call('lpush', 'c',"
+              + " redis.call('incr', 'b')) redis.call('del', 'b')",
+          "a");
+      for (String event : List.of("set", "rename_from", "rename_to", "incrby", "lpush", "del")) {
+        assertEquals(event, subscriber.read().texts().getLast());
+      }
+    } finally {
+      client.call("CONFIG", "SET", "notify-keyspace-events", "");
+    }
+  }
+}

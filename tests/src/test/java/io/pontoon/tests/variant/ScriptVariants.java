@@ -1,0 +1,56 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** What may go wrong with scripts. */
+final class ScriptVariants {
+  static final String SIMULATION = "io.pontoon.tests.sim.ScriptSimulation";
+
+  private static final String COMMANDS = "node/src/main/java/io/pontoon/node/command/";
+  private static final String PLAN = "router/src/main/java/io/pontoon/router/transaction/Plan.java";
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "a script that its group refuses is not undone",
+                  COMMANDS + "AppliedScript.java",
+                  "x.keyspace.undo();",
+                  "x.keyspace.keep();",
+                  20,
+                  TransactionVariants.TORN)
+              .under("none", 3),
+          Variant.of(
+                  "a plan is not validated",
+                  PLAN,
+                  "checked ? call.expected",
+                  "checked ? Conditions.NO_ERROR",
+                  20,
+                  TransactionVariants.TORN)
+              .under("none", 3),
+          Variant.of(
+                  "a script does not see its own write behind a read",
+                  PLAN,
+                  "key.reads.clear();",
+                  "",
+                  30,
+                  TransactionVariants.TORN)
+              .under("none", 3),
+          Variant.of(
+                  "a script ignores the locks of its keys",
+                  COMMANDS + "LockedKeys.java",
+                  "\"run_script\",",
+                  "",
+                  60,
+                  TransactionVariants.TORN)
+              .under("none", 3),
+          Variant.of(
+                  "the sources of scripts are lost on a snapshot",
+                  "node/src/main/java/io/pontoon/node/replica/KeyspaceStateMachine.java",
+                  "scripts.read(",
+                  "new ScriptSources().read(",
+                  30,
+                  "^states differ")
+              .under("snapshot,kill", 6));
+
+  private ScriptVariants() {}
+}

@@ -11,7 +11,7 @@ end
 
 if $PROGRAM_NAME == __FILE__
   Integer(ENV.fetch("JOBS")).times do |number|
-    Count.set(queue: %w[high default low][number % 3]).perform_async(number)
+    Count.set(queue: %w[high default low][number % 3]).perform_in(number % 2, number) # every other one is scheduled
     sleep 0.1
   end
 end

@@ -199,7 +199,9 @@ public final class Controller {
     boolean onlySlots =
         planned != null && map.hasSamePlaces(planned) && map.ring().equals(planned.ring());
     boolean room = map.moves().size() <= placementLimits.slotMoves() / 2;
-    if (!onlySlots || ready.isEmpty() && !settled && room) {
+    // A plan is also empty when no more slots may leave their groups at a time.
+    boolean arrivals = onlySlots && 2 * map.moves().size() < planned.moves().size();
+    if (!onlySlots || ready.isEmpty() && (!settled || arrivals) && room) {
       tick();
     } else {
       startMoves();

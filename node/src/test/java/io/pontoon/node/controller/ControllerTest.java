@@ -12,6 +12,7 @@ import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.meta.FourNodes;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.PlacementLimits;
@@ -253,6 +254,24 @@ class ControllerTest {
     millis += 1;
     controller.startMoves();
     assertEquals(4, departed());
+  }
+
+  @Test
+  void theNextSlotsSetOutWhenThoseBeforeHaveArrivedAndWaitForNoTick() {
+    around.map = MapChange.apply(around.map, new MapChange.AddGroup(3, List.of(1, 2, 3)));
+    controller.tick();
+    for (int i = 0; i < 3; i++) {
+      around.agree();
+      controller.onMap(around.map);
+    }
+    assertEquals(0, departed(), "each group sends as many as it may");
+
+    for (SlotMove move : around.map.moves()) {
+      around.request(new MapChange.Arrived(move));
+    }
+    around.agree();
+    controller.onMap(around.map);
+    assertEquals(8, departed());
   }
 
   @Test

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** All commands, read once from {@code commands.json}; immutable, so any thread may read it. */
 public final class CommandTable {
@@ -17,6 +19,8 @@ public final class CommandTable {
   private final CommandSpec[] byId;
   private final CommandSpec[]
       slots; // open addressing by name; at most a quarter full, so that a miss ends soon
+
+  private final Map<String, CommandSpec> internal;
 
   private CommandTable(List<CommandSpec> commands) {
     all =
@@ -32,6 +36,10 @@ public final class CommandTable {
     each.sort(Comparator.comparingInt(CommandSpec::id));
     rows = List.copyOf(each);
     byId = index(rows);
+    internal =
+        rows.stream()
+            .filter(CommandSpec::isInternal)
+            .collect(Collectors.toUnmodifiableMap(CommandSpec::name, row -> row));
     slots = new CommandSpec[Integer.highestOneBit(Math.max(1, all.size())) * 8];
     for (CommandSpec command : all) {
       place(command);
@@ -138,12 +146,11 @@ public final class CommandTable {
    * @throws IllegalArgumentException when there is none
    */
   public CommandSpec internal(String name) {
-    for (CommandSpec row : rows) {
-      if (row.isInternal() && row.name().equals(name)) {
-        return row;
-      }
+    CommandSpec row = internal.get(name);
+    if (row == null) {
+      throw new IllegalArgumentException("the command table has no internal row '" + name + "'");
     }
-    throw new IllegalArgumentException("the command table has no internal row '" + name + "'");
+    return row;
   }
 
   /** The row with this id, subcommands included; null when there is none. */

@@ -17,9 +17,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,6 +42,9 @@ class WalCheckTest {
     }
   }
 
+  /** The intact log of each seed: written once, and every test takes a copy. */
+  private static final Map<Long, SimDisk> LOGS = new ConcurrentHashMap<>();
+
   private int refused;
   private int told;
   private int cut;
@@ -48,6 +55,18 @@ class WalCheckTest {
   }
 
   private record Hit(String file, long from, long to) {}
+
+  @BeforeAll
+  static void writeLogs() throws IOException {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      LOGS.put(seed, ((SimDisk) history(seed, seed % 2 == 0).disk).copy());
+    }
+  }
+
+  @AfterAll
+  static void forgetLogs() {
+    LOGS.clear();
+  }
 
   private static WalRig history(long seed, boolean closed) throws IOException {
     WalRig rig = new WalRig(new SimDisk(), WalRig.SMALL, seed);
@@ -163,8 +182,7 @@ class WalCheckTest {
   }
 
   private void run(long seed, Damager damager) throws IOException {
-    WalRig rig = history(seed, seed % 2 == 0);
-    SimDisk disk = (SimDisk) rig.disk;
+    SimDisk disk = LOGS.get(seed).copy();
     List<Placed> records = records(disk);
     List<String> files = files(disk);
     Hit hit = damager.damage(disk, files, new SplittableRandom(seed));
@@ -182,13 +200,14 @@ class WalCheckTest {
     TreeSet<String> replacing = new TreeSet<>(); // those of which an earlier form can be read
     TreeSet<String> before = new TreeSet<>();
     boolean notesHit = false;
+    TreeMap<Integer, TreeMap<Long, Placed>> live = live(records);
     for (Placed record : records) {
       boolean hits =
           record.file.equals(hit.file) && record.at < hit.to && record.at + record.size > hit.from;
       boolean headerHit = record.file.equals(hit.file) && hit.from < Segment.Header.BYTES;
       if (hits || headerHit) {
         notesHit |= record.type != Record.ENTRY && record.type != Record.SYNCED;
-        if (live(records).getOrDefault(record.group, new TreeMap<>()).get(record.a) == record) {
+        if (live.getOrDefault(record.group, new TreeMap<>()).get(record.a) == record) {
           (before.contains(record.entry()) ? replacing : expected).add(record.entry());
         }
       } else if (record.type == Record.ENTRY && !record.copied) {
@@ -239,13 +258,13 @@ class WalCheckTest {
   void anIntactLogIsToldAsRecoveryReadsIt() throws IOException {
     int closed = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      WalRig rig = history(seed, seed % 2 == 0);
-      WalReport report = WalCheck.examine(rig.disk, 77L, 3);
+      SimDisk disk = LOGS.get(seed).copy();
+      WalReport report = WalCheck.examine(disk, 77L, 3);
       assertEquals(List.of(), report.damages(), "seed " + seed);
       closed += report.tail().closed() ? 1 : 0;
       assertTrue(seed % 2 == 0 || !report.tail().closed(), "seed " + seed);
       List<String> expected = new ArrayList<>();
-      WalRig again = new WalRig(((SimDisk) rig.disk).copy(), WalRig.SMALL, seed);
+      WalRig again = new WalRig(disk.copy(), WalRig.SMALL, seed);
       for (WalGroup group : again.wal.takeRecovered()) {
         long last =
             group.entries().isEmpty() ? group.settledIndex() : group.entries().getLast().index();

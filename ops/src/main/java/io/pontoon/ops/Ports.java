@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The ports of one cluster on this machine: none is given out twice, also while nothing listens on
@@ -30,6 +31,9 @@ final class Ports {
   /** Tries for each port before there seem to be none. */
   private static final int TRIES = 1_000;
 
+  /** Drawn for any cluster of this process: its nodes may be down just now. */
+  private static final Set<Integer> DRAWN = ConcurrentHashMap.newKeySet();
+
   private final Set<Integer> given = new HashSet<>();
   private final SplittableRandom random = new SplittableRandom();
 
@@ -48,7 +52,7 @@ final class Ports {
     for (int tries = 0; tries < TRIES; tries++) {
       int port = FIRST + random.nextInt(COUNT - count + 1);
       List<Integer> row = row(port, count);
-      if (row.size() == count) {
+      if (row.size() == count && row.stream().allMatch(DRAWN::add)) {
         given.addAll(row);
         return port;
       }

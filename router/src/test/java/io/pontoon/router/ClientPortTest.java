@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,11 +36,7 @@ class ClientPortTest {
       door.ready().get(60, TimeUnit.SECONDS);
       TestClient client = new TestClient(door.port());
       clients.add(client);
-      // Who leads is told on other connections than the map: until then a door takes what comes.
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-      while (!client.call("CLUSTER", "INFO").startsWith("cluster_state:ok")) {
-        assertTrue(System.nanoTime() < end, "no leaders were told");
-      }
+      client.awaitAllNodes();
     }
   }
 
@@ -133,22 +128,14 @@ class ClientPortTest {
     int group = group("k");
     cluster.lead(group, next);
     // Each node's port learns of the new leader by itself.
-    await(next, "v"::equals, "GET", "k");
-    await(node, ("-MOVED 7629 127.0.0.1:" + (FakeCluster.CLIENT_PORTS + next))::equals, "GET", "k");
+    client(next).await("v"::equals, "GET", "k");
+    client(node)
+        .await(("-MOVED 7629 127.0.0.1:" + (FakeCluster.CLIENT_PORTS + next))::equals, "GET", "k");
   }
 
   private int group(String key) throws IOException {
     String route = client(1).call("ROUTE", key);
     return route.charAt(route.indexOf("group :") + 7) - '0';
-  }
-
-  private void await(int node, Predicate<String> wanted, String... command) throws IOException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    String reply = client(node).call(command);
-    while (!wanted.test(reply)) {
-      assertTrue(System.nanoTime() < end, reply);
-      reply = client(node).call(command);
-    }
   }
 
   @Test
@@ -167,9 +154,10 @@ class ClientPortTest {
     try (Router impatient = Router.onNode(config, node, own, new NettyPeerNetwork(own));
         TestClient its = new TestClient(impatient.port())) {
       impatient.ready().get(60, TimeUnit.SECONDS);
-      assertTrue(its.call("INCR", "n{k}").startsWith("-CLUSTERDOWN "), "at the deadline");
+      // It is INDETERMINATE when the deadline comes just while a node is being asked.
+      its.await(reply -> reply.startsWith("-CLUSTERDOWN "), "INCR", "n{k}");
     }
-    assertTrue(client(node).call("CLUSTER", "INFO").startsWith("cluster_state:fail"));
+    client(node).await(info -> info.startsWith("cluster_state:fail"), "CLUSTER", "INFO");
   }
 
   @Test
@@ -178,7 +166,7 @@ class ClientPortTest {
       cluster.lead(group, 1);
     }
     for (int group = 1; group <= SHARDS; group++) {
-      await(3, reply -> reply.endsWith("node1"), "LEADER", Integer.toString(group));
+      client(3).await(reply -> reply.endsWith("node1"), "LEADER", Integer.toString(group));
     }
     assertEquals(":0", client(3).call("DBSIZE"));
     assertEquals("[]", client(3).call("KEYS", "*"));

@@ -26,9 +26,7 @@ class ClusterCommandsTest {
     router = Router.start(cluster.config().with(RouterConfig.DEADLINE, FakeCluster.PATIENT));
     router.ready().get(60, TimeUnit.SECONDS);
     client = new TestClient(router.port());
-    for (int i = 0; i < 50; i++) {
-      client.call("SET", "key" + i, "v"); // by then every leader is known
-    }
+    client.awaitAllNodes();
   }
 
   @AfterEach

@@ -8,6 +8,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.config.NodeAddress;
@@ -321,7 +322,9 @@ public final class FakeCluster implements AutoCloseable {
         reply.protocol((CommandCodec.flags(commands, at) & CommandCodec.RESP3) != 0);
         at = CommandCodec.readArgs(commands, at, batch.length(), args);
         reply.truncate(0);
-        if (table.byId(id).group().equals("cluster")) {
+        if (batch.seq() == 0 && !group.parts.isEmpty()) {
+          reply.raw(LockWait.ORDER); // as a node does: a plain read may have overtaken the commit
+        } else if (table.byId(id).group().equals("cluster")) {
           inSlot(group);
         } else {
           run(table.byId(id).name(), group);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.RouterConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +24,11 @@ class InfoTest {
 
   @BeforeEach
   void start() throws Exception {
-    router = Router.start(cluster.config());
+    router = Router.start(cluster.config().with(RouterConfig.DEADLINE, FakeCluster.PATIENT));
     router.ready().get(60, TimeUnit.SECONDS);
+    try (TestClient client = new TestClient(router.port())) {
+      client.awaitAllNodes();
+    }
   }
 
   @AfterEach

@@ -1,10 +1,14 @@
 package io.pontoon.router;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A socket that speaks RESP, as plainly as a test can want. */
 final class TestClient implements AutoCloseable {
@@ -44,6 +48,23 @@ final class TestClient implements AutoCloseable {
   String call(String... words) throws IOException {
     raw(command(words));
     return reply();
+  }
+
+  /** Asks again and again, until the reply is as wanted. */
+  void await(Predicate<String> wanted, String... words) throws IOException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+    for (String reply = call(words); !wanted.test(reply); reply = call(words)) {
+      assertTrue(System.nanoTime() < end, reply);
+    }
+  }
+
+  /**
+   * Waits until the router reaches all nodes and knows all leaders. It is ready before that, as
+   * soon as one node has told it the map.
+   */
+  void awaitAllNodes() throws IOException {
+    await(info -> info.contains("pontoon_nodes_silent:\r\n"), "INFO", "replication");
+    await(info -> info.startsWith("cluster_state:ok"), "CLUSTER", "INFO");
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.node.server.TestPorts;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,10 +37,7 @@ final class RedisServer implements AutoCloseable {
   }
 
   static RedisServer start(Path program) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = TestPorts.next();
     Process process =
         new ProcessBuilder(
                 program.toString(),

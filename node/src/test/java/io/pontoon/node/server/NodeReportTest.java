@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,27 +61,39 @@ class NodeReportTest {
             .allMatch(sums -> sums.size() == 3 && sums.stream().distinct().count() == 1);
   }
 
+  /** Asks again now and then: a group whose leader changes just then takes no checksum. */
+  private static void awaitChecksums(SmallCluster cluster, long behind)
+      throws InterruptedException {
+    AtomicInteger looks = new AtomicInteger();
+    Await.until(
+        "all replicas take the same checksum",
+        300,
+        () -> {
+          if (looks.getAndIncrement() % 1_000 == 0) {
+            Stream.of(1, 2, 3).forEach(node -> cluster.node(node).lanes().wantChecksums());
+          }
+          return agree(cluster) && newest(cluster).get(1).getFirst().index() > behind;
+        });
+  }
+
+  private static boolean areAllLed(SmallCluster cluster) {
+    List<ReplicaStatus> all =
+        Stream.of(1, 2, 3).flatMap(node -> status(cluster.node(node)).replicas().stream()).toList();
+    return all.stream().allMatch(replica -> replica.leader() > 0)
+        && all.stream().filter(replica -> replica.role() == ReplicaStatus.Role.LEADER).count() == 5;
+  }
+
   @Test
   void everyReplicaIsToldAndTheirChecksumsAgree() throws Exception {
     try (SmallCluster cluster = SmallCluster.start(directory)) {
       for (int i = 0; i < 200; i++) {
         cluster.command("SET", "key" + i, "x".repeat(2_000), "PX", "" + (i % 3 == 0 ? 1 : 100_000));
       }
-      for (int node = 1; node <= 3; node++) {
-        cluster.node(node).lanes().wantChecksums();
-      }
-      Await.until("all replicas take the same checksum", 300, () -> agree(cluster));
+      awaitChecksums(cluster, 0);
       long first = newest(cluster).get(1).getFirst().index();
       cluster.command("SET", "one", "more");
-      for (int node = 1; node <= 3; node++) {
-        cluster.node(node).lanes().wantChecksums();
-      }
-      Await.until(
-          "and the next one too",
-          300,
-          () -> agree(cluster) && newest(cluster).get(1).getFirst().index() > first);
-
-      int leaders = 0;
+      awaitChecksums(cluster, first);
+      Await.until("each group has one leader, whom all know", 300, () -> areAllLed(cluster));
       for (int node = 1; node <= 3; node++) {
         Node told = cluster.node(node);
         NodeStatus status = status(told);
@@ -87,11 +101,10 @@ class NodeReportTest {
         assertEquals(4_711, status.walBytes());
         assertEquals(5, status.replicas().size());
         for (ReplicaStatus replica : status.replicas()) {
-          assertTrue(replica.term() > 0 && replica.leader() > 0, replica::toString);
+          assertTrue(replica.term() > 0, replica::toString);
           assertTrue(replica.applied() <= replica.commit(), replica::toString);
           assertTrue(replica.commit() <= replica.last(), replica::toString);
           boolean leads = replica.role() == ReplicaStatus.Role.LEADER;
-          leaders += leads ? 1 : 0;
           assertEquals(leads ? 2 : 0, replica.followers().size());
           if (replica.group() > 0) {
             assertTrue(replica.keys() > 0 && replica.dataBytes() > 0, replica::toString);
@@ -104,7 +117,6 @@ class NodeReportTest {
                 status(told).replicas().stream()
                     .allMatch(r -> (r.snapshotIndex() > 0) == (r.snapshotBytes() > 0)));
       }
-      assertEquals(5, leaders);
     }
   }
 

@@ -10,8 +10,6 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.ring.Slots;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,16 +33,7 @@ class NodeTest {
   private TestRouter router;
 
   private void configure(int count) throws IOException {
-    List<NodeAddress> addresses = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
-    for (int id = 1; id <= count; id++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      addresses.add(new NodeAddress(id, "127.0.0.1", socket.getLocalPort(), ""));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    List<NodeAddress> addresses = TestPorts.ofNodes(count);
     for (NodeAddress address : addresses) {
       configs.add(
           NodeConfig.defaults()
@@ -64,6 +53,7 @@ class NodeTest {
     for (NodeConfig config : configs) {
       nodes.add(Node.start(config));
     }
+    Await.founded(nodes);
     router = new TestRouter(nodes.getFirst().map());
   }
 

@@ -15,11 +15,8 @@ import io.pontoon.node.lane.Lane;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,16 +46,7 @@ class RejoinTest {
   private TestRouter router;
 
   private void configure() throws IOException {
-    List<NodeAddress> addresses = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      addresses.add(new NodeAddress(id, "127.0.0.1", socket.getLocalPort(), ""));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    List<NodeAddress> addresses = TestPorts.ofNodes(3);
     for (NodeAddress address : addresses) {
       configs[address.id()] =
           NodeConfig.defaults()
@@ -87,6 +75,7 @@ class RejoinTest {
   private void startAll() throws Exception {
     configure();
     start(1, 2, 3);
+    Await.founded(List.of(nodes[1], nodes[2], nodes[3]));
     router = new TestRouter(nodes[1].map());
   }
 
@@ -140,10 +129,6 @@ class RejoinTest {
                     && g.replicaOn(node).id() > g.founders());
   }
 
-  private boolean storesAreKnown(int seenBy) {
-    return nodes[seenBy].map().nodes().stream().allMatch(node -> node.store() != 0);
-  }
-
   private void put(int from, int to) throws InterruptedException {
     for (int i = from; i < to; i++) {
       assertEquals("+OK\r\n", router.command("SET", "key" + i, "value" + i));
@@ -162,8 +147,6 @@ class RejoinTest {
   void aWipedNodeComesBackUnderNewNamesAndCarriesTheGroupsWhenAnotherDies() throws Exception {
     startAll();
     put(0, 50);
-    Await.until(
-        "all stores in the map", PATIENCE_SECONDS, () -> storesAreKnown(1) && storesAreKnown(3));
     long former = nodes[1].map().node(3).store();
     stop(3);
     wipe(3);
@@ -229,6 +212,7 @@ class RejoinTest {
     TimeUnit.SECONDS.sleep(2);
     assertFalse(nodes[1].isMember() || nodes[2].isMember(), "the third has not noted them yet");
     start(3);
+    Await.founded(List.of(nodes[1], nodes[2], nodes[3]));
     router = new TestRouter(nodes[1].map());
     put(0, 5);
     stop(1);
@@ -255,7 +239,7 @@ class RejoinTest {
     start(3);
     CompletableFuture<Exception> failure = new CompletableFuture<>();
     nodes[3].onFailure(failure::complete);
-    String why = failure.get(60, TimeUnit.SECONDS).getMessage();
+    String why = failure.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getMessage();
     assertTrue(why.contains("another data directory has taken the place"), why);
     stop(3);
     StartupException refused =
@@ -269,7 +253,6 @@ class RejoinTest {
   void aSecondProcessUnderTheNameOfOneThatIsAtWorkGetsNoPlace() throws Exception {
     startAll();
     put(0, 10);
-    Await.until("all stores in the map", PATIENCE_SECONDS, () -> storesAreKnown(1));
     long epoch = nodes[1].map().epoch();
     NodeConfig twin =
         configs[3]

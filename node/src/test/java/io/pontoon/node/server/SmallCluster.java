@@ -4,8 +4,6 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.ClusterMap;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,21 +28,13 @@ public final class SmallCluster implements AutoCloseable {
     for (NodeConfig config : cluster.configs) {
       cluster.nodes.add(Node.start(config));
     }
+    Await.founded(cluster.nodes);
     cluster.router = new TestRouter(cluster.map());
     return cluster;
   }
 
   private SmallCluster(Path directory, UnaryOperator<NodeConfig> settings) throws IOException {
-    List<NodeAddress> addresses = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
-    for (int id = 1; id <= NODES; id++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      addresses.add(new NodeAddress(id, "127.0.0.1", socket.getLocalPort(), ""));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    List<NodeAddress> addresses = TestPorts.ofNodes(NODES);
     for (NodeAddress address : addresses) {
       configs.add(
           settings.apply(

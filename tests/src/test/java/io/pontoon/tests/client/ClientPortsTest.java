@@ -13,6 +13,7 @@ import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.Reply;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
@@ -42,7 +43,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class ClientPortsTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Await.PATIENCE;
+  private static final int TIMEOUT = RespConnection.ANSWER_WITHIN_MILLIS;
   private static final int KEYS = 300;
 
   private TestCluster cluster;
@@ -58,6 +60,31 @@ class ClientPortsTest {
         () -> doors.stream().allMatch(this::isComplete));
   }
 
+  /**
+   * Some seconds after a node is back it gets its groups again; what ports say in that moment does
+   * not add up.
+   */
+  private void awaitLeadersStay() {
+    Await.until(
+        "every group is led by its first replica, and all ports say so",
+        SOON,
+        () ->
+            ask(cluster.port(), "SHARDS").texts().stream()
+                    .filter(row -> row.matches("[0-9].*"))
+                    .allMatch(row -> row.matches(".* node([0-9]) +\\1,.*"))
+                && doors.stream()
+                        .map(door -> ask(door, "CLUSTER", "SLOTS").toString())
+                        .distinct()
+                        .count()
+                    == 1);
+  }
+
+  private static Reply ask(int port, String... command) {
+    try (RespConnection connection = RespConnection.open(port)) {
+      return connection.call(command);
+    }
+  }
+
   private boolean isComplete(int door) {
     try (RespConnection connection = RespConnection.open(door)) {
       String nodes = connection.call("CLUSTER", "NODES").text();
@@ -69,13 +96,14 @@ class ClientPortsTest {
   }
 
   private JedisCluster jedisCluster() {
-    return new JedisCluster(new HostAndPort("127.0.0.1", doors.getLast()), 10_000, 20);
+    return new JedisCluster(new HostAndPort("127.0.0.1", doors.getLast()), TIMEOUT, 20);
   }
 
   @Test
   void jedisFindsEachKeyAtItsNodeAndTheRouterSeesTheSame() {
+    awaitLeadersStay();
     try (JedisCluster jedis = jedisCluster();
-        Jedis router = new Jedis("127.0.0.1", cluster.port(), 20_000)) {
+        Jedis router = new Jedis("127.0.0.1", cluster.port(), TIMEOUT)) {
       for (int i = 0; i < KEYS; i++) {
         assertEquals("OK", jedis.set("jedis:" + i, "v" + i));
         assertEquals("v" + i, router.get("jedis:" + i));
@@ -86,7 +114,7 @@ class ClientPortsTest {
       assertEquals(List.of("a", "b"), jedis.mget("{t}1", "{t}2"));
       long held = 0;
       for (int door : doors) {
-        try (Jedis node = new Jedis("127.0.0.1", door)) {
+        try (Jedis node = new Jedis("127.0.0.1", door, TIMEOUT)) {
           held += node.dbSize();
         }
       }
@@ -96,12 +124,13 @@ class ClientPortsTest {
 
   @Test
   void lettuceSeesEveryNodeAsAMasterOfItsSlots() {
+    awaitLeadersStay();
     RedisClusterClient client =
         RedisClusterClient.create(
             RedisURI.builder()
                 .withHost("127.0.0.1")
                 .withPort(doors.getFirst())
-                .withTimeout(Duration.ofSeconds(20))
+                .withTimeout(SOON)
                 .build());
     try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
       Partitions nodes = client.getPartitions();
@@ -135,6 +164,7 @@ class ClientPortsTest {
 
   @Test
   void redissOwnToolsTakeItForARedisCluster() {
+    awaitLeadersStay();
     String cli = Places.tool("redis-cli");
     String first = Integer.toString(doors.getFirst());
     for (int i = 0; i < 20; i++) {
@@ -163,8 +193,7 @@ class ClientPortsTest {
   }
 
   private static String run(String... command) {
-    Processes.Ended ended =
-        Processes.run(Duration.ofSeconds(60), Map.of(), new byte[0], List.of(command));
+    Processes.Ended ended = Processes.run(SOON, Map.of(), new byte[0], List.of(command));
     assertEquals(0, ended.exit(), ended::text);
     return ended.out().strip();
   }
@@ -174,9 +203,15 @@ class ClientPortsTest {
   void everyLaneOfANodeHasItsDoor() {
     try (TestCluster wide = TestCluster.start(1, 4, "--set", "lanes=2")) {
       int first = wide.clientPort("node1");
+      for (int lane : List.of(first, first + 1)) {
+        Await.until(
+            "each lane knows all leaders",
+            SOON,
+            () -> ask(lane, "CLUSTER", "INFO").text().startsWith("cluster_state:ok"));
+      }
       HostAndPort second = new HostAndPort("127.0.0.1", first + 1);
-      try (JedisCluster jedis = new JedisCluster(second, 10_000, 20);
-          Jedis router = new Jedis("127.0.0.1", wide.port(), 20_000)) {
+      try (JedisCluster jedis = new JedisCluster(second, TIMEOUT, 20);
+          Jedis router = new Jedis("127.0.0.1", wide.port(), TIMEOUT)) {
         assertEquals(
             Set.of("127.0.0.1:" + first, second.toString()), jedis.getClusterNodes().keySet());
         for (int i = 0; i < KEYS; i++) {
@@ -190,7 +225,7 @@ class ClientPortsTest {
   }
 
   private static long keys(int door) {
-    try (Jedis lane = new Jedis("127.0.0.1", door)) {
+    try (Jedis lane = new Jedis("127.0.0.1", door, TIMEOUT)) {
       return lane.dbSize();
     }
   }
@@ -215,7 +250,7 @@ class ClientPortsTest {
             return false;
           }
         });
-    try (Jedis router = new Jedis("127.0.0.1", cluster.port(), 20_000)) {
+    try (Jedis router = new Jedis("127.0.0.1", cluster.port(), TIMEOUT)) {
       for (String key : acknowledged) {
         assertEquals("v", router.get(key));
       }

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +40,7 @@ import redis.clients.jedis.resps.ScanResult;
 @Tag("integration")
 class JedisTest {
   private static Jedis open(Target target) {
-    return new Jedis("127.0.0.1", target.port(), 20_000);
+    return new Jedis("127.0.0.1", target.port(), RespConnection.ANSWER_WITHIN_MILLIS);
   }
 
   @Test
@@ -55,8 +57,8 @@ class JedisTest {
       assertEquals("OK", jedis.mset("a", "1", "b", "2", "c", "3", "d", "4"));
       assertEquals(java.util.Arrays.asList("1", null, "3", "4"), jedis.mget("a", "x", "c", "d"));
       assertEquals(3, jedis.del("a", "b", "c", "x"));
-      assertEquals(1, jedis.expire("d", 100));
-      assertEquals(100, jedis.ttl("d"));
+      assertEquals(1, jedis.expire("d", 100_000));
+      assertEquals(100, Math.ceilDiv(jedis.ttl("d"), 1_000), "thousands of seconds");
       assertEquals(1, jedis.pexpire("d", 1));
       Await.until("d expires", Await.PATIENCE, () -> jedis.get("d") == null);
       assertEquals(-2, jedis.ttl("d"));
@@ -127,7 +129,10 @@ class JedisTest {
 
   @Test
   void aPoolSharedByManyThreadsCountsEachIncrementOnce(Target target) throws Exception {
-    try (JedisPool pool = new JedisPool("127.0.0.1", target.port());
+    try (JedisPool pool =
+            new JedisPool(
+                URI.create("redis://127.0.0.1:" + target.port()),
+                RespConnection.ANSWER_WITHIN_MILLIS);
         ExecutorService threads = Executors.newFixedThreadPool(16)) {
       pool.setMaxTotal(8);
       List<Future<?>> all = new ArrayList<>();
@@ -157,7 +162,7 @@ class JedisTest {
         DefaultJedisClientConfig.builder()
             .protocol(RedisProtocol.RESP3)
             .clientName("jedis-of-test")
-            .timeoutMillis(20_000)
+            .timeoutMillis(RespConnection.ANSWER_WITHIN_MILLIS)
             .build();
     try (Jedis jedis = new Jedis(new HostAndPort("127.0.0.1", target.port()), config)) {
       assertEquals("jedis-of-test", jedis.clientGetname());

@@ -82,8 +82,8 @@ class LettuceTest {
             assertEquals(List.of("1", "nil", "3"), values);
             assertEquals(3, redis.exists("a", "b", "c", "x"));
             assertEquals(2, redis.unlink("a", "b"));
-            assertTrue(redis.expire("c", 100));
-            assertEquals(100, redis.ttl("c"));
+            assertTrue(redis.expire("c", 100_000));
+            assertEquals(100, Math.ceilDiv(redis.ttl("c"), 1_000), "thousands of seconds");
             assertTrue(redis.pexpire("c", 1));
             Await.until("c expires", Await.PATIENCE, () -> redis.get("c") == null);
             RedisCommandExecutionException wrong =

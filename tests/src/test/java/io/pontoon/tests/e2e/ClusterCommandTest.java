@@ -79,9 +79,14 @@ class ClusterCommandTest {
   private static void oneNodeMoreIsLikeTheOthers(Launcher launcher, Path dir) {
     String said = cluster(launcher, "add", "--dir", dir.toString(), "--zone", "far").out();
     assertTrue(said.startsWith("node4 has joined"), said);
-    String status = cluster(launcher, "status", "--dir", dir.toString()).out();
-    assertTrue(
-        status.lines().anyMatch(line -> line.matches("node4 .* ALIVE +far .*ACTIVE")), status);
+    Await.until(
+        "the router has heard of node4",
+        SOON,
+        () ->
+            cluster(launcher, "status", "--dir", dir.toString())
+                .out()
+                .lines()
+                .anyMatch(line -> line.matches("node4 .* ALIVE +far .*ACTIVE")));
     cluster(launcher, "kill", "node4", "--dir", dir.toString());
     Await.until("node4 is gone", SOON, () -> states(launcher, dir, "dead") == 1);
     cluster(launcher, "restart", "node4", "--dir", dir.toString());

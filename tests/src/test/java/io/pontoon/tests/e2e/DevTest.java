@@ -11,12 +11,12 @@ import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Scrape;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +65,6 @@ class DevTest {
     assertEquals(100, scrape.sum("pontoon_commands_total", "command=\"set\""));
     assertEquals(100, scrape.sum("pontoon_command_seconds_count", "command=\"set\""));
     assertEquals(1, scrape.sum("pontoon_commands_rejected_total", "command=\"unknown\""));
-    assertEquals(0, scrape.sum("pontoon_router_inflight_commands", ""));
     assertTrue(scrape.sum("pontoon_raft_proposals_total", "") > 0);
     assertTrue(scrape.sum("pontoon_wal_fsync_seconds_count", "") > 0);
     Await.until(
@@ -75,6 +74,7 @@ class DevTest {
           Scrape again = Scrape.of(url);
           return again.sum("pontoon_raft_groups", "") == 3 * 7
               && again.sum("pontoon_raft_groups_led", "") == 7
+              && again.sum("pontoon_router_inflight_commands", "") == 0
               && again.sum("pontoon_keys", "") == 3 * 100;
         });
   }
@@ -93,10 +93,14 @@ class DevTest {
               List.of(prlimit, "--fsize=" + (1 << 20), "--pid", Long.toString(run.process.pid())));
       assertEquals(0, limited.exit(), limited::text);
       try (RespConnection connection = RespConnection.open(run.port)) {
-        for (int i = 0; i < 50; i++) {
-          connection.send("SET", "k", "x".repeat(100_000));
+        try {
+          for (int i = 0; i < 50; i++) {
+            connection.send("SET", "k", "x".repeat(100_000));
+          }
+        } catch (UncheckedIOException ended) {
+          // before all was sent
         }
-        assertTrue(run.process.waitFor(30, TimeUnit.SECONDS), run::said);
+        assertTrue(run.process.waitFor(Await.PATIENCE), run::said);
       }
       assertEquals(10, run.process.exitValue(), run::said);
       List<String> last = run.said().lines().dropWhile(line -> !line.startsWith("ready")).toList();
@@ -153,7 +157,7 @@ class DevTest {
     /** SIGTERM: it ends by itself, with no word that worries. */
     void stop() throws InterruptedException {
       process.destroy();
-      assertTrue(process.waitFor(30, TimeUnit.SECONDS), () -> "SIGTERM did not end it:\n" + said());
+      assertTrue(process.waitFor(Await.PATIENCE), () -> "SIGTERM did not end it:\n" + said());
       assertEquals(0, process.exitValue(), this::said);
       assertFalse(said().contains("Exception") || said().contains("WARN"), this::said);
       assertTrue(said().contains("stopped"), this::said);

@@ -213,11 +213,12 @@ class ElasticTest {
   }
 
   private static void allReplicasAreAlike(TestCluster cluster, int shards) {
-    said(cluster, "DEBUG", "CHECKSUM");
+
     Await.until(
         () -> "checksums of all replicas: " + raft(cluster),
         SETTLED,
         () -> {
+          said(cluster, "DEBUG", "CHECKSUM"); // again: it is lost when a leader changes
           Map<String, Map<String, String>> raft = raft(cluster);
           raft.keySet().removeIf(name -> name.indexOf('_') > 0);
           raft.values().forEach(group -> assertTrue(!group.get("checksums").equals("differ")));

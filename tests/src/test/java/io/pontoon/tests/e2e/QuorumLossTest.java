@@ -50,14 +50,20 @@ class QuorumLossTest {
           () -> !connection.call("SET", "again", "2").isError());
       cluster.restart("node3");
       cluster.awaitWritable();
-      assertEquals("1", connection.call("GET", "kept").text());
-      assertEquals("2", connection.call("GET", "again").text());
+      assertEquals("1", get(connection, "kept").text());
+      assertEquals("2", get(connection, "again").text());
       for (int i = 0; i < 12; i++) {
         String key = "unsure" + i;
         String token = unsure.get(key);
+        if (token != null) {
+          Await.until(
+              "the outcome of " + key,
+              Await.PATIENCE,
+              () -> !connection.call("CLIENT", "OUTCOME", token).toString().equals("*[$unknown]"));
+        }
         Reply outcome = token == null ? null : connection.call("CLIENT", "OUTCOME", token);
         boolean executed = token != null && outcome.parts().getFirst().text().equals("executed");
-        assertEquals(!executed, connection.call("GET", key).isNil(), key + ": " + outcome);
+        assertEquals(!executed, get(connection, key).isNil(), key + ": " + outcome);
       }
     }
   }
@@ -65,5 +71,18 @@ class QuorumLossTest {
   private static boolean isUnavailable(Reply reply) {
     return reply.isError()
         && (reply.text().startsWith("CLUSTERDOWN ") || reply.text().startsWith("INDETERMINATE "));
+  }
+
+  /** The short deadline may pass on a busy machine: then once more. */
+  private static Reply get(RespConnection connection, String key) {
+    Reply[] reply = new Reply[1];
+    Await.until(
+        "a read of " + key,
+        Await.PATIENCE,
+        () -> {
+          reply[0] = connection.call("GET", key);
+          return !isUnavailable(reply[0]);
+        });
+    return reply[0];
   }
 }

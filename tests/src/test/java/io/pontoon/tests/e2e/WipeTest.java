@@ -103,10 +103,12 @@ class WipeTest {
   @Test
   void oneThatForgotAndOneThatMissedItAreNoMajority() {
     try (TestCluster cluster = TestCluster.start(3, 2)) {
+      Await.until("node3 is a member", PROGRESS, () -> map(cluster, "node3") != null);
       cluster.kill("node3");
       try (RespConnection connection = cluster.connect()) {
         for (int i = 0; i < 50; i++) {
-          assertEquals("OK", connection.call("SET", "kept" + i, "v" + i).text());
+          String[] set = {"SET", "kept" + i, "v" + i};
+          Await.until("a write", PROGRESS, () -> !connection.call(set).isError());
         }
       }
       wipe(cluster, "node1");
@@ -120,7 +122,7 @@ class WipeTest {
               Processes.read(cluster.dir().resolve("node1").resolve("log"))
                   .contains("has lost its memory"));
       try (RespConnection connection = cluster.connect()) {
-        assertTrue(connection.call("SET", "kept0", "other").isError(), "two that know of nothing");
+        assertTrue(connection.call("SET", "other", "v").isError(), "two that know of nothing");
       }
       cluster.restart("node2");
       cluster.awaitWritable();

@@ -17,7 +17,7 @@ final class PortRange {
       new LinkedBlockingQueue<>(
           IntStream.range(0, RANGES).mapToObj(i -> FIRST + i * PORTS).toList());
 
-  /** For clusters that a test creates in its own JVM, one at a time. */
+  /** For clusters that a test creates in its own JVM. */
   static final String OF_THIS_JVM = "30000-31999";
 
   private final int first;

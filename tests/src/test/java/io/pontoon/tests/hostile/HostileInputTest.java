@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.Reply;
 import io.pontoon.tests.harness.RespConnection;
@@ -56,6 +57,12 @@ class HostileInputTest {
   void aFreshClientIsServedAndMemoryIsBounded() {
     assertServes();
     assertBounded();
+    try (RespConnection connection = target.connect()) {
+      Await.until(
+          "those who have left write nothing into the next test",
+          Await.PATIENCE,
+          () -> connection.call("INFO", "clients").text().contains("connected_clients:1\r\n"));
+    }
   }
 
   private void assertBounded() {
@@ -88,7 +95,7 @@ class HostileInputTest {
 
   /** Sends it on a fresh connection; answers all that came back until the other side closed. */
   private String sayToTheEnd(byte[] said) {
-    try (RespConnection connection = target.connect().within(20_000)) {
+    try (RespConnection connection = target.connect()) {
       try {
         connection.send(said);
       } catch (UncheckedIOException e) {

@@ -501,8 +501,10 @@ class ConformanceTest {
       EXPIREAT a 4102444800 GT LT
       EXPIREAT a 4102444800 NX GT
       EXPIREAT none 4102444800
+      MULTI
       EXPIRE a 1000
       TTL a
+      EXEC
       EXPIRE a 9223372036854775807
       EXPIRE a -9223372036854775808
       PEXPIRE a 9223372036854775807
@@ -621,8 +623,10 @@ class ConformanceTest {
       GETDEL g
       GETDEL g
       SETEX g 0 x
+      MULTI
       SETEX g 100 x
       TTL g
+      EXEC
       PSETEX g 0 x
       SETEX g abc x
       # hashes

@@ -1,6 +1,5 @@
 package io.pontoon.tests.verify;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.LocalProcess;
@@ -58,8 +57,8 @@ class PartitionTest {
       LocalProcess node = world.process("node1");
       LocalProcess router = world.process("router1");
       InetSocketAddress other = world.process("node2").address();
-      assertTrue(connected(node, other), "node1 reaches node2");
-      assertTrue(connected(router, other), "the router reaches node2");
+      Await.until("node1 reaches node2", SOON, () -> connected(node, other));
+      Await.until("the router reaches node2", SOON, () -> connected(router, other));
       world.begin(
           new Fault.Partition(
               "to node2, one way",

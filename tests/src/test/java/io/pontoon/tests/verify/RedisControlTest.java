@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -50,15 +51,31 @@ class RedisControlTest {
       Clients clients = new Clients(() -> List.of(address.get()), Plan.ANSWER_MILLIS, writer, keys);
       clients.start(CLIENTS, RATE, new SplittableRandom(4));
       try {
-        Await.elapse(Duration.ofMillis(800));
+        awaitCommands(1_500);
         whatHappens.run();
-        Await.elapse(Duration.ofMillis(800));
+        awaitCommands(1_500);
       } finally {
         clients.stop();
       }
       assertTrue(clients.readAll(30) == 0, "every key is read at the end");
     }
     return Judge.judge(history);
+  }
+
+  /** Until the server of the moment has carried out so many more commands of the clients. */
+  private void awaitCommands(int more) {
+    try (RespConnection connection = RespConnection.open(address.get().getPort())) {
+      connection.call("CONFIG", "RESETSTAT");
+      AtomicLong own = new AtomicLong();
+      Await.until(
+          more + " commands",
+          SOON,
+          () -> {
+            String stats = connection.call("INFO", "stats").text();
+            String all = stats.replaceAll("(?s).*total_commands_processed:([0-9]+).*", "$1");
+            return Long.parseLong(all) - own.incrementAndGet() >= more;
+          });
+    }
   }
 
   private static InetSocketAddress at(RedisServer server) {

@@ -141,7 +141,7 @@ class VerifyCommandTest {
             List.of(
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-Dpontoon.home=" + System.getProperty("pontoon.home"),
-                "-Dpontoon.ports=" + System.getProperty("pontoon.ports"),
+                "-Dpontoon.ports=32000-32499", // no other test has these
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.pontoon.ops.Pontoon"));

@@ -37,6 +37,10 @@ public final class CompoundCommand {
   private final CommandSpec evaluate;
   private final CommandSpec assign;
   private final CommandSpec notify;
+  private final CommandSpec fetchSmall;
+  private final CommandSpec readPiece;
+  private final CommandSpec stage;
+  private final CommandSpec withStaged;
   private final CommandSpec await;
   private final CommandSpec snapshotRead;
   private final CommandSpec trial;
@@ -64,6 +68,10 @@ public final class CompoundCommand {
     this.evaluate = table.internal("evaluate");
     this.assign = table.internal("assign");
     this.notify = table.internal("notify");
+    this.fetchSmall = table.internal("fetch_small");
+    this.readPiece = table.internal("read_piece");
+    this.stage = table.internal("stage");
+    this.withStaged = table.internal("with_staged");
     this.await = table.internal("await");
     this.snapshotRead = table.internal("snapshot_read");
     this.trial = table.internal("trial");
@@ -168,7 +176,12 @@ public final class CompoundCommand {
 
   /** Whether the row is one by which values travel between groups, within parts. */
   private boolean carriesValues(CommandSpec spec) {
-    return spec == fetch || spec == assign || spec == notify;
+    return spec == fetch
+        || spec == assign
+        || spec == notify
+        || spec == fetchSmall
+        || spec == readPiece
+        || spec == withStaged;
   }
 
   private boolean isId(CommandSpec spec, int length) {
@@ -277,6 +290,7 @@ public final class CompoundCommand {
         || spec == compute
         || spec == await
         || carriesValues(spec)
+        || spec == stage
         || spec == evaluate
         || spec == remember
         || spec == openSession) {

@@ -52,6 +52,7 @@ public final class Commands {
     MessageCommands.bind(binder, table);
     GatherCommands.bind(binder, table, this);
     ValueCommands.bind(binder, table, this);
+    StagingCommands.bind(binder, table, this);
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);
     prepared =
         PreparedTransactions.bind(

@@ -72,7 +72,11 @@ final class NameCommands {
       x.reply.integer(0);
       return;
     }
-    x.keyspace.copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
+    if (StagingCommands.isStandIn(x.args, 0)) {
+      x.keyspace.rename(entry, to, 0, to.length, x.seed); // it is a copy already
+    } else {
+      x.keyspace.copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
+    }
     x.changed(to);
     x.reply.integer(1);
   }

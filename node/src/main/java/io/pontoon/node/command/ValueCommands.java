@@ -25,9 +25,8 @@ import java.util.zip.CRC32C;
  * that, and give each key what it holds then.
  */
 final class ValueCommands {
-  private static final String TIMES =
-      "ERR a large hash with fields that expire cannot go to another shard group; give the keys one"
-          + " hash tag, as in {tag}key";
+  /** Of {@code fetch_small}: what is larger is better staged, see {@link StagingCommands}. */
+  private static final int SMALL_BYTES = 256 << 10;
 
   /** A checksum stands before the value, and when the key is due. */
   private static final int HEAD = Integer.BYTES + Long.BYTES;
@@ -43,15 +42,16 @@ final class ValueCommands {
   }
 
   static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
-    binder.bind(table.internal("fetch"), ValueCommands::fetch);
+    binder.bind(table.internal("fetch"), x -> fetch(x, GatheredCommand.BYTES_MAX));
+    binder.bind(table.internal("fetch_small"), x -> fetch(x, SMALL_BYTES));
     binder.bind(table.internal("evaluate"), new ValueCommands(table, commands)::evaluate);
     binder.bind(table.internal("assign"), ValueCommands::assign);
   }
 
-  private static void fetch(Execution x) {
+  private static void fetch(Execution x, int most) {
     x.reply.array(x.args.count());
     ByteWriter value = new ByteWriter(256);
-    int left = GatheredCommand.BYTES_MAX;
+    int left = most;
     for (int i = 0; i < x.args.count(); i++) {
       value.clear();
       if (!write(x, x.use(i), left, value)) {
@@ -73,7 +73,7 @@ final class ValueCommands {
     int at = to.extend(HEAD);
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.dueAt(entry));
     if (x.keyspace.hasTimesOfTheirOwn(entry)) {
-      x.fail(TIMES);
+      x.fail(GatheredCommand.FIELDS_EXPIRE);
       return false;
     }
     if (!x.keyspace.writeWhole(entry, most, to)) {
@@ -84,7 +84,8 @@ final class ValueCommands {
     return true;
   }
 
-  private static int checksum(byte[] value, int offset, int length) {
+  /** Of what follows the four bytes in which it is to stand. */
+  static int checksum(byte[] value, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(value, offset + Integer.BYTES, length - Integer.BYTES);
     return (int) crc.getValue();

@@ -163,6 +163,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.events = new EventBuffer(mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.sweep = new ExpirySweep(keyspace, slot -> slots.table().holds(slot));
+    keyspace.sparePages(transactions::hasStaged);
     this.evictor = new Evictor(keyspace, slot -> slots.table().holds(slot));
     freshReply();
   }

@@ -154,8 +154,15 @@ final class FieldExpiry {
     long id = pages.freeId(slot, chance);
     long root = pages.find(fromSlot, from, 0);
     pages.copy(fromSlot, from, slot, id, pageBound(root));
-    NativeMemory.putLong(keyspace.valueAddress(pages.find(slot, id, 0)) + Pages.ID, id);
-    NativeMemory.putLong(keyspace.valueAddress(copied) + TIMES, id);
+    takeTimes(copied, id);
+  }
+
+  /** Gives a large hash whose entry was made just now the times that lie under this id. */
+  void takeTimes(long hash, long id) {
+    EntryWriter writer = keyspace.writer();
+    long root = writer.writable(writer.pages().find(writer.slotOf(hash), id, 0));
+    NativeMemory.putLong(keyspace.valueAddress(root) + Pages.ID, id);
+    NativeMemory.putLong(keyspace.valueAddress(hash) + TIMES, id);
   }
 
   /**

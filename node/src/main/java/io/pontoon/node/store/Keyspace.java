@@ -6,6 +6,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 
 /**
  * The keys of one group. Entries are named by handles ({@code long}), so that a look-up allocates
@@ -73,6 +74,7 @@ public final class Keyspace implements AutoCloseable {
   private EntryWriter writer;
   private EntryListener listener;
   private UndoJournal journal;
+  private LongPredicate spared = id -> false;
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
   private final Sets sets = new Sets(this);
@@ -370,12 +372,20 @@ public final class Keyspace implements AutoCloseable {
    * @param slots whose pages may be freed
    */
   public void freePages(int most, IntPredicate slots) {
-    writer.pages().free(most, slots);
+    writer.pages().free(most, slots, spared);
   }
 
   /** Whether {@link #freePages} would find any. */
   public boolean hasPagesToFree(IntPredicate slots) {
-    return writer.pages().hasDetached(slots);
+    return writer.pages().hasDetached(slots, spared);
+  }
+
+  /**
+   * Pages with these ids are not freed yet, see {@link StagedValues}. Must follow from replicated
+   * state alone.
+   */
+  public void sparePages(LongPredicate ids) {
+    spared = ids;
   }
 
   /** From now on changes of entries are told, also those of pages; null: nobody listens. */

@@ -5,6 +5,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Slots;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 
 /**
  * The pages of large values: entries of their own, so that whatever takes a keyspace entry by entry
@@ -249,7 +250,16 @@ final class Pages {
     }
   }
 
-  private void detach(int slot, long id, int bound) {
+  /** Detached pages, of which none was freed yet, belong to a key from now on. */
+  void attach(int slot, long id) {
+    long mark = find(slot, id, DETACHED);
+    if (mark != Keyspace.ABSENT) {
+      writer.remove(mark);
+    }
+  }
+
+  /** Marks the pages below {@code bound} to be freed. */
+  void detach(int slot, long id, int bound) {
     name(slot, id, DETACHED);
     putInt(number, 0, bound);
     writer.put(ValueType.LAZY_FREE, part(slot), name, 0, NAME, number, 0, 4, Keyspace.NO_EXPIRY);
@@ -266,20 +276,15 @@ final class Pages {
   }
 
   /** Whether {@link #free} would find anything. */
-  boolean hasDetached(IntPredicate slots) {
-    for (Value value : detached) {
-      if (slots.test(value.slot)) {
-        return true;
-      }
-    }
-    return false;
+  boolean hasDetached(IntPredicate slots, LongPredicate spared) {
+    return next(slots, spared) != null;
   }
 
   /** Frees up to so many detached pages. The same on all replicas that hold the same. */
-  void free(int most, IntPredicate slots) {
+  void free(int most, IntPredicate slots, LongPredicate spared) {
     int left = most;
-    Value value = next(slots);
-    for (; value != null && left > 0; value = next(slots)) {
+    Value value = next(slots, spared);
+    for (; value != null && left > 0; value = next(slots, spared)) {
       long entry = find(value.slot, value.id, DETACHED);
       int pages = Integer.reverseBytes(NativeMemory.getInt(Cell.valueAt(arena.address(entry))));
       for (; pages > 0 && left > 0; left--) {
@@ -298,9 +303,9 @@ final class Pages {
     }
   }
 
-  private Value next(IntPredicate slots) {
+  private Value next(IntPredicate slots, LongPredicate spared) {
     for (Value value : detached) {
-      if (slots.test(value.slot)) {
+      if (slots.test(value.slot) && !spared.test(value.id)) {
         return value;
       }
     }

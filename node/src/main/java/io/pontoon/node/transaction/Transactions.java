@@ -26,6 +26,7 @@ public final class Transactions {
   private static final int PARTS_MAX = 10_000;
   private static final int BYTES_MAX = 64 << 20;
   private static final int OUTCOMES_MAX = 100_000;
+  private static final int STAGED_BITS = 16;
 
   /**
    * How long an abort is remembered: longer than any attempt takes that began before it. And for so
@@ -47,6 +48,11 @@ public final class Transactions {
 
   /** One attempt of a transaction: the router loop that leads it, and its number there. */
   public record Id(long loop, long number) implements Comparable<Id> {
+    /** The first of the 65,536 ids of pages under which values are staged for this attempt. */
+    public long firstStaged() {
+      return (loop + number) << STAGED_BITS;
+    }
+
     @Override
     public int compareTo(Id other) {
       int byLoop = Long.compare(loop, other.loop);
@@ -202,6 +208,16 @@ public final class Transactions {
   /** Null when no part of this transaction holds keys here. */
   public Part part(Id id) {
     return parts.get(id);
+  }
+
+  /** Whether pages of this id are staged for a part that has not ended. */
+  public boolean hasStaged(long pages) {
+    for (Id id : parts.keySet()) {
+      if ((id.firstStaged() ^ pages) >>> STAGED_BITS == 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The router of this part asks the groups to find out how it ends. */

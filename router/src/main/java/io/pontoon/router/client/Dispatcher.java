@@ -382,11 +382,12 @@ final class Dispatcher {
     } else if (snapshotReads.takes(spec, session, clusterClient.table())) {
       snapshotReads.run(client, session, spec, args.copy(), pendingReply);
     } else if (snapshotReads.takesGathered(spec, session, clusterClient.table())) {
+      Args own = args.copy();
       fanOut.gather(
           spec,
-          args.copy(),
+          own,
           session,
-          pendingReply,
+          snapshotReads.orStaged(session, spec, own, pendingReply),
           (keys, values) -> snapshotReads.gather(client, session, keys, pendingReply, values));
     } else if (fanOut.splits(spec, clusterClient.table())) {
       fanOut.split(spec, args, session, pendingReply);

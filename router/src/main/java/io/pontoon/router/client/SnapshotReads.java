@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Combine;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
@@ -72,6 +73,28 @@ final class SnapshotReads {
     PendingReply part = new PendingReply();
     part.partOf(client, pendingReply, values);
     run(client, session, gather, keys.copy(), part);
+  }
+
+  /**
+   * Passes on the reply to a read; one whose values are too large to be gathered becomes a
+   * transaction, which stages them.
+   */
+  ReplySink orStaged(ClientSession session, CommandSpec spec, Args command, ReplySink sink) {
+    return new ReplySink() {
+      @Override
+      public void onReply(byte[] from, int offset, int length) {
+        sink.onReply(from, offset, length);
+      }
+
+      @Override
+      public void onError(String text) {
+        if (text.equals(GatheredCommand.TOO_LARGE)) {
+          dispatcher.lock(session, spec, command, sink);
+        } else {
+          sink.onError(text);
+        }
+      }
+    };
   }
 
   /** {@code command} is kept. */

@@ -120,6 +120,10 @@ public final class FanOut {
         new ReplySink() {
           @Override
           public void onReply(byte[] from, int offset, int length) {
+            if (from[offset] == '-') {
+              onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+              return;
+            }
             Args all = withValues(spec, args, from, offset, length);
             if (all == null) {
               sink.onError(GatheredCommand.TOO_LARGE);

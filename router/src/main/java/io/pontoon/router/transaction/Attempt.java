@@ -29,6 +29,7 @@ import java.util.List;
  */
 final class Attempt implements Endings.Listener {
   private static final long PAUSE_NANOS = 2_000_000;
+  private static final int REPEATS_MAX = 20;
 
   private final TransactionContext context;
   private final Endings endings;
@@ -71,6 +72,12 @@ final class Attempt implements Endings.Listener {
   /** Whether that part alone is still to be granted. */
   private boolean finishes;
 
+  /** Null when no values are staged. */
+  private final StagingPlan staging;
+
+  /** How often a group was asked again since the last piece. */
+  private int repeats;
+
   Attempt(
       TransactionContext context, Endings endings, JointTransaction of, TransactionParts parts) {
     this.context = context;
@@ -78,6 +85,7 @@ final class Attempt implements Endings.Listener {
     this.number = endings.open();
     this.of = of;
     this.parts = parts;
+    this.staging = of.first().staging;
     left.addAll(parts.parts());
     for (Part part : left) {
       GroupLink link = context.link(part.group);
@@ -164,6 +172,8 @@ final class Attempt implements Endings.Listener {
       } else if (granted == askedFirst) {
         askAll();
       }
+    } else if (holds && staging != null) {
+      stage();
     } else if (holds) {
       evaluate();
     } else if (!remembers) {
@@ -252,6 +262,33 @@ final class Attempt implements Endings.Listener {
     }
   }
 
+  /** All groups hold the keys, and have told their sizes or a piece of a value. */
+  private void stage() {
+    if (!staging.hasBegun()) {
+      staging.begin(endings.name(number).bytes(0));
+      askPiece();
+      return;
+    }
+    StagingPlan.Piece piece = staging.takePiece();
+    GroupLink link = context.link(piece.to().group);
+    if (link == null
+        || !context.send(link, context.stage, false, piece.args(), new Staged(this, piece.to()))) {
+      failed("BUSY group " + piece.to().group + " has too much to do; not executed");
+    }
+  }
+
+  /** All groups are asked each time, so that none takes the transaction for abandoned. */
+  private void askPiece() {
+    of.first().staged();
+    repeats = 0;
+    if (staging.askPiece()) {
+      granted = 0;
+      parts.parts().forEach(this::ask);
+    } else {
+      decided(null);
+    }
+  }
+
   private void evaluated(byte[] result) {
     if (ReplyScan.number(result, 0) == 1) {
       needs(TransactionParts.strings(result, ReplyScan.afterLine(result, 0)));
@@ -321,6 +358,11 @@ final class Attempt implements Endings.Listener {
   }
 
   private void refused(Part part, Refusal why) {
+    if (why == Refusal.MOVED && staging != null && staging.hasBegun() && repeats++ < REPEATS_MAX) {
+      // Held keys do not move: it was turned away behind a command for another slot.
+      context.loop.later(PAUSE_NANOS, () -> ask(part));
+      return;
+    }
     giveUp(part);
     String late = "group " + part.group + " for longer than the deadline; not executed";
     switch (why) {
@@ -375,6 +417,38 @@ final class Attempt implements Endings.Listener {
       if (!attempt.over) {
         attempt.failed(text);
       }
+    }
+  }
+
+  /**
+   * What a group answers to a piece. Nothing is granted yet, so whatever went wrong, nothing is
+   * done.
+   */
+  private record Staged(Attempt attempt, Part part) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (from[offset] == '+') {
+        attempt.askPiece();
+      } else if (from[offset] == '-') {
+        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      } else {
+        attempt.refused(part, Refusal.ENDED);
+      }
+    }
+
+    @Override
+    public void onError(String text) {
+      attempt.failed(
+          text.startsWith("INDETERMINATE")
+              ? "CLUSTERDOWN The cluster is down: group "
+                  + part.group
+                  + " does not answer; not executed"
+              : text);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
     }
   }
 

@@ -4,6 +4,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
@@ -30,6 +31,9 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
    */
   private static final int LARGER_MAX = 4;
 
+  /** For so many attempts the time in which pieces of values travel does not count. */
+  private static final int STAGINGS_MAX = 4;
+
   private final TransactionContext context;
   final Submitter session;
   final CommandSpec spec;
@@ -38,7 +42,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
   /** Null when the write has no number. */
   final NumberedWrite numbered;
 
-  final long deadline;
+  long deadline;
   final ReplySink sink;
   private Map<ByteBuffer, Boolean> keys;
 
@@ -50,6 +54,15 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
 
   /** How often more of them have. */
   private int larger;
+
+  /** Whether its values could be staged, and whether they have turned out to need that. */
+  private boolean mayStage;
+
+  private boolean mustStage;
+  private int stagings;
+
+  /** Of the attempt under way; null when it stages nothing. */
+  StagingPlan staging;
 
   ClientTransaction(
       TransactionContext context,
@@ -117,11 +130,39 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
       context.plan.ask(spec, command, parts);
       return;
     }
+    StagingPlan possible = StagingPlan.of(context, spec, command, parts);
+    mayStage = possible != null;
+    if (mayStage && mustStage) {
+      staging = possible;
+      stagings++;
+      staging.askSizes();
+      return;
+    }
     if (larger > LARGER_MAX) {
       parts.needAllKeys();
     }
     unnamed.forEach(parts::needs);
-    parts.fetch(context.fetch);
+    parts.fetch(mayStage && spec.isWrite() ? context.fetchSmall : context.fetch);
+  }
+
+  /** Whether the next attempt will get round this error, by staging the values. */
+  boolean stagesAfter(String error) {
+    boolean large =
+        error.equals(GatheredCommand.TOO_LARGE)
+            || error.equals(GatheredCommand.FIELDS_EXPIRE)
+            || error.equals(JointTransaction.TOO_LARGE);
+    if (!large || !mayStage || mustStage) {
+      return false;
+    }
+    mustStage = true;
+    return true;
+  }
+
+  /** A piece has arrived: the deadline is for what stands still. */
+  void staged() {
+    if (stagings <= STAGINGS_MAX) {
+      deadline = context.loop.now() + context.loop.clusterClient().deadline();
+    }
   }
 
   /** The command needs these keys, too. */

@@ -67,6 +67,7 @@ final class JointTransaction {
       split();
       return;
     }
+    first().staging = null;
     if (parts.carriesData()) {
       first().plan(parts);
     }
@@ -105,7 +106,9 @@ final class JointTransaction {
   }
 
   void failed(String error) {
-    if (members.size() == 1) {
+    if (first().stagesAfter(error)) {
+      context.loop.later(0, this::begin);
+    } else if (members.size() == 1) {
       first().failed(error);
       end();
     } else {

@@ -19,6 +19,11 @@ final class TransactionContext {
   final CompoundCommand compound;
   final ElementPlan plan;
   final CommandSpec fetch;
+  final CommandSpec fetchSmall;
+  final CommandSpec memoryUsage;
+  final CommandSpec readPiece;
+  final CommandSpec stage;
+  final CommandSpec withStaged;
   final CommandSpec evaluate;
   final CommandSpec assign;
   final CommandSpec notify;
@@ -36,6 +41,11 @@ final class TransactionContext {
     this.compound = new CompoundCommand(table);
     this.plan = new ElementPlan(table);
     this.fetch = table.internal("fetch");
+    this.fetchSmall = table.internal("fetch_small");
+    this.memoryUsage = table.find("memory|usage");
+    this.readPiece = table.internal("read_piece");
+    this.stage = table.internal("stage");
+    this.withStaged = table.internal("with_staged");
     this.evaluate = table.internal("evaluate");
     this.assign = table.internal("assign");
     this.notify = table.internal("notify");

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -524,6 +525,24 @@ public final class TransactionParts {
   void only(CommandSpec spec, Args args, Part part) {
     add(spec, args, part);
     commands.add(new Shared(spec, List.of(part), null, List.of()));
+  }
+
+  /** Several parts carry out a command each; the reply of the first is that to the whole. */
+  void addShares(CommandSpec spec, SequencedMap<Part, Args> shares) {
+    shares.forEach((part, args) -> add(spec, args, part));
+    commands.add(new Shared(spec, List.copyOf(shares.keySet()), null, List.of()));
+  }
+
+  /** Adds a command of a transaction that carries no data to the parts of its keys. */
+  void addByKeys(CommandSpec spec, Args args) {
+    add(spec, 0, args, false);
+  }
+
+  /** Whether this command of a transaction needs in one group what another one holds. */
+  boolean wouldCarryData(CommandSpec spec, Args args) {
+    TransactionParts alone = none(table, groups);
+    alone.addByKeys(spec, args);
+    return alone.carriesData;
   }
 
   /** Whether there is anything to be done. */

@@ -1,0 +1,272 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.ForeignKeys;
+import io.pontoon.common.command.GatheredCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.transaction.TransactionParts.Part;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * One attempt of commands whose values are too large to be fetched whole: RENAME, COPY, those that
+ * store a result, those that compute one, and transactions with these. While the groups hold the
+ * keys, each source goes piece by piece to the group that is to carry out its command. The router
+ * has one piece at a time.
+ */
+final class StagingPlan {
+  /** A piece for a group: the arguments of the row {@code stage}. */
+  record Piece(Part to, Args args) {}
+
+  /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
+  private record Step(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
+    boolean renames() {
+      return spec.name().equals("rename") || spec.name().equals("renamenx");
+    }
+
+    List<Key> written() {
+      return keys.stream().filter(Key::isWritten).toList();
+    }
+  }
+
+  /** {@code index}: among the arguments of its command. */
+  private record Key(int index, ByteBuffer name, Part part, boolean isWritten) {}
+
+  /** A value that goes into the slot of another key. */
+  private record Transfer(int number, Key source, Key anchor) {}
+
+  private final TransactionContext context;
+  private final TransactionParts parts;
+  private final List<Step> steps = new ArrayList<>();
+
+  /** About how many bytes each key holds; 0 when it is not there. */
+  private final Map<ByteBuffer, Long> sizes = new LinkedHashMap<>();
+
+  private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
+
+  /** Each adds a command to the parts, when all values are staged. */
+  private final List<Runnable> commands = new ArrayList<>();
+
+  /** Of the attempt, as groups know it; null until the sizes are known. */
+  private byte[] id;
+
+  /** Where the next piece of the first transfer begins. */
+  private byte[] position = {};
+
+  private StagingPlan(TransactionContext context, TransactionParts parts) {
+    this.context = context;
+    this.parts = parts;
+  }
+
+  /** Null when the command, or one of the transaction, cannot be carried out in this way. */
+  static StagingPlan of(
+      TransactionContext context, CommandSpec spec, Args args, TransactionParts parts) {
+    if (context.routes().map().version() < context.stage.clusterVersion() || parts.needsAllKeys()) {
+      return null;
+    }
+    StagingPlan plan = new StagingPlan(context, parts);
+    if (context.compound.isTransaction(spec)) {
+      for (int i = context.compound.firstCommand(args); i < args.count(); i++) {
+        Args held = new Args();
+        CommandCodec.readArgs(args.array(), args.offset(i), args.offset(i) + args.length(i), held);
+        plan.add(context.compound.command(args, i), held);
+      }
+    } else {
+      plan.add(spec, args);
+    }
+    return plan.isPossible() ? plan : null;
+  }
+
+  private void add(CommandSpec spec, Args args) {
+    List<Key> keys = new ArrayList<>();
+    KeyCursor cursor = new KeyCursor();
+    for (cursor.reset(spec, args); cursor.next(); ) {
+      byte[] name = args.bytes(cursor.index());
+      keys.add(
+          new Key(
+              cursor.index(),
+              ByteBuffer.wrap(name),
+              parts.partOf(name),
+              spec.isWrite() && cursor.spec().isWritten()));
+    }
+    steps.add(new Step(spec, args, keys, parts.wouldCarryData(spec, args)));
+  }
+
+  /**
+   * Values travel as they are before the transaction: so none may that an earlier command of it
+   * changes.
+   */
+  private boolean isPossible() {
+    Set<ByteBuffer> changed = new HashSet<>();
+    int values = 0;
+    for (Step step : steps) {
+      if (step.spec.name().equals("move")) {
+        return false; // it changes a key that it does not name
+      }
+      if (step.carriesData) {
+        List<Key> written = step.written();
+        if (written.size() > 1 && !step.renames() || hasPatterns(step)) {
+          return false;
+        }
+        Part home =
+            written.isEmpty() || step.spec.name().equals("renamenx")
+                ? null
+                : written.getLast().part;
+        if (step.keys.stream().anyMatch(key -> key.part != home && changed.contains(key.name))) {
+          return false;
+        }
+        values += step.keys.size();
+      }
+      step.written().forEach(key -> changed.add(key.name));
+    }
+    return values <= ForeignKeys.VALUES_MAX;
+  }
+
+  /** Whether it is a SORT that may read keys which it does not name. */
+  private static boolean hasPatterns(Step step) {
+    return step.spec.name().startsWith("sort")
+        && IntStream.range(1, step.args.count()).anyMatch(i -> step.args.text(i).contains("*"));
+  }
+
+  /** Has the groups hold all keys, and tell their sizes. */
+  void askSizes() {
+    parts.clearCommands();
+    for (Step step : steps) {
+      for (Key key : step.keys) {
+        if (sizes.put(key.name, 0L) == null) {
+          parts.add(
+              context.memoryUsage,
+              args("USAGE".getBytes(StandardCharsets.US_ASCII), key.name.array()),
+              key.part);
+        }
+      }
+    }
+  }
+
+  /** Whether all groups have answered {@link #askSizes}. */
+  boolean hasBegun() {
+    return id != null;
+  }
+
+  /** Reads the sizes, and decides what goes where. */
+  void begin(byte[] attempt) {
+    id = attempt;
+    parts.beginReplies();
+    sizes.replaceAll(
+        (name, unknown) -> {
+          byte[] size = parts.partOf(name.array()).next();
+          return size[0] == ':' ? ReplyScan.number(size, 0) : 0;
+        });
+    steps.forEach(this::plan);
+  }
+
+  private void plan(Step step) {
+    if (!step.carriesData) {
+      commands.add(() -> parts.addByKeys(step.spec, step.args));
+      return;
+    }
+    Key first = step.keys.getFirst();
+    Key anchor =
+        step.written().isEmpty()
+            ? Collections.max(step.keys, Comparator.comparing(key -> sizes.get(key.name)))
+            : step.written().getLast();
+    SequencedMap<Part, Args> shares = new LinkedHashMap<>();
+    if (step.spec.name().equals("renamenx") && sizes.get(anchor.name) > 0) {
+      shares.put(first.part, withStaged(step, first, key -> ForeignKeys.PRESENT));
+    } else {
+      Map<ByteBuffer, Integer> values = new HashMap<>();
+      shares.put(
+          anchor.part,
+          withStaged(
+              step,
+              anchor,
+              key -> values.computeIfAbsent(key.name, name -> transfer(key, anchor))));
+      if (step.renames()) {
+        shares.put(first.part, withStaged(step, first, key -> ForeignKeys.WRITTEN));
+      }
+    }
+    commands.add(() -> parts.addShares(context.withStaged, shares));
+  }
+
+  /** Returns what stands for the source, see {@link ForeignKeys}. */
+  private int transfer(Key source, Key anchor) {
+    if (sizes.get(source.name) == 0) {
+      return ForeignKeys.ABSENT;
+    }
+    transfers.add(new Transfer(transfers.size(), source, anchor));
+    return transfers.getLast().number;
+  }
+
+  /** The command for the group of {@code anchor}. */
+  private Args withStaged(Step step, Key anchor, ToIntFunction<Key> standIn) {
+    ByteBuffer foreign = ByteBuffer.allocate(Integer.BYTES * step.args.count());
+    while (foreign.hasRemaining()) {
+      foreign.putInt(ForeignKeys.OWN);
+    }
+    for (Key key : step.keys) {
+      if (key.part != anchor.part) {
+        foreign.putInt(Integer.BYTES * key.index, standIn.applyAsInt(key));
+      }
+    }
+    return args(
+        id,
+        anchor.name.array(),
+        foreign.array(),
+        GatheredCommand.begin(step.spec, step.args, 0).array());
+  }
+
+  /**
+   * Has a part ask for the next piece. When there is none, returns false, and the parts have the
+   * client's commands.
+   */
+  boolean askPiece() {
+    parts.clearCommands();
+    if (transfers.isEmpty()) {
+      commands.forEach(Runnable::run);
+      return false;
+    }
+    Key source = transfers.getFirst().source;
+    parts.add(context.readPiece, args(source.name.array(), position), source.part);
+    return true;
+  }
+
+  /** The piece that was asked for. */
+  Piece takePiece() {
+    Transfer transfer = transfers.getFirst();
+    byte[] replies = transfer.source.part.replies;
+    List<ByteBuffer> reply = TransactionParts.strings(replies, ReplyScan.afterLine(replies, 0));
+    position = bytes(reply.getFirst());
+    if (position.length == 0) {
+      transfers.removeFirst();
+    }
+    byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(transfer.number).array();
+    return new Piece(
+        transfer.anchor.part,
+        args(id, transfer.anchor.name.array(), number, bytes(reply.getLast())));
+  }
+
+  private static byte[] bytes(ByteBuffer slice) {
+    return Arrays.copyOfRange(slice.array(), slice.position(), slice.limit());
+  }
+
+  private static Args args(byte[]... words) {
+    return ElementPlan.args(List.of(words));
+  }
+}

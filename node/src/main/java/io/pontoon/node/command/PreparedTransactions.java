@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.PartHeader;
@@ -27,6 +28,8 @@ final class PreparedTransactions {
   private final TransactionCommands transactions;
   private final LockedKeys keys;
   private final PlannedCommands planned;
+  private final CommandSpec set;
+  private final CommandSpec mset;
 
   private PreparedTransactions(
       CommandTable table, TransactionCommands transactions, PlannedCommands planned) {
@@ -34,6 +37,8 @@ final class PreparedTransactions {
     this.transactions = transactions;
     this.planned = planned;
     this.keys = new LockedKeys(table);
+    this.set = table.find("set");
+    this.mset = table.find("mset");
   }
 
   static PreparedTransactions bind(
@@ -147,6 +152,14 @@ final class PreparedTransactions {
 
   /** Carries out the commands, and takes that back. Returns the first error among the replies. */
   private String tried(Execution x, Id id) {
+    int first = compound.firstCommand(x.args);
+    if (areAllOk(x, first)) {
+      x.reply.array(x.args.count() - first);
+      for (int i = first; i < x.args.count(); i++) {
+        x.reply.ok();
+      }
+      return null;
+    }
     x.keyspace.begin();
     x.tries();
     x.events.invalidateInTrial(true);
@@ -161,6 +174,23 @@ final class PreparedTransactions {
     String error = transactions.runAll(x);
     x.settings().useNewest();
     return error;
+  }
+
+  /** Whether all commands are MSET or a plain SET, which answer OK whatever the keys hold. */
+  private boolean areAllOk(Execution x, int first) {
+    Args held = x.nested().args;
+    for (int i = first; i < x.args.count(); i++) {
+      CommandSpec spec = compound.command(x.args, i);
+      if (spec != set && spec != mset) {
+        return false;
+      }
+      CommandCodec.readArgs(
+          x.args.array(), x.args.offset(i), x.args.offset(i) + x.args.length(i), held);
+      if (spec == set ? held.count() != 2 : held.count() == 0 || held.count() % 2 != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static byte[] encoded(Execution x) {

@@ -89,6 +89,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    if (paused && !closing && blocked.waiting() == null) {
+      // Redis would have carried out all that it had received. So that goes on, without replies.
+      output.discard();
+      gracefulClose.inputEnded();
+      loop.leaving(this);
+      loop.wake();
+    } else {
+      leave();
+    }
+  }
+
+  private void leave() {
     if (state != null && !closed) {
       closed = true;
       loop.dispatcher().transactions().end(this);
@@ -213,7 +225,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
    * that wait. So the smaller of both is kept in memory, the pipeline or its replies.
    */
   private boolean takesReplies() {
-    return context.channel().isWritable() || output.unsent() < input.waitingBytes();
+    return context.channel().isWritable()
+        || output.isDiscarded()
+        || output.unsent() < input.waitingBytes();
   }
 
   ClientOutput output() {
@@ -580,7 +594,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   void closeNow() {
     closing = true;
     input.close();
-    context.close();
+    if (output.isDiscarded()) {
+      loop.later(0, this::leave);
+    } else {
+      context.close();
+    }
   }
 
   /** Writes all replies that are ready at once. */
@@ -592,6 +610,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     state.lastNanos = loop.now();
     if (pushes != null && !pushes.admit()) {
       disconnect(pushes.whyDisconnected());
+      return;
+    }
+    if (output.isDiscarded()) {
+      if (!output.drop(replies) || closing && replies.size() == 0) {
+        closeNow();
+      }
       return;
     }
     long ready = replies.readyBytes();
@@ -620,6 +644,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       log.debug("client gone: {}", cause.getMessage());
     } else {
       log.error("client connection closed", cause);
+      closing = true;
     }
     context.close();
   }

@@ -6,9 +6,14 @@ import io.netty.channel.ChannelOutboundBuffer;
 
 /** Writes one client's replies to its socket and counts the bytes that it has not read. */
 final class ClientOutput {
+  /** Bytes of replies that are made for a client that has gone; then its commands are dropped. */
+  private static final int DROPPED_MAX = 4 << 20;
+
   private final RouterLoop loop;
   private final ChannelHandlerContext context;
   private long counted;
+  private boolean discarded;
+  private long dropped;
 
   ClientOutput(RouterLoop loop, ChannelHandlerContext context) {
     this.loop = loop;
@@ -66,5 +71,23 @@ final class ClientOutput {
       context.writeAndFlush(out, context.voidPromise());
       count();
     }
+  }
+
+  /** The socket is closed: replies are to be dropped from now on. */
+  void discard() {
+    discarded = true;
+  }
+
+  boolean isDiscarded() {
+    return discarded;
+  }
+
+  /** Drops the replies that are ready; returns false when there have been too many. */
+  boolean drop(ReplyQueue replies) {
+    for (PendingReply each = replies.poll(); each != null; each = replies.poll()) {
+      dropped += each.length;
+      loop.recycle(each);
+    }
+    return dropped <= DROPPED_MAX;
   }
 }

@@ -74,6 +74,32 @@ class BlockedClientTest {
   }
 
   @Test
+  void whatStandsBehindATransactionIsCarriedOutThoughItsClientHasGone() {
+    world.answering(false);
+    client
+        .send("MSET a 1 b 2 c 3 d 4 e 5 f 6\r\nINCR n\r\n".repeat(3) + "BLPOP k 0\r\nINCR n\r\n")
+        .close();
+    world.answering(true);
+    world.pass(1);
+    assertEquals(0, world.clients());
+    assertEquals(0, waiting);
+    assertEquals("$1|3|", world.client().send("GET n\r\n").replies());
+  }
+
+  @Test
+  void littleIsReadForAClientThatHasGone() {
+    client.send("SET k " + "x".repeat(60_000) + "\r\n");
+    world.answering(false);
+    client
+        .send("MSET a 1 b 2 c 3 d 4 e 5 f 6\r\n" + "GET k\r\n".repeat(5_000) + "INCR n\r\n")
+        .close();
+    world.answering(true);
+    world.pass(1);
+    assertEquals(0, world.clients());
+    assertEquals("$-1|", world.client().send("GET n\r\n").replies());
+  }
+
+  @Test
   void waitsThatAreOverLeaveNoTimersBehind() {
     for (int i = 0; i < 100; i++) {
       world.client().send("BLPOP a 3600\r\n").close();

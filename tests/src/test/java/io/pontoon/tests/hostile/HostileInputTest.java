@@ -46,10 +46,12 @@ class HostileInputTest {
 
   private Target target;
   private long residentBefore;
+  private int clientsBefore;
 
   @BeforeEach
   void measure(Target target) {
     this.target = target;
+    clientsBefore = clients();
     residentBefore = Processes.residentBytes(target.pid());
   }
 
@@ -57,11 +59,16 @@ class HostileInputTest {
   void aFreshClientIsServedAndMemoryIsBounded() {
     assertServes();
     assertBounded();
+    Await.until(
+        "those who have left write nothing into the next test",
+        Await.PATIENCE,
+        () -> clients() <= clientsBefore);
+  }
+
+  private int clients() {
     try (RespConnection connection = target.connect()) {
-      Await.until(
-          "those who have left write nothing into the next test",
-          Await.PATIENCE,
-          () -> connection.call("INFO", "clients").text().contains("connected_clients:1\r\n"));
+      String info = connection.call("INFO", "clients").text();
+      return Integer.parseInt(info.replaceAll("(?s).*connected_clients:([0-9]+).*", "$1"));
     }
   }
 

@@ -74,6 +74,19 @@ public final class Blocked {
 
   /** Whether the reply is one of {@link #AGAIN} and {@link #ENDED}. */
   public static boolean is(byte[] sign, byte[] reply, int offset, int length) {
-    return length == 1 && reply[offset] == sign[0];
+    return (length == 1 || length == HEAD) && reply[offset] == sign[0];
+  }
+
+  /**
+   * {@link #AGAIN} for a command whose slot has left. It is sent anew with its ticket, which gives
+   * it its old place among those that wait; 0: it has none.
+   */
+  public static byte[] again(long ticket) {
+    return ticket == 0 ? AGAIN : ByteBuffer.allocate(HEAD).put(AGAIN).putLong(ticket).array();
+  }
+
+  /** The ticket in a reply that is {@link #AGAIN}; {@code known} when it has none. */
+  public static long ticket(byte[] reply, int offset, int length, long known) {
+    return length == HEAD ? ByteBuffer.wrap(reply).getLong(offset + 1) : known;
   }
 }

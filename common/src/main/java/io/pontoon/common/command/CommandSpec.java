@@ -186,6 +186,11 @@ public record CommandSpec(
     return has(Flag.WRITE);
   }
 
+  /** Whether it changes keys that its key specification calls read-only, as Redis's does. */
+  public boolean changesReadKeys() {
+    return name.equals("xreadgroup");
+  }
+
   /** Whether only routers send it to nodes: clients do not know it. */
   public boolean isInternal() {
     return docs.group().equals("internal");

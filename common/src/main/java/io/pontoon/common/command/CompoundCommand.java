@@ -22,6 +22,12 @@ public final class CompoundCommand {
   /** Bytes that name a command that may wait: its own id, and that of the router loop. */
   public static final int BLOCK_ID = 16;
 
+  /**
+   * The same with a ticket behind them, see {@link Blocked#again}; 0 for a command that has none
+   * yet.
+   */
+  public static final int BLOCK_ID_WITH_TICKET = BLOCK_ID + Long.BYTES;
+
   private final CommandTable table;
   private final CommandSpec transaction;
   private final CommandSpec ofReads;
@@ -42,6 +48,7 @@ public final class CompoundCommand {
   private final CommandSpec stage;
   private final CommandSpec withStaged;
   private final CommandSpec await;
+  private final CommandSpec awaitGroup;
   private final CommandSpec snapshotRead;
   private final CommandSpec trial;
   private final CommandSpec conditions;
@@ -73,6 +80,7 @@ public final class CompoundCommand {
     this.stage = table.internal("stage");
     this.withStaged = table.internal("with_staged");
     this.await = table.internal("await");
+    this.awaitGroup = table.internal("await_group");
     this.snapshotRead = table.internal("snapshot_read");
     this.trial = table.internal("trial");
     this.conditions = table.internal("conditions");
@@ -171,7 +179,7 @@ public final class CompoundCommand {
             && (carriesValues(internal) || internal == gather || internal == remember)
         || spec == once && internal == transaction
         || spec == snapshotRead && internal == gather
-        || spec == block && internal == await;
+        || spec == block && (internal == await || internal == awaitGroup);
   }
 
   /** Whether the row is one by which values travel between groups, within parts. */
@@ -191,7 +199,9 @@ public final class CompoundCommand {
     if (spec == once) {
       return length == WriteNumber.LENGTH;
     }
-    return spec == block ? length == BLOCK_ID : length == 0 || length == WATCH_ID;
+    return spec == block
+        ? length == BLOCK_ID || length == BLOCK_ID_WITH_TICKET
+        : length == 0 || length == WATCH_ID;
   }
 
   /**

@@ -41,6 +41,9 @@ public record PartHeader(
    */
   public static final int AS_HELD = 32;
 
+  /** It shares none of its keys with readers: a command changes more than its row says. */
+  public static final int EXCLUSIVE = 128;
+
   private static final int FIXED = 1 + 4 * Long.BYTES + Integer.BYTES;
 
   public PartHeader {

@@ -40,6 +40,9 @@ public final class ClusterVersion {
   /** From here on the map and the groups' logs may hold settings. */
   public static final int SETTINGS = 5;
 
+  /** From here on commands that wait have tickets, and a part may ask for all its keys alone. */
+  public static final int QUEUES = 5;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -9,10 +9,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -47,6 +49,14 @@ public final class BlockedCommands {
   private static final int REPLIED = 1;
   private static final int TURN = 2;
 
+  /** Stands before one of these, with the ticket behind it. */
+  private static final int TICKET = 3;
+
+  private static final int TICKETS_PER_MILLI = 1_000;
+  private static final Comparator<Command> IN_TURN =
+      Comparator.<Command>comparingLong(command -> command.ticket)
+          .thenComparingLong(command -> command.arrival);
+
   /** One event loop of a router, whose clients wait. */
   public static final class RouterLoop {
     private final long id;
@@ -74,6 +84,15 @@ public final class BlockedCommands {
     private final byte[] encoded;
     private byte[] reply;
     private long repliedAt;
+
+    /** Its place in the queues, which it keeps when it is sent to another group; 0 for none. */
+    private long ticket;
+
+    /**
+     * Orders those with the same ticket. The numbers may differ between replicas, their order does
+     * not.
+     */
+    private long arrival;
 
     /** What its router was told when its turn came; null when it was not. */
     private byte[] turn;
@@ -138,10 +157,10 @@ public final class BlockedCommands {
   private final LinkedHashMap<Long, Command> commands = new LinkedHashMap<>();
 
   /** Those that wait, in the order in which they came. */
-  private final LinkedHashMap<ByteBuffer, LinkedHashMap<Long, Command>> waiting =
-      new LinkedHashMap<>();
+  private final LinkedHashMap<ByteBuffer, TreeSet<Command>> waiting = new LinkedHashMap<>();
 
   private int bytes;
+  private long arrivals;
 
   /** No time-out of {@link #expire} is before this time. */
   private long expireAt = Long.MAX_VALUE;
@@ -195,22 +214,38 @@ public final class BlockedCommands {
     return last;
   }
 
+  /**
+   * A ticket behind all that wait for these keys. It is made of the log's time, so those of
+   * different groups compare.
+   */
+  long nextTicket(List<ByteBuffer> keys, long now) {
+    long ticket = now * TICKETS_PER_MILLI;
+    for (ByteBuffer key : keys) {
+      TreeSet<Command> of = waiting.get(key);
+      ticket = of == null ? ticket : Math.max(ticket, of.last().ticket + 1);
+    }
+    return ticket;
+  }
+
   /** Has a command wait for its keys; returns false when too many do. */
-  boolean add(long id, long loop, List<ByteBuffer> keys, byte[] encoded) {
+  boolean add(long id, long loop, List<ByteBuffer> keys, byte[] encoded, long ticket) {
     if (commands.size() >= COMMANDS_MAX || bytes >= BYTES_MAX || commands.containsKey(id)) {
       return false;
     }
-    put(new Command(id, loops.computeIfAbsent(loop, RouterLoop::new), keys, encoded));
+    Command command = new Command(id, loops.computeIfAbsent(loop, RouterLoop::new), keys, encoded);
+    command.ticket = ticket;
+    put(command);
     return true;
   }
 
   private void put(Command command) {
+    command.arrival = ++arrivals;
     commands.put(command.id, command);
     command.from.commands.put(command.id, command);
     bytes += command.bytes();
     if (command.reply == null) {
       for (ByteBuffer key : command.keys) {
-        waiting.computeIfAbsent(key, none -> new LinkedHashMap<>()).put(command.id, command);
+        waiting.computeIfAbsent(key, none -> new TreeSet<>(IN_TURN)).add(command);
       }
     }
   }
@@ -256,9 +291,9 @@ public final class BlockedCommands {
 
   private void stopWaiting(Command command) {
     for (ByteBuffer key : command.keys) {
-      LinkedHashMap<Long, Command> of = waiting.get(key);
+      TreeSet<Command> of = waiting.get(key);
       if (of != null) {
-        of.remove(command.id);
+        of.remove(command);
         if (of.isEmpty()) {
           waiting.remove(key);
         }
@@ -328,8 +363,8 @@ public final class BlockedCommands {
    * @param items how many things the key holds
    */
   Command next(ByteBuffer key, long items, Predicate<Command> which) {
-    LinkedHashMap<Long, Command> of = waiting.get(key);
-    Iterator<Command> each = of == null ? Collections.emptyIterator() : of.values().iterator();
+    TreeSet<Command> of = waiting.get(key);
+    Iterator<Command> each = of == null ? Collections.emptyIterator() : of.iterator();
     for (long left = items; left > 0 && each.hasNext(); ) {
       Command command = each.next();
       if (!command.from.isHeld() && which.test(command)) {
@@ -344,9 +379,9 @@ public final class BlockedCommands {
 
   /** How many commands wait for a key whose turn it is. */
   int turns(ByteBuffer key) {
-    LinkedHashMap<Long, Command> of = waiting.get(key);
+    TreeSet<Command> of = waiting.get(key);
     int turns = 0;
-    for (Command command : of == null ? List.<Command>of() : of.values()) {
+    for (Command command : of == null ? List.<Command>of() : of) {
       turns += command.turn == null ? 0 : 1;
     }
     return turns;
@@ -359,10 +394,8 @@ public final class BlockedCommands {
 
   /** All commands that wait for a key and are not held, in the order in which they came. */
   List<Command> waitingFor(ByteBuffer key) {
-    LinkedHashMap<Long, Command> of = waiting.get(key);
-    return of == null
-        ? List.of()
-        : of.values().stream().filter(command -> !command.from.isHeld()).toList();
+    TreeSet<Command> of = waiting.get(key);
+    return of == null ? List.of() : of.stream().filter(command -> !command.from.isHeld()).toList();
   }
 
   /** Its leader cannot reach a router loop any more, or can again. */
@@ -387,9 +420,10 @@ public final class BlockedCommands {
   /** The slot is not this group's any more: what waits for its keys is sent on by the router. */
   public void slotLeft(int slot, long now) {
     for (ByteBuffer key : List.copyOf(waiting.keySet())) {
-      if (Slots.of(key.array(), 0, key.limit()) == slot) {
-        for (Command command : List.copyOf(waiting.get(key).values())) {
-          reply(command, Blocked.AGAIN, now);
+      // Who has waited for this key may have left with an earlier one.
+      if (Slots.of(key.array(), 0, key.limit()) == slot && waiting.containsKey(key)) {
+        for (Command command : List.copyOf(waiting.get(key))) {
+          reply(command, Blocked.again(command.ticket), now);
         }
       }
     }
@@ -421,9 +455,9 @@ public final class BlockedCommands {
    * of that, when another of its keys changed.
    */
   void unlocked(byte[] key) {
-    LinkedHashMap<Long, Command> of = waiting.get(ByteBuffer.wrap(key));
+    TreeSet<Command> of = waiting.get(ByteBuffer.wrap(key));
     if (of != null) {
-      for (Command command : of.values()) {
+      for (Command command : of) {
         command.keys.forEach(each -> changed(each.array(), 0, each.limit()));
       }
     }
@@ -451,6 +485,10 @@ public final class BlockedCommands {
         to.putSized(key.array(), 0, key.limit());
       }
       to.putSized(command.encoded, 0, command.encoded.length);
+      if (command.ticket != 0) {
+        to.putByte(TICKET);
+        to.putVarint(command.ticket);
+      }
       to.putByte(command.reply != null ? REPLIED : command.turn != null ? TURN : WAITS);
       if (command.reply == null && command.turn != null) {
         to.putSized(command.turn, 0, command.turn.length);
@@ -488,6 +526,10 @@ public final class BlockedCommands {
       }
       Command command = new Command(id, loop, List.copyOf(keys), sized(encoded, from));
       int state = from.nextByte();
+      if (state == TICKET) {
+        command.ticket = from.nextVarint();
+        state = from.nextByte();
+      }
       if (state == TURN) {
         command.turn = sized(encoded, from);
       } else if (state == REPLIED) {

@@ -69,7 +69,7 @@ final class BlockingCommands {
     }
     byte[] changed = changed(args, command, held);
     byte[] waiting = changed == null ? args.bytes(command) : changed;
-    if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting)) {
+    if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys))) {
       int length = x.reply.length() - begin;
       byte[] reply = Blocked.reply(held.timeoutMillis(), changed, x.reply.array(), begin, length);
       x.reply.truncate(begin);
@@ -77,6 +77,15 @@ final class BlockingCommands {
     } else {
       x.fail(TOO_MANY);
     }
+  }
+
+  /** The one that the command brings, or a new one; 0 when its router knows of none. */
+  private static long ticket(Execution x, List<ByteBuffer> keys) {
+    if (x.args.length(0) == CompoundCommand.BLOCK_ID) {
+      return 0;
+    }
+    long brought = id(x.args, 0, CompoundCommand.BLOCK_ID);
+    return brought != 0 ? brought : x.blocked.nextTicket(keys, x.now);
   }
 
   /** The command as it is to wait; null when that is as it was sent. */
@@ -227,7 +236,7 @@ final class BlockingCommands {
 
   /** Whether the command takes nothing from others that wait for the same key. */
   private static boolean isReader(CommandSpec spec) {
-    return spec.group().equals("stream");
+    return spec.group().equals("stream") || spec.name().equals("await_group");
   }
 
   /** The next command that waits for a key and for what it holds; null when there is none. */
@@ -284,7 +293,7 @@ final class BlockingCommands {
     if (held.foundNothing() && isReader(held.spec())) {
       return false;
     }
-    if (held.spec().isInternal()) {
+    if (held.spec().isInternal() && !isReader(held.spec())) {
       x.blocked.turn(command, x.reply.toBytes());
     } else {
       x.blocked.reply(command, x.reply.toBytes(), x.now);

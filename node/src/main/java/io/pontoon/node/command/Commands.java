@@ -38,6 +38,7 @@ public final class Commands {
     SortedSetAlgebra.bind(binder);
     GeoCommands.bind(binder);
     StreamCommands.bind(binder);
+    StreamReads.bind(binder, table);
     KeyCommands.bind(binder);
     DatabaseCommands.bind(binder, table);
     SortCommand.bind(binder);

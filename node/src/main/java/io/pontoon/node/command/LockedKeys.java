@@ -39,7 +39,7 @@ public final class LockedKeys {
     }
     LockRequest request = new LockRequest();
     boolean ofPart = compound.isPart(spec);
-    boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS);
+    boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS | PartHeader.EXCLUSIVE);
     addKeys(spec, args, changes, request);
     if (ofPart) {
       Args held = new Args();
@@ -99,7 +99,7 @@ public final class LockedKeys {
     byte[] to = new byte[CommandCodec.sizeBound(x.args)];
     byte[] encoded = Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, x.args));
     x.blocked.hear(loop);
-    if (!x.blocked.add(id, loop, List.of(), encoded)) {
+    if (!x.blocked.add(id, loop, List.of(), encoded, 0)) {
       x.reply.error(TOO_MANY);
       return;
     }

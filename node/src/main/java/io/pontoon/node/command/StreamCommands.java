@@ -25,7 +25,6 @@ final class StreamCommands {
     binder.bind("xdel", StreamCommands::del);
     binder.bind("xtrim", StreamCommands::trim);
     binder.bind("xsetid", StreamCommands::setId);
-    StreamReads.bind(binder);
     StreamGroupCommands.bind(binder);
     StreamClaims.bind(binder);
     StreamInfo.bind(binder);

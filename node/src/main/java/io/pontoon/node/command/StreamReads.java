@@ -6,6 +6,7 @@ import static io.pontoon.node.store.ValueType.STREAM;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.node.store.StreamConsumer;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
@@ -62,7 +63,8 @@ final class StreamReads {
     this.byGroup = byGroup;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Commands.Binder binder, CommandTable table) {
+    binder.bind(table.internal("await_group"), x -> new StreamReads(x, true).run());
     binder.bind("xread", x -> new StreamReads(x, false).run());
     binder.bind("xreadgroup", x -> new StreamReads(x, true).run());
   }
@@ -84,6 +86,8 @@ final class StreamReads {
     if (parts == null) {
       return;
     }
+    boolean onlyLooks = x.spec().isInternal();
+    count = onlyLooks ? 1 : count;
     int begin = x.reply.length();
     int written = 0;
     for (Part part : parts) {
@@ -93,7 +97,7 @@ final class StreamReads {
       }
       written += served;
     }
-    if (byGroup) {
+    if (byGroup && !onlyLooks) {
       for (Part part : parts) {
         note(part);
       }

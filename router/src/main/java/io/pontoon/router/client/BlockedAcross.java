@@ -41,6 +41,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
   private final TransactionCoordinator coordinator;
   private final CommandSpec await;
   private final CommandSpec xread;
+  private final CommandSpec awaitGroup;
   private final ClientConnection client;
   private final ClientSession session;
   private final CommandSpec spec;
@@ -84,6 +85,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       BiConsumer<Args, ReplySink> numbered,
       PendingReply pendingReply) {
     this.await = table.internal("await");
+    this.awaitGroup = table.internal("await_group");
     this.xread = table.find("xread");
     this.blocking = blocking;
     this.loop = loop;
@@ -255,7 +257,8 @@ final class BlockedAcross implements BlockedClient.Waiting {
       take(turns.poll());
     } else if (calls.isEmpty()) {
       await();
-      if (isStream() && !isRead()) { // something may have come before the groups began to watch
+      if (isStream() && !isRead() && !awaitsGroup()) {
+        // Something may have come before the groups began to watch.
         later(AGAIN_NANOS, this::wakened);
       }
     }
@@ -300,8 +303,21 @@ final class BlockedAcross implements BlockedClient.Waiting {
     loop.scheduler().execute(client.blocked()::unblock);
   }
 
+  /**
+   * Whether it is an XREADGROUP for which the groups can wait; older ones wait for new entries, by
+   * XREAD.
+   */
+  private boolean awaitsGroup() {
+    return isStream()
+        && !isRead()
+        && loop.clusterClient().table().map().version() >= awaitGroup.clusterVersion();
+  }
+
   private void await() {
-    if (isStream()) {
+    if (awaitsGroup()) {
+      StreamParts.byGroup(spec, command, loop.clusterClient().table())
+          .forEach(each -> call(awaitGroup, each));
+    } else if (isStream()) {
       RouteTable table = loop.clusterClient().table();
       List<Args> wanted = isRead() ? streams : List.of(StreamParts.forNewEntries(spec, command));
       streams =

@@ -32,6 +32,9 @@ final class BlockedClient {
   /** The command that waits for its keys; null for none. */
   private Waiting waiting;
 
+  /** Its place among others, as a group has told it when its slot left; else 0. */
+  private long ticket;
+
   /** Passes on a reply, then runs {@code passed}. */
   private record Barrier(ReplySink sink, Runnable passed) implements ReplySink {
     @Override
@@ -65,6 +68,15 @@ final class BlockedClient {
   /** The command has its reply; {@link #unblock} has yet to follow. */
   void awaitNothing() {
     waiting = null;
+    ticket = 0;
+  }
+
+  long ticket() {
+    return ticket;
+  }
+
+  void ticket(long told) {
+    ticket = told;
   }
 
   /** The command that waits for its keys; null when none does. */

@@ -9,6 +9,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.StreamParts;
@@ -256,8 +257,16 @@ final class BlockingCommands {
       bytes.extend(CommandCodec.sizeBound(command));
       int end = CommandCodec.write(bytes.array(), 0, spec.id(), flags, command);
       bytes.truncate(end);
-      int idAt = bytes.extend(CompoundCommand.BLOCK_ID);
-      ByteBuffer.wrap(bytes.array()).putLong(idAt, id).putLong(idAt + Long.BYTES, late.self());
+      int idAt = bytes.extend(CompoundCommand.BLOCK_ID_WITH_TICKET);
+      ByteBuffer.wrap(bytes.array())
+          .position(idAt)
+          .putLong(id)
+          .putLong(late.self())
+          .putLong(client.blocked().ticket());
+      int idLength =
+          loop.clusterClient().table().map().version() >= ClusterVersion.QUEUES
+              ? CompoundCommand.BLOCK_ID_WITH_TICKET
+              : CompoundCommand.BLOCK_ID;
       CommandCodec.readArgs(bytes.array(), 0, end, args);
       int[] found = new int[2 * args.count()];
       int count = 0;
@@ -266,10 +275,14 @@ final class BlockingCommands {
         found[2 * count + 1] = args.length(keys.index());
       }
       int[] ends = {end};
-      CompoundCommand.write(bytes, idAt, CompoundCommand.BLOCK_ID, found, count, ends, 1, args);
+      CompoundCommand.write(bytes, idAt, idLength, found, count, ends, 1, args);
       PendingReply part = new PendingReply();
       part.partOf(client, pendingReply, this);
       dispatcher.runInstead(client, session, compound.block(), args, part);
+    }
+
+    private boolean waitsForTurn() {
+      return spec.name().equals("await");
     }
 
     private boolean isOpen() {
@@ -343,9 +356,10 @@ final class BlockingCommands {
         return false; // what became of it will be told soon
       }
       if (again) {
+        client.blocked().ticket(Blocked.ticket(from, offset, length, client.blocked().ticket()));
         close();
         sendAnew();
-      } else if (spec.isInternal()) {
+      } else if (waitsForTurn()) {
         of.isTurn(this, from, offset, length);
         return false; // it keeps its place
       } else {
@@ -386,7 +400,7 @@ final class BlockingCommands {
 
     private void reply(byte[] from, int offset, int length) {
       close();
-      if (spec.isInternal() && from[offset] == '$') {
+      if (waitsForTurn() && from[offset] == '$') {
         of.isTurn(this, from, offset, length);
         return;
       }

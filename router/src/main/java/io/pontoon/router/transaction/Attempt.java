@@ -6,6 +6,7 @@ import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
@@ -139,6 +140,10 @@ final class Attempt implements Endings.Listener {
     int flags = of.first().flags(holds) | (waits ? PartHeader.WAITS : 0);
     if (parts.needsAllKeys() && (holds || !isNumbered())) {
       flags |= PartHeader.ALL_KEYS; // a session has to agree, so the rest is tried with it
+    }
+    if (part.commands.changesReadKeys()
+        && context.routes().map().version() >= ClusterVersion.QUEUES) {
+      flags |= PartHeader.EXCLUSIVE;
     }
     if (part.hasSession()) {
       flags |= finishes ? PartHeader.AS_HELD : remembers ? 0 : PartHeader.HOLDS;

@@ -20,6 +20,7 @@ public final class CommandList {
   private int[] ends = {};
   private int count;
   private boolean writes;
+  private boolean changesReadKeys;
 
   public int count() {
     return count;
@@ -28,6 +29,11 @@ public final class CommandList {
   /** Whether one of them is a write. */
   public boolean writes() {
     return writes;
+  }
+
+  /** See {@link CommandSpec#changesReadKeys}. */
+  boolean changesReadKeys() {
+    return changesReadKeys;
   }
 
   /** Adds a command; returns false when there is no room. */
@@ -49,6 +55,7 @@ public final class CommandList {
     }
     ends[count++] = end;
     writes |= spec.isWrite();
+    changesReadKeys |= spec.changesReadKeys();
     return true;
   }
 
@@ -72,6 +79,7 @@ public final class CommandList {
     bytes.clear();
     count = 0;
     writes = false;
+    changesReadKeys = false;
   }
 
   /**

@@ -104,7 +104,7 @@ final class StagingPlan {
               cursor.index(),
               ByteBuffer.wrap(name),
               parts.partOf(name),
-              spec.isWrite() && cursor.spec().isWritten()));
+              spec.isWrite() && cursor.spec().isWritten() || spec.changesReadKeys()));
     }
     steps.add(new Step(spec, args, keys, parts.wouldCarryData(spec, args)));
   }

@@ -3,18 +3,10 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.ring.Slots;
-import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.harness.TestSeed;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,15 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after something comes for them. Each gets exactly its own, in its turn, and no error.
  */
 @Tag("integration")
-final class BlockedRoundsTest {
-  private static final long MILLI = 1_000_000;
-  private static final long SECOND = 1_000 * MILLI;
-
-  private final List<Asked> asked = new ArrayList<>();
-  private SimWorld world;
-  private SimRandom chance;
-  private int names;
-
+final class BlockedRoundsTest extends Scenario {
   static LongStream twentyWorlds() {
     return LongStream.range(TestSeed.FIRST_WORLD, TestSeed.FIRST_WORLD + 20);
   }
@@ -75,6 +59,53 @@ final class BlockedRoundsTest {
   }
 
   @Test
+  void whoWaitsKeepsItsPlaceWhenTheSlotMoves() {
+    start(1);
+    String queue = key(1);
+    List<String> others = List.of("", " {" + queue + "}2", " " + key(1), " " + key(2));
+    for (int place = 0; place < 8; place++) {
+      ask(
+          router(1 + place % 2),
+          "BLPOP " + queue + others.get(place / 2) + " 0",
+          "[$" + queue + ", $" + place + "]");
+      pass(SECOND / 5);
+    }
+    delay(leader(1), router(1), SECOND / 2); // its clients come to the new group last
+    move(queue);
+    pass(2 * SECOND);
+    assertEquals(2, groupOf(queue));
+    for (int place = 0; place < 8; place++) {
+      check("RPUSH " + queue + " " + place, ":1");
+      pass(SECOND / 5);
+    }
+    judge();
+  }
+
+  @Test
+  void whoReadsForAGroupHearsWhatHappensToItsStreams() {
+    start(1);
+    String gone = "-NOGROUP No such key '%s' or consumer group 'g' in XREADGROUP with GROUP option";
+    wakes("DEL %s", gone);
+    wakes("XGROUP DESTROY %s g", gone);
+    wakes("PEXPIRE %s 100", gone);
+    wakes("SET %s x", "-WRONGTYPE Operation against a key holding the wrong kind of value");
+    wakes("XADD %s 1-1 f v", "[[$%s, [[$1-1, [$f, $v]]]]]");
+  }
+
+  private void wakes(String command, String reply) {
+    String one = key(1);
+    String other = key(2);
+    check(
+        "XGROUP CREATE " + one + " g $ MKSTREAM; XGROUP CREATE " + other + " g $ MKSTREAM", "+OK");
+    ask(
+        "XREADGROUP GROUP g c BLOCK 0 STREAMS " + one + " " + other + " > >",
+        reply.formatted(other));
+    pass(SECOND / 2);
+    call(command.formatted(other));
+    judge();
+  }
+
+  @Test
   void whatNeedNotWaitIsAnsweredAsByRedis() {
     start(1);
     String streams = key(1) + " " + key(2);
@@ -107,26 +138,6 @@ final class BlockedRoundsTest {
     assertTrue(world.time() - died < SECOND, () -> world.time() - died + " simulated ns");
   }
 
-  private void start(long seed) {
-    Plan plan = Plan.draw(seed, new Settings(3, 2, 1, 3, SECOND, EnumSet.noneOf(FaultKind.class)));
-    RouterConfig patient = plan.routerConfig().with(RouterConfig.DEADLINE, 5_000);
-    plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
-    world =
-        new SimWorld(
-            plan.with(plan.nodeConfig().with(NodeConfig.SESSION_EXPIRY, 3_600_000)),
-            new Trace(false));
-    chance = world.chance().stream("rounds");
-    world.nodes().forEach(SimNode::start);
-    world.routers().forEach(SimRouter::start);
-    pass(3 * SECOND);
-    world.nemesis().calm(); // a slot stays where it is sent
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
-
   /** All is brought to keys of one slot of group 1, beside which clients name empty ones. */
   private void round(boolean slotMoves) {
     String slot = "{" + key(1) + "}";
@@ -140,7 +151,7 @@ final class BlockedRoundsTest {
     judge();
     for (int place = 0; place < 3; place++) {
       String keys = (place == 1 ? far + " " : "") + slot + "queue";
-      // Those of a slot that moves come to its new group in the order of their routers' arrival.
+      // A push may reach the new group of a slot before all who wait have come there.
       ask("BLPOP " + keys + " 0", "[$" + slot + "queue, $" + (slotMoves ? 0 : place) + "]");
       pass(SECOND / 5);
     }
@@ -173,86 +184,5 @@ final class BlockedRoundsTest {
     ask("EXISTS %1$squeue %1$slist %1$ssource %1$sranks".formatted(slot), ":0");
     ask("LRANGE " + target + " 0 -1", "[$x]");
     judge();
-  }
-
-  private static int slotOf(String key) {
-    return Slots.of(key.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private int groupOf(String key) {
-    return world.watch().map().slots().of(slotOf(key));
-  }
-
-  /** A new one in this group. */
-  private String key(int group) {
-    String key;
-    do {
-      key = "key" + ++names;
-    } while (groupOf(key) != group);
-    return key;
-  }
-
-  private void move(String key) {
-    world.nemesis().request(new MapChange.Depart(slotOf(key), 1, 2));
-  }
-
-  private void pass(long nanos) {
-    world.until(world.time() + nanos);
-  }
-
-  private void await(String what, BooleanSupplier condition) {
-    long deadline = world.time() + 10 * SECOND;
-    while (!condition.getAsBoolean()) {
-      assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
-      pass(10 * MILLI);
-    }
-  }
-
-  /** A new client says this at one of the routers; {@code expected}: null when it is not judged. */
-  private void ask(String line, String expected) {
-    ask(world.router(chance), line, expected);
-  }
-
-  private void ask(SimRouter router, String line, String expected) {
-    SimClient client = new SimClient(world, 100 + ++names, world.workload(), 0, SECOND);
-    Asked command = new Asked(line, expected);
-    client.rest();
-    client.askAt(router, List.of(command), client::hangUp);
-    if (expected != null) {
-      asked.add(command);
-    }
-  }
-
-  private void judge() {
-    for (Asked each : asked) {
-      await("a reply to " + each, () -> each.reply != null);
-      assertEquals(each.expected, each.reply, "world " + world.plan().seed() + ": " + each);
-    }
-    asked.clear();
-  }
-
-  private static final class Asked extends PendingCommand {
-    private final String expected;
-    private String reply;
-
-    Asked(String line, String expected) {
-      super(line.split(" "));
-      this.expected = expected;
-    }
-
-    @Override
-    void sent() {
-      // only its reply is judged
-    }
-
-    @Override
-    void replied(Reply heard) {
-      reply = heard.toString();
-    }
-
-    @Override
-    void lost() {
-      reply = "a lost connection";
-    }
   }
 }

@@ -1,0 +1,194 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.meta.MapChange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+
+/**
+ * A simulated cluster of three nodes, two groups and two routers in which nothing happens but what
+ * a test says.
+ */
+abstract class Scenario {
+  static final long MILLI = 1_000_000;
+  static final long SECOND = 1_000 * MILLI;
+
+  SimWorld world;
+  SimRandom chance;
+  private final List<Asked> asked = new ArrayList<>();
+  private int names;
+
+  final void start(long seed) {
+    start(seed, config -> config);
+  }
+
+  final void start(long seed, UnaryOperator<NodeConfig> settings) {
+    Plan plan = Plan.draw(seed, new Settings(3, 2, 1, 3, SECOND, EnumSet.noneOf(FaultKind.class)));
+    RouterConfig patient = plan.routerConfig().with(RouterConfig.DEADLINE, 5_000);
+    plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
+    world =
+        new SimWorld(
+            plan.with(settings.apply(plan.nodeConfig().with(NodeConfig.SESSION_EXPIRY, 3_600_000))),
+            new Trace(false));
+    chance = world.chance().stream("rounds");
+    world.nodes().forEach(SimNode::start);
+    world.routers().forEach(SimRouter::start);
+    pass(3 * SECOND);
+    world.nemesis().calm(); // a slot stays where it is sent
+  }
+
+  @AfterEach
+  final void close() {
+    world.close();
+  }
+
+  final SimRouter router(int number) {
+    return world.routers().get(number - 1);
+  }
+
+  final SimNode leader(int group) {
+    await("a leader", () -> world.watch().leaderOf(group) != null);
+    return world.watch().leaderOf(group);
+  }
+
+  /**
+   * What one says to the other from now on arrives in order, but not before so much time has
+   * passed.
+   */
+  final void delay(SimProcess from, SimProcess to, long nanos) {
+    ends(from, to).forEach(end -> end.lastArrival = world.time() + nanos);
+  }
+
+  /** Their connections break, and there are no new ones until the network is healed. */
+  final void separate(SimProcess one, SimProcess other) {
+    world.network().cut(one, other);
+    world.network().cut(other, one);
+    ends(one, other).forEach(world.network()::reset);
+  }
+
+  private static List<SimConnection.End> ends(SimProcess from, SimProcess to) {
+    return from.processRun().ends().stream()
+        .filter(end -> end.other().processRun.process() == to)
+        .toList();
+  }
+
+  static int slotOf(String key) {
+    return Slots.of(key.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  final int groupOf(String key) {
+    return world.watch().map().slots().of(slotOf(key));
+  }
+
+  /** A new one in this group. */
+  final String key(int group) {
+    String key;
+    do {
+      key = "key" + ++names;
+    } while (groupOf(key) != group);
+    return key;
+  }
+
+  final void move(String key) {
+    world.nemesis().request(new MapChange.Depart(slotOf(key), 1, 2));
+  }
+
+  final void pass(long nanos) {
+    world.until(world.time() + nanos);
+  }
+
+  final void await(String what, BooleanSupplier condition) {
+    long deadline = world.time() + 10 * SECOND;
+    while (!condition.getAsBoolean()) {
+      assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
+      pass(10 * MILLI);
+    }
+  }
+
+  /** A new client says this at one of the routers; {@code expected}: null when it is not judged. */
+  final void ask(String line, String expected) {
+    ask(world.router(chance), line, expected);
+  }
+
+  /**
+   * Commands with "; " between them are a pipeline, of which the last reply counts. Returns that
+   * reply, which is null until it has come.
+   */
+  final Supplier<String> ask(SimRouter router, String line, String expected) {
+    return ask(client(), router, line, expected, true);
+  }
+
+  /** {@code leaves}: whether the client hangs up afterwards. */
+  final Supplier<String> ask(
+      SimClient client, SimRouter router, String line, String expected, boolean leaves) {
+    List<Asked> commands =
+        Stream.of(line.split("; ")).map(each -> new Asked(each, expected)).toList();
+    client.askAt(router, List.copyOf(commands), leaves ? client::hangUp : () -> {});
+    if (expected != null) {
+      asked.add(commands.getLast());
+    }
+    return () -> commands.getLast().reply;
+  }
+
+  final SimClient client() {
+    SimClient client = new SimClient(world, 100 + ++names, world.workload(), 0, SECOND);
+    client.rest();
+    return client;
+  }
+
+  /** Asks the second router, which scenarios leave alive, and waits for the reply. */
+  final String call(String line) {
+    Supplier<String> reply = ask(router(2), line, null);
+    await("a reply to " + line, () -> reply.get() != null);
+    return reply.get();
+  }
+
+  final void check(String line, String expected) {
+    assertEquals(expected, call(line), "world " + world.plan().seed() + ": " + line);
+  }
+
+  final void judge() {
+    for (Asked each : asked) {
+      await("a reply to " + each, () -> each.reply != null);
+      assertEquals(each.expected, each.reply, "world " + world.plan().seed() + ": " + each);
+    }
+    asked.clear();
+  }
+
+  private static final class Asked extends PendingCommand {
+    private final String expected;
+    private String reply;
+
+    Asked(String line, String expected) {
+      super(line.split(" "));
+      this.expected = expected;
+    }
+
+    @Override
+    void sent() {
+      // only its reply is judged
+    }
+
+    @Override
+    void replied(Reply heard) {
+      reply = heard.toString();
+    }
+
+    @Override
+    void lost() {
+      reply = "a lost connection";
+    }
+  }
+}

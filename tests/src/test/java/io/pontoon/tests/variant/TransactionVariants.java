@@ -15,6 +15,11 @@ final class TransactionVariants {
 
   static final String SIMULATION = "io.pontoon.tests.sim.SeveralKeysSimulation";
 
+  static final String SCENARIOS = "io.pontoon.tests.sim.TransactionScenarios";
+
+  /** One key of an MSET has its new value, and the other has not. */
+  private static final String HALF = "MGET .* was: .*new";
+
   private TransactionVariants() {}
 
   static final List<Variant> ALL =
@@ -43,10 +48,7 @@ final class TransactionVariants {
               40,
               "^(lost elements|an element twice|states differ):"));
 
-  /**
-   * Of transactions over several groups. What takes minutes to happen is left to {@code
-   * CommitModel}.
-   */
+  /** Of transactions over several groups. */
   static final List<Variant> OVER_GROUPS =
       List.of(
           Variant.of(
@@ -130,4 +132,137 @@ final class TransactionVariants {
                   100,
                   TORN)
               .under("none", 3));
+
+  /** Each is put into the scenario that it names in the place of faults. */
+  static final List<Variant> IN_SCENARIOS =
+      List.of(
+          Variant.of(
+                  "the client is answered before the last grant",
+                  ROUTER + "transaction/Attempt.java",
+                  "part.replies = replies;\n    String ended",
+                  "parts.parts().forEach(each -> each.replies = replies); granted = groups.size();"
+                      + " String ended",
+                  10,
+                  "MSETNX .* was: <:1>")
+              .under("late-refusal", 0),
+          Variant.of(
+                  "a read passes a write that waits for a shared lock",
+                  NODE + "transaction/LockTable.java",
+                  "(!lock.queue.isEmpty() || !lock.takes(changes))",
+                  "!lock.takes(changes)",
+                  10,
+                  "GET .* was: <.null>")
+              .under("write-behind-shared-lock", 0),
+          Variant.of(
+                  "a resolver leaves out its own group",
+                  NODE + "replica/TransactionResolver.java",
+                  "if (!part.isGranted()) {",
+                  "if (part == null) {",
+                  30,
+                  "^(broken|stops by itself):")
+              .under("router-dies-between-grants", 0),
+          Variant.of(
+                  "a router aborts at its deadline without a refusal",
+                  ROUTER + "transaction/Attempt.java",
+                  "endings.resolve(number, asked);",
+                  "endings.abort(number, asked);",
+                  10,
+                  HALF)
+              .under("unheard-grant", 0),
+          Variant.of(
+                  "what is forgotten is taken for aborted",
+                  NODE + "command/OutcomeCommands.java",
+                  "x.transactions.mayHaveForgotten(known)",
+                  "known < 0",
+                  10,
+                  "^the outcome: ..never")
+              .under("late-question", 0),
+          Variant.of(
+                  "a commit is forgotten by its age alone",
+                  NODE + "replica/TransactionResolver.java",
+                  "map.group(group) == null || about.hasEnded(group)",
+                  "true",
+                  10,
+                  HALF)
+              .under("long-outage", 0),
+          Variant.of(
+                  "a part names the index of its own sending",
+                  ROUTER + "transaction/Attempt.java",
+                  "known.get(groups.indexOf(part.group))",
+                  "link.knownIndex()",
+                  10,
+                  HALF)
+              .under("late-second-part", 0),
+          Variant.of(
+                  "every part may wait",
+                  ROUTER + "transaction/Attempt.java",
+                  "of.isInOrder() || part.group == groups.getLast()",
+                  "true",
+                  10,
+                  "MSET .* was: <-BUSY")
+              .under("crossing-parts", 0),
+          Variant.of(
+                  "a slot freezes under a lock",
+                  NODE + "transaction/Transactions.java",
+                  "!locks.isIdle() && locks.holdsAny(slot)",
+                  "slot < 0",
+                  10,
+                  HALF)
+              .under("slot-leaves", 0),
+          Variant.of(
+                  "the sweep removes an expired key that is held",
+                  NODE + "command/Execution.java",
+                  "return 0; // its transaction has seen it",
+                  "",
+                  10,
+                  "GET .* was: <.null>")
+              .under("held-key-expires", 0),
+          Variant.of(
+                  "a key with a shared lock expires for readers",
+                  NODE + "command/LockedKeys.java",
+                  "x.transactions.locks().isOnlyRead(key, offset, length)",
+                  "length < 0",
+                  10,
+                  "GET .* was: <.null>")
+              .under("shared-key-expires", 0),
+          Variant.of(
+                  "the journal forgets an expiry",
+                  NODE + "store/UndoJournal.java",
+                  "before.expireAt)",
+                  "Keyspace.NO_EXPIRY)",
+                  10,
+                  "PERSIST .* was: <:0>")
+              .under("tried-key-expires", 0),
+          Variant.of(
+                  "a commit is no change for an EXEC that waits",
+                  NODE + "command/PreparedTransactions.java",
+                  "byte[] command = part.command();",
+                  "x.tries(); byte[] command = part.command();",
+                  10,
+                  "EXEC .* was: <..OK")
+              .under("change-while-exec-waits", 0),
+          Variant.of(
+                  "a late reply is kept only until it is sent",
+                  NODE + "command/BlockedCommands.java",
+                  "List<Command> taken = replied;",
+                  "List<Command> taken = replied; taken.forEach(this::remove);",
+                  10,
+                  "BLPOP .* was: .*y.>")
+              .under("lost-late-reply", 0),
+          Variant.of(
+                  "a command whose reply is claimed is carried out again",
+                  NODE + "command/BlockingCommands.java",
+                  "withId(command.id(), command.told())",
+                  "withId(command.id(), Blocked.AGAIN)",
+                  10,
+                  "BLPOP .* was: .*y.>")
+              .under("lost-late-reply", 0),
+          Variant.of(
+                  "XREADGROUP shares its streams",
+                  ROUTER + "transaction/Attempt.java",
+                  "flags |= PartHeader.EXCLUSIVE;",
+                  "",
+                  10,
+                  "XREADGROUP .* was: .*1-1")
+              .under("two-consumers", 0));
 }

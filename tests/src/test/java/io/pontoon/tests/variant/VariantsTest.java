@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.LevelledSimulation;
 import io.pontoon.tests.sim.Simulation;
+import io.pontoon.tests.sim.TransactionScenarios;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +59,7 @@ class VariantsTest {
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
+  private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
   /** By what runs them, in the order of the tables. */
@@ -73,7 +75,8 @@ class VariantsTest {
                       READS,
                       OVER_GROUPS,
                       MESSAGES,
-                      SCRIPTS)
+                      SCRIPTS,
+                      SCENARIOS)
                   ::indexOf));
 
   private static Level level;
@@ -135,6 +138,22 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofMessagesAreCaught() {
     return hunts(MESSAGES, MessageVariants.SIMULATION, MessageVariants.ALL);
+  }
+
+  @Tag("long")
+  @TestFactory
+  Stream<DynamicTest> inScenariosAreCaught() {
+    return hunts(SCENARIOS, TransactionVariants.SCENARIOS, TransactionVariants.IN_SCENARIOS);
+  }
+
+  /** {@code -Dsim.worlds} plays each in more worlds. */
+  @Test
+  void theClusterBearsTheScenarios() {
+    for (Variant variant : inTurn(TransactionVariants.IN_SCENARIOS)) {
+      for (int seed = 1; seed <= Integer.getInteger("sim.worlds", 1); seed++) {
+        assertNull(TransactionScenarios.run(seed, variant.faults(), 0), variant.faults());
+      }
+    }
   }
 
   private static List<Variant> inTurn(List<Variant> variants) {
@@ -204,6 +223,7 @@ class VariantsTest {
             SlotVariants.ALL,
             TransactionVariants.ALL,
             TransactionVariants.OVER_GROUPS,
+            TransactionVariants.IN_SCENARIOS,
             ReadVariants.ALL,
             MessageVariants.ALL,
             ScriptVariants.ALL)

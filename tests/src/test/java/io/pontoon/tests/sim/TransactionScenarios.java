@@ -1,0 +1,251 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Orders of events in transactions over two groups that random faults bring about too rarely. Each
+ * group has one replica, on a node of its own, so that it can be held up alone. In commands {@code
+ * <a>} is a key of group 1 and {@code <b>} one of group 2; the seed draws speeds and settings.
+ */
+public final class TransactionScenarios extends Scenario {
+  private static final long MINUTE = 60 * SECOND;
+
+  /** As {@link Reply} shows a nil array. */
+  private static final String NIL = "[]";
+
+  /** For so long {@link #holdUp} keeps a part from the second group. */
+  private static final long HELD = 3 * SECOND / 2;
+
+  /** Longer than groups remember how a transaction has ended. */
+  private static final long FORGOTTEN = 10 * MINUTE + 20 * SECOND;
+
+  private static final Map<String, Consumer<TransactionScenarios>> BY_NAME =
+      Map.ofEntries(
+          Map.entry("late-refusal", TransactionScenarios::lateRefusal),
+          Map.entry("write-behind-shared-lock", TransactionScenarios::writeBehindSharedLock),
+          Map.entry("router-dies-between-grants", TransactionScenarios::routerDiesBetweenGrants),
+          Map.entry("unheard-grant", TransactionScenarios::unheardGrant),
+          Map.entry("late-question", TransactionScenarios::lateQuestion),
+          Map.entry("long-outage", TransactionScenarios::longOutage),
+          Map.entry("late-second-part", TransactionScenarios::lateSecondPart),
+          Map.entry("crossing-parts", TransactionScenarios::crossingParts),
+          Map.entry("slot-leaves", TransactionScenarios::slotLeaves),
+          Map.entry("held-key-expires", TransactionScenarios::heldKeyExpires),
+          Map.entry("shared-key-expires", TransactionScenarios::sharedKeyExpires),
+          Map.entry("tried-key-expires", TransactionScenarios::triedKeyExpires),
+          Map.entry("change-while-exec-waits", TransactionScenarios::changeWhileExecWaits),
+          Map.entry("lost-late-reply", TransactionScenarios::lostLateReply),
+          Map.entry("two-consumers", TransactionScenarios::twoConsumers));
+
+  private String first;
+  private String second;
+
+  private TransactionScenarios() {}
+
+  /**
+   * Plays one scenario; returns null when all was as it should be, else what was seen.
+   *
+   * @param seconds is not used: a scenario takes its own time
+   */
+  public static String run(long seed, String name, int seconds) {
+    TransactionScenarios scenario = new TransactionScenarios();
+    try {
+      scenario.begin(seed);
+      BY_NAME.get(name).accept(scenario);
+      scenario.judge();
+      return null;
+    } catch (AssertionError | SimFailure failed) {
+      return failed.getMessage().lines().findFirst().orElse("");
+    } finally {
+      scenario.close();
+    }
+  }
+
+  private void begin(long seed) {
+    start(seed, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    first = key(1);
+    second = key(2);
+  }
+
+  private String keyed(String line) {
+    return line.replace("<a>", first).replace("<b>", second);
+  }
+
+  private Supplier<String> send(int router, String line, String expected) {
+    return ask(router(router), keyed(line), expected);
+  }
+
+  private void expect(String line, String expected) {
+    check(keyed(line), expected);
+  }
+
+  /** Begins a transaction; returns when the first group has its part, and the second has not. */
+  private void holdUp(String line, String expected) {
+    delay(router(1), leader(2), HELD);
+    send(1, line, expected);
+    pass(SECOND / 5);
+  }
+
+  /**
+   * Both groups grant an MSET, and the router never hears it of the second. Returns the token of
+   * its error.
+   */
+  private String loseGrant() {
+    delay(leader(2), router(1), MINUTE);
+    Supplier<String> reply = send(1, "MSET <a> new <b> new", null);
+    pass(SECOND / 5);
+    separate(router(1), leader(2));
+    await("the deadline", () -> reply.get() != null);
+    assertTrue(reply.get().startsWith("-INDETERMINATE "), reply);
+    return reply.get().split(" ")[1];
+  }
+
+  /** The second group refuses long after the first has granted. */
+  private void lateRefusal() {
+    expect("SET <b> old", "+OK");
+    holdUp("MSETNX <a> new <b> new", ":0");
+    judge();
+    expect("EXISTS <a>", ":0");
+  }
+
+  /** A client reads what it has written, though the write had to wait. */
+  private void writeBehindSharedLock() {
+    holdUp("MULTI; EXISTS <a>; SET <b> new; EXEC", "[:0, +OK]");
+    expect("SET <a> new; GET <a>", "$new");
+  }
+
+  /** The first group only holds its keys, the second has granted its part. */
+  private void routerDiesBetweenGrants() {
+    expect("RPUSH <a> x", ":1");
+    holdUp("LMOVE <a> <b> LEFT LEFT", null);
+    delay(router(1), leader(1), MINUTE);
+    pass(HELD);
+    router(1).die(SimProcess.End.KILLED);
+    expect("MULTI; LLEN <a>; LLEN <b>; EXEC", "[:1, :0]");
+  }
+
+  /** The second group commits by itself while the router still waits for its grant. */
+  private void unheardGrant() {
+    loseGrant();
+    expect("MGET <a> <b>", "[$new, $new]");
+  }
+
+  /** A client asks for a commit that the groups have forgotten. */
+  private void lateQuestion() {
+    String token = loseGrant();
+    router(1).die(SimProcess.End.KILLED);
+    pass(FORGOTTEN);
+    expect("MGET <a> <b>", "[$new, $new]");
+    for (int i = 0; i < 40; i++) {
+      expect("SET <a> x; SET <b> x", "+OK"); // a group that rests forgets nothing
+      pass(SECOND / 2);
+    }
+    String outcome = call("CLIENT OUTCOME " + token);
+    assertTrue(outcome.startsWith("-ERR what became of"), "the outcome: " + outcome);
+  }
+
+  /** A group is out of reach between its grant and the commit, and the router dies. */
+  private void longOutage() {
+    delay(leader(1), router(1), SECOND / 2);
+    send(1, "MSET <a> new <b> new", "+OK");
+    pass(SECOND / 4);
+    separate(leader(2), router(1));
+    separate(leader(2), leader(1));
+    judge();
+    pass(SECOND);
+    router(1).die(SimProcess.End.KILLED);
+    pass(MINUTE + MINUTE / 4);
+    world.network().heal();
+    expect("MGET <a> <b>", "[$new, $new]");
+  }
+
+  /**
+   * The groups are asked in order, and the second only when it has forgotten that the attempt was
+   * given up.
+   */
+  private void lateSecondPart() {
+    holdUp("MSET <a> old <b> old", "+OK");
+    send(2, "MSET <a> new <b> new", "+OK");
+    pass(SECOND / 2);
+    delay(leader(1), router(2), FORGOTTEN + SECOND);
+    router(2).rate(0.001); // as in a machine that was suspended: its deadline does not pass
+    pass(FORGOTTEN);
+    router(2).rate(1);
+    for (int i = 0; i < 8; i++) {
+      send(2, "SET {<b>}other x", "+OK"); // the router learns how far the log is
+    }
+    judge();
+    expect("MGET <a> <b>", "[$new, $new]");
+  }
+
+  /** Two transactions reach the groups in opposite orders. */
+  private void crossingParts() {
+    holdUp("MSET <a> 1 <b> 1", "+OK");
+    send(2, "MSET <a> 2 <b> 2", "+OK");
+  }
+
+  /** A slot is to leave while its key is held. */
+  private void slotLeaves() {
+    holdUp("MSET <a> new <b> new", "+OK");
+    move(first);
+    judge();
+    await("the move", () -> groupOf(first) == 2);
+    expect("MGET <a> <b>", "[$new, $new]");
+  }
+
+  /** The time of a key runs out between grant and commit. */
+  private void heldKeyExpires() {
+    expect("SET <a> old PX 500", "+OK");
+    holdUp("MULTI; PERSIST <a>; SET <b> new; EXEC", "[:1, +OK]");
+    judge();
+    expect("GET <a>", "$old");
+  }
+
+  /** Who finds a key gone comes after the transaction that has seen it. */
+  private void sharedKeyExpires() {
+    expect("SET <a> old PX 500", "+OK");
+    holdUp("MULTI; GET <a>; SET <b> new; EXEC", "[$old, +OK]");
+    pass(SECOND / 2);
+    expect("EXISTS <a>", ":0");
+    expect("GET <b>", "$new");
+  }
+
+  /** A key keeps its expiry when a part is tried and undone. */
+  private void triedKeyExpires() {
+    expect("SET <a> 1 EX 1000; MULTI; INCR <a>; INCR <b>; EXEC", "[:2, :1]");
+    expect("PERSIST <a>", ":1");
+  }
+
+  /** A watched key changes when the EXEC is in the log already. */
+  private void changeWhileExecWaits() {
+    SimClient watcher = client();
+    ask(watcher, router(2), keyed("WATCH <a>"), "+OK", false);
+    judge();
+    holdUp("MSET <a> 1 <b> 1", "+OK");
+    ask(watcher, router(2), keyed("MULTI; SET <a> 2; SET <b> 2; EXEC"), NIL, true);
+  }
+
+  /** A node dies while its reply to a client that has waited is on its way. */
+  private void lostLateReply() {
+    send(1, "BLPOP <a> 0", keyed("[$<a>, $x]"));
+    pass(SECOND / 2);
+    delay(leader(1), router(1), MINUTE);
+    expect("RPUSH <a> x y", ":2");
+    leader(1).die(SimProcess.End.KILLED);
+    judge();
+    expect("LRANGE <a> 0 -1", "[$y]");
+  }
+
+  /** Two consumers of one group read streams of both groups at the same time. */
+  private void twoConsumers() {
+    expect(
+        "XGROUP CREATE <a> g $ MKSTREAM; XGROUP CREATE <b> g $ MKSTREAM; XADD <a> 1-1 f v", "$1-1");
+    holdUp("XREADGROUP GROUP g one STREAMS <a> <b> > >", keyed("[[$<a>, [[$1-1, [$f, $v]]]]]"));
+    expect("XREADGROUP GROUP g other STREAMS <a> <b> > >", NIL);
+  }
+}

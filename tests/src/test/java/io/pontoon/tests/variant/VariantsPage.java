@@ -22,7 +22,7 @@ final class VariantsPage {
       number of seeds stated, and for a reason that fits the fault. That number is at least seven
       times the mean of what it takes: a seed draws other histories whenever the code changes, and
       so not one build in a thousand misses a fault by chance. All other code, and the simulation,
-      is as it is; and with nothing wrong in it, it is not caught. A build runs every fourth of them,
+      is as it is; and with nothing wrong in it, it is not caught. A build runs every twelfth of them,
       in turns; `-Plong` runs all.
 
       Where faults are named, only these may happen, for so many simulated seconds: what is wrong

@@ -40,6 +40,7 @@ public final class BlockedCommands {
   private static final int OVERHEAD = 300;
 
   private static final long HELD_MILLIS = 10_000;
+  private static final long EXPECTED_MILLIS = 500;
   private static final long REPLY_MILLIS = 10 * 60_000;
   private static final long NOT_HELD = -1;
 
@@ -63,6 +64,9 @@ public final class BlockedCommands {
     private final LinkedHashMap<Long, Command> commands = new LinkedHashMap<>();
     private long heldSince = NOT_HELD;
 
+    /** Whether it is held only since a new leader has yet to hear it: nobody passes its clients. */
+    private boolean expected;
+
     RouterLoop(long id) {
       this.id = id;
     }
@@ -73,6 +77,18 @@ public final class BlockedCommands {
 
     public boolean isHeld() {
       return heldSince != NOT_HELD;
+    }
+
+    /** Whether it has been expected in vain. */
+    public boolean isOverdue(long now) {
+      return expected && now - heldSince > EXPECTED_MILLIS;
+    }
+
+    /**
+     * Whether it may be {@linkplain #expect expected}: replicas that know of tickets know of that.
+     */
+    public boolean hasTickets() {
+      return commands.values().stream().anyMatch(command -> command.ticket != 0);
     }
   }
 
@@ -367,6 +383,9 @@ public final class BlockedCommands {
     Iterator<Command> each = of == null ? Collections.emptyIterator() : of.iterator();
     for (long left = items; left > 0 && each.hasNext(); ) {
       Command command = each.next();
+      if (command.from.expected && which.test(command)) {
+        return null;
+      }
       if (!command.from.isHeld() && which.test(command)) {
         if (command.turn == null) {
           return command;
@@ -398,20 +417,30 @@ public final class BlockedCommands {
     return of == null ? List.of() : of.stream().filter(command -> !command.from.isHeld()).toList();
   }
 
+  /** A new leader has not heard a router loop yet: it is held, and the queues wait for it. */
+  public void expect(long loop, long now) {
+    RouterLoop from = loops.get(loop);
+    if (from != null && !from.isHeld()) {
+      hold(loop, true, now);
+      from.expected = true;
+    }
+  }
+
   /** Its leader cannot reach a router loop any more, or can again. */
   public void hold(long loop, boolean hold, long now) {
     RouterLoop from = loops.get(loop);
-    if (from == null || from.isHeld() == hold) {
+    if (from == null || from.isHeld() == hold && !from.expected) {
       return;
     }
+    boolean queuesGoOn = !hold || from.expected;
+    from.expected = false;
     from.heldSince = hold ? now : NOT_HELD;
     if (hold) {
       expireAt = Math.min(expireAt, now + HELD_MILLIS);
       from.commands.values().forEach(this::passOn);
-      return;
     }
     for (Command command : from.commands.values()) {
-      if (command.reply == null) {
+      if (queuesGoOn && command.reply == null) {
         command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
       }
     }
@@ -473,7 +502,7 @@ public final class BlockedCommands {
     to.putVarint(loops.size());
     for (RouterLoop loop : loops.values()) {
       to.putVarint(loop.id);
-      to.putVarint(loop.heldSince);
+      to.putVarint(loop.expected ? -loop.heldSince : loop.heldSince);
     }
     to.putVarint(commands.size());
     for (Map.Entry<Long, Command> each : commands.entrySet()) {
@@ -514,7 +543,9 @@ public final class BlockedCommands {
     ByteReader from = new ByteReader(encoded, 0, encoded.length);
     for (int i = from.nextLength(); i > 0; i--) {
       RouterLoop loop = new RouterLoop(from.nextVarint());
-      loop.heldSince = from.nextVarint();
+      long since = from.nextVarint();
+      loop.expected = since < NOT_HELD;
+      loop.heldSince = loop.expected ? -since : since;
       loops.put(loop.id, loop);
     }
     for (int i = from.nextLength(); i > 0; i--) {

@@ -657,6 +657,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         || keyspace.nextHidden(0) >= 0
         || slots.hasPagesToFree()
         || evictor.isDue()
+        || lateReplies.isAnyOverdue(now)
         || notices.isDue();
   }
 

@@ -15,6 +15,11 @@ import java.util.List;
 final class LateReplies {
   private static final long SILENT_MILLIS = 60_000;
 
+  // What the log says of a router loop.
+  private static final byte HERE = 0;
+  private static final byte GONE = 1;
+  private static final byte EXPECTED = 2;
+
   private record Connection(BatchOrigin origin, long heardAt) {
     private boolean isOpen() {
       return origin.sink().isOpen();
@@ -50,11 +55,16 @@ final class LateReplies {
         && now - connection.heardAt <= SILENT_MILLIS;
   }
 
+  /** Whether queues wait for a router loop that will not come: the group must not rest then. */
+  boolean isAnyOverdue(long now) {
+    return !blocked.isEmpty() && blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now));
+  }
+
   /** Whether {@link #changes} has any. */
   boolean hasChanges(long now) {
     if (!blocked.isEmpty()) {
       for (RouterLoop loop : blocked.loops()) {
-        if (loop.isHeld() == isHere(loop, now)) {
+        if (loop.isHeld() == isHere(loop, now) || loop.isOverdue(now)) {
           return true;
         }
       }
@@ -67,8 +77,8 @@ final class LateReplies {
     ByteBuffer changes = ByteBuffer.allocate(9 * blocked.loops().size());
     for (RouterLoop loop : blocked.loops()) {
       boolean here = isHere(loop, now);
-      if (loop.isHeld() == here) {
-        changes.putLong(loop.id()).put((byte) (here ? 0 : 1));
+      if (loop.isHeld() == here || loop.isOverdue(now)) {
+        changes.putLong(loop.id()).put(here ? HERE : isExpected(loop) ? EXPECTED : GONE);
       }
     }
     byte[] bytes = new byte[changes.position()];
@@ -76,10 +86,22 @@ final class LateReplies {
     return bytes;
   }
 
+  /** Whether it was there for the leader before, and nothing says that it has gone. */
+  private boolean isExpected(RouterLoop loop) {
+    Connection connection = connections.get(loop.id());
+    return !loop.isHeld() && (connection == null || connection.isOpen()) && loop.hasTickets();
+  }
+
   /** Applies what {@link #changes} has brought into the log. */
   static void apply(ByteBuffer changes, BlockedCommands blocked, long now) {
     while (changes.hasRemaining()) {
-      blocked.hold(changes.getLong(), changes.get() != 0, now);
+      long loop = changes.getLong();
+      byte said = changes.get();
+      if (said == EXPECTED) {
+        blocked.expect(loop, now);
+      } else {
+        blocked.hold(loop, said != HERE, now);
+      }
     }
   }
 

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.tests.harness.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients wait in every way there is, and the leader of their keys' group is killed just before or
@@ -105,6 +107,29 @@ final class BlockedRoundsTest extends Scenario {
     judge();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNewLeaderWaitsAMomentForTheRouterOfWhoIsFirst(boolean lives) {
+    start(1);
+    String queue = key(1);
+    String element = "[$" + queue + ", $x]";
+    ask(router(1), "BLPOP " + queue + " 0", lives ? element : null);
+    pass(SECOND / 5);
+    ask(router(2), "BLPOP " + queue + " 0", lives ? null : element);
+    pass(SECOND / 5);
+    leader(1).downFor(60 * SECOND);
+    leader(1).die(SimProcess.End.KILLED);
+    if (!lives) {
+      router(1).die(SimProcess.End.KILLED);
+    }
+    while (lives && world.watch().leaderOf(1) == null) {
+      router(1).processRun().pauseUntil(world.time() + SECOND / 4);
+      pass(MILLI);
+    }
+    check("RPUSH " + queue + " x", ":1");
+    judge();
+  }
+
   @Test
   void whatNeedNotWaitIsAnsweredAsByRedis() {
     start(1);
@@ -177,7 +202,10 @@ final class BlockedRoundsTest extends Scenario {
     ask("ZADD " + slot + "ranks 1 x", ":1");
     ask("XADD " + slot + "log 1-1 f v", "$1-1");
     for (int place = 0; place < 3; place++) {
-      ask("RPUSH " + slot + "queue " + (slotMoves ? 0 : place), null);
+      Supplier<String> pushed =
+          ask(world.router(chance), "RPUSH " + slot + "queue " + (slotMoves ? 0 : place), null);
+      await("a reply to the push", () -> pushed.get() != null); // or the next may overtake it
+
       pass(SECOND);
     }
     judge();

@@ -106,7 +106,7 @@ final class KeyspaceEvents {
   private void before() {
     KeyCursor cursor = new KeyCursor();
     for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
-      if (cursor.spec().isWritten()) {
+      if (cursor.spec().isWritten() && !StagingCommands.isStandIn(x.args, cursor.index())) {
         Key key = key(cursor.index());
         key.place = x.events.nextPlace(cursor.slot());
         expire(x, key.name, key.place);

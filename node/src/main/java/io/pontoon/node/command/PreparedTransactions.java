@@ -153,7 +153,7 @@ final class PreparedTransactions {
   /** Carries out the commands, and takes that back. Returns the first error among the replies. */
   private String tried(Execution x, Id id) {
     int first = compound.firstCommand(x.args);
-    if (areAllOk(x, first)) {
+    if (!x.events.isTracked() && areAllOk(x, first)) { // the trial is what invalidates
       x.reply.array(x.args.count() - first);
       for (int i = first; i < x.args.count(); i++) {
         x.reply.ok();

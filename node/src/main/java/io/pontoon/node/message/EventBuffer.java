@@ -196,7 +196,7 @@ public final class EventBuffer {
   }
 
   /** Whether some client caches keys. */
-  private boolean isTracked() {
+  public boolean isTracked() {
     return !mailboxes.forInvalidations().isEmpty();
   }
 

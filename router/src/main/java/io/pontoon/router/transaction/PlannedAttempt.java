@@ -210,7 +210,7 @@ final class PlannedAttempt {
     int watched = keys.size() - locks.size();
     PartHeader header =
         new PartHeader(
-            flags,
+            flags | (commands.changesReadKeys() ? PartHeader.EXCLUSIVE : 0),
             endings.self(),
             number,
             known.get(group),

@@ -28,8 +28,6 @@ final class TransactionContext {
   final CommandSpec assign;
   final CommandSpec notify;
 
-  final CommandSpec memoryUsage;
-
   /** Valid until it is filled again. */
   final Args args = new Args();
 
@@ -50,7 +48,6 @@ final class TransactionContext {
     this.assign = table.internal("assign");
     this.notify = table.internal("notify");
 
-    this.memoryUsage = table.find("memory|usage");
     this.randomness = randomness;
   }
 

@@ -9,6 +9,10 @@ import java.util.Locale;
  * errors are off the data path.
  */
 public final class CommandErrors {
+  /** For a command that may need more memory, while that is short. */
+  public static final String OUT_OF_MEMORY =
+      "OOM command not allowed when used memory > 'maxmemory'.";
+
   private static final int SHOWN_MAX = 128;
 
   /** The first words of errors that say nothing of the command, only of this moment. */

@@ -280,6 +280,9 @@ public final class CompoundCommand {
   public boolean grows(Args args) {
     for (int i = firstCommand(args); i < args.count(); i++) {
       CommandSpec command = command(args, i);
+      if ((CommandCodec.flags(args.array(), args.offset(i)) & CommandCodec.ALLOW_OOM) != 0) {
+        continue;
+      }
       if (isTransaction(command) ? grows(held(args, i)) : command.has(CommandSpec.Flag.DENYOOM)) {
         return true;
       }

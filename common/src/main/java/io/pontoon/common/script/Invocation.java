@@ -80,6 +80,16 @@ public record Invocation(
     return run;
   }
 
+  /** Whether it may grow the data while memory is short. Any script may once it has written. */
+  public boolean allowsOom() {
+    return function.flags().contains("allow-oom");
+  }
+
+  /** Whether it does not even begin while memory is short. */
+  public boolean needsMemory() {
+    return function.hasFlags() && !readOnly && !allowsOom();
+  }
+
   private static long bytes(List<byte[]> words) {
     long bytes = 0;
     for (byte[] word : words) {
@@ -93,6 +103,18 @@ public record Invocation(
     if (readOnly && (spec.isWrite() || Publications.takes(spec) || spec.name().equals("pfcount"))) {
       return "ERR Write commands are not allowed from read-only scripts.";
     }
+    if (spec.name().startsWith("xread") && hasBlock(args)) {
+      return "ERR " + spec.name() + " command is not allowed with BLOCK option from scripts";
+    }
     return spec.hasWholeKeys(args.count()) ? null : CommandErrors.wrongArity(spec);
+  }
+
+  private static boolean hasBlock(Args args) {
+    for (int i = 0; i < args.count() && !args.is(i, "STREAMS"); i += args.is(i, "GROUP") ? 3 : 1) {
+      if (args.is(i, "BLOCK")) {
+        return true;
+      }
+    }
+    return false;
   }
 }

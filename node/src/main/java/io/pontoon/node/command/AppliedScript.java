@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyNames;
@@ -36,9 +37,6 @@ final class AppliedScript {
   private static final int BYTES_OF_STEP = 16;
   private static final long MEMORY = 32 << 20;
 
-  private static final String OUT_OF_MEMORY =
-      "OOM command not allowed when used memory > 'maxmemory'.";
-
   private final Execution x;
   private final Commands commands;
   private final Invocation invocation;
@@ -60,12 +58,12 @@ final class AppliedScript {
     this.x = x;
     this.commands = commands;
     this.invocation = invocation;
-    this.mayGrow = !x.isOverMemory() || invocation.function().flags().contains("allow-oom");
+    this.mayGrow = !x.isOverMemory() || invocation.allowsOom();
   }
 
   void run() {
-    if (!mayGrow && invocation.function().hasFlags() && !invocation.readOnly()) {
-      x.reply.error(OUT_OF_MEMORY);
+    if (x.isOverMemory() && invocation.needsMemory()) {
+      x.reply.error(CommandErrors.OUT_OF_MEMORY);
       return;
     }
     int begin = x.reply.length();
@@ -124,7 +122,7 @@ final class AppliedScript {
     if (error != null) {
       x.reply.error(error);
     } else if (spec.denyOom() && !mayGrow) {
-      x.reply.error(OUT_OF_MEMORY);
+      x.reply.error(CommandErrors.OUT_OF_MEMORY);
     } else if (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER) {
       return callOnKeys(spec, args);
     } else if (spec.name().equals("time")) {

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -60,9 +61,6 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private static final String TOO_MUCH =
       "BUSY the replies to this pipeline exceed 32 MiB at once; not executed";
-
-  private static final String OUT_OF_MEMORY =
-      "OOM command not allowed when used memory > 'maxmemory'.";
 
   private static final String GIVEN_UP =
       "TRYAGAIN the command came after a client was told that it never would; not executed";
@@ -530,7 +528,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private String outOfMemory(CommandSpec spec) {
     boolean aborts = compound.isTransaction(spec, execution.args());
-    return aborts ? ABORTED + OUT_OF_MEMORY : OUT_OF_MEMORY;
+    return aborts ? ABORTED + CommandErrors.OUT_OF_MEMORY : CommandErrors.OUT_OF_MEMORY;
   }
 
   /** What was sent of slots on their way is no longer true when any key may have changed. */

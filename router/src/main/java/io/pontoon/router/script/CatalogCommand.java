@@ -141,10 +141,23 @@ public final class CatalogCommand {
       require(args.is(i, "REPLACE"), "Unknown option given: " + args.text(i));
     }
     Script library = Script.library(args.bytes(code));
+    // Applications replace their library whenever they start, mostly by the same.
+    catalog.libraries(
+        all -> {
+          if (code > 1 && catalog.isSettled(library)) {
+            bulk(library.libraryName());
+          } else {
+            load(library, code > 1);
+          }
+        },
+        this::fail);
+  }
+
+  private void load(Script library, boolean replaces) {
     String name = library.libraryName();
     change(
         all -> {
-          require(code > 1 || !all.has(name), "Library '" + name + "' already exists");
+          require(replaces || !all.has(name), "Library '" + name + "' already exists");
           return all.next(name::equals, List.of(library));
         },
         () -> bulk(name));

@@ -53,6 +53,10 @@ public final class ScriptCatalog {
   private final PlannedQueue planned;
   private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
   private Libraries libraries = Libraries.NONE;
+
+  /** When this loop learned of these libraries, monotonic nanoseconds. */
+  private long changedAt;
+
   private long leaseEnd;
   private boolean renews;
 
@@ -66,6 +70,7 @@ public final class ScriptCatalog {
     this.loop = loop;
     this.planned = planned;
     this.leaseEnd = loop.now();
+    this.changedAt = loop.now();
   }
 
   /** Whether the row is EVAL, FCALL or one of their forms. */
@@ -220,6 +225,12 @@ public final class ScriptCatalog {
     withLease(() -> then.accept(libraries), failed);
   }
 
+  /** Whether this very library is loaded, and has been for so long that all routers know it. */
+  boolean isSettled(Script library) {
+    return loop.now() - changedAt > EXPIRY_NANOS
+        && libraries.all().stream().anyMatch(each -> each.sha1().equals(library.sha1()));
+  }
+
   /** Changes the libraries in a transaction; {@code change} may throw a {@link ScriptException}. */
   void change(
       Submitter session, UnaryOperator<Libraries> change, Runnable then, Consumer<String> failed) {
@@ -240,8 +251,16 @@ public final class ScriptCatalog {
                     planner.cancel(refused.getMessage());
                     return;
                   }
+                  int flags =
+                      next.length > Math.max(CatalogKey.HEADER, bulk(reply).length)
+                          ? 0
+                          : CommandCodec.ALLOW_OOM;
                   planner.call(
-                      table.find("set"), 0, ElementPlan.args(List.of(KEY, next)), false, result);
+                      table.find("set"),
+                      flags,
+                      ElementPlan.args(List.of(KEY, next)),
+                      false,
+                      result);
                 });
     planned.run(
         new PlannedTransaction(
@@ -308,6 +327,7 @@ public final class ScriptCatalog {
     if (current.flushes() != libraries.flushes()) {
       cache.clear();
     }
+    changedAt = current.sources().equals(libraries.sources()) ? changedAt : loop.now();
     libraries = current;
     leaseEnd = end;
     for (Waiter waiter : takeWaiters()) {

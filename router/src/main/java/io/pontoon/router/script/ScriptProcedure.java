@@ -2,6 +2,7 @@ package io.pontoon.router.script;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.Publications;
@@ -75,6 +76,10 @@ public final class ScriptProcedure implements Procedure {
 
   @Override
   public void run(Planner planner, Consumer<byte[]> result) {
+    if (planner.isOverMemory() && invocation.needsMemory()) {
+      planner.cancel(CommandErrors.OUT_OF_MEMORY);
+      return;
+    }
     RunningScripts.Run permit = running.begin(invocation, isLarge, caller.now());
     if (permit == null) {
       planner.retry(RETRY_NANOS, TOO_MANY);
@@ -94,6 +99,7 @@ public final class ScriptProcedure implements Procedure {
     private int database = firstDatabase;
     private long stepsOfCalls;
     private boolean isLong;
+    private boolean mayGrow = invocation.allowsOom();
 
     /**
      * Whether {@link #proceed} is on the stack, so that a reply that comes at once need not call
@@ -178,14 +184,10 @@ public final class ScriptProcedure implements Procedure {
       String refusal = invocation.refusal(spec, args);
       if (refusal != null) {
         replyLine("-" + refusal);
+      } else if (spec.denyOom() && !mayGrow && planner.isOverMemory()) {
+        replyLine("-" + CommandErrors.OUT_OF_MEMORY);
       } else if (spec.route() != CommandSpec.Route.ROUTER) {
-        int flags =
-            (script.resp3() ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
-        if (!spec.isWrite()) {
-          caller.reads(spec, args);
-        }
-        planner.call(
-            spec, flags, keyNames.of(database, spec, args), script.isResultUsed(), this::reply);
+        callOnKeys(spec, args);
       } else if (spec.name().equals("select")) {
         select(args);
       } else if (Publications.takes(spec)) {
@@ -197,6 +199,20 @@ public final class ScriptProcedure implements Procedure {
       } else {
         replyLine("-ERR This Redis command is not allowed from script");
       }
+    }
+
+    private void callOnKeys(CommandSpec spec, Args args) {
+      int flags =
+          (script.resp3() ? CommandCodec.RESP3 : 0)
+              | (mayGrow ? CommandCodec.ALLOW_OOM : 0)
+              | database << CommandCodec.DATABASE_SHIFT;
+      if (spec.isWrite()) {
+        mayGrow |= !invocation.needsMemory() && !spec.denyOom();
+      } else {
+        caller.reads(spec, args);
+      }
+      planner.call(
+          spec, flags, keyNames.of(database, spec, args), script.isResultUsed(), this::reply);
     }
 
     private void select(Args args) {

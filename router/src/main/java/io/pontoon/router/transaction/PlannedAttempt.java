@@ -78,6 +78,10 @@ final class PlannedAttempt {
     onGiveUp = action;
   }
 
+  boolean isOverMemory() {
+    return batch.isOverMemory();
+  }
+
   boolean isOver() {
     return over;
   }
@@ -426,6 +430,8 @@ final class PlannedAttempt {
       }
       if (text.startsWith("TRYAGAIN")) {
         retry(PAUSE_NANOS, text);
+      } else if (text.startsWith("OOM") && batch.members().size() == 1 && !isOverMemory()) {
+        giveUp(batch::overMemory);
       } else if (!text.startsWith("INDETERMINATE")) {
         fail(text);
       } else if (prepares) {

@@ -1,5 +1,6 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class PlannedBatch {
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
+  private boolean overMemory;
   private int conflicts;
 
   /** Ids of rows whose commands were assumed to succeed and did not. */
@@ -90,6 +92,16 @@ final class PlannedBatch {
   void lockAll() {
     locksAll = true;
     retry(0, CONFLICTS);
+  }
+
+  boolean isOverMemory() {
+    return overMemory;
+  }
+
+  /** A group is short of memory. A script may catch that error, so it runs again to meet it. */
+  void overMemory() {
+    overMemory = true;
+    retry(0, CommandErrors.OUT_OF_MEMORY);
   }
 
   /** From now on commands of this row are tried even if nobody uses their reply. */

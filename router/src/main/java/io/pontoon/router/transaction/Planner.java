@@ -50,7 +50,7 @@ public final class Planner {
   /**
    * Plans a command that groups carry out.
    *
-   * @param flags of {@link CommandCodec}: protocol and database
+   * @param flags of {@link CommandCodec}: protocol, database and {@link CommandCodec#ALLOW_OOM}
    * @param args are kept; keys have the names by which nodes know them
    * @param isReplyUsed if not, the command is assumed to succeed, which saves its trial. Should it
    *     fail when it is prepared, the procedure runs again and gets the error
@@ -100,6 +100,11 @@ public final class Planner {
   /** Sets what is done should the run be given up, in place of what was set before. */
   public void onGiveUp(Runnable action) {
     attempt.onGiveUp(action);
+  }
+
+  /** Whether a group has refused an earlier run for lack of memory. */
+  public boolean isOverMemory() {
+    return attempt.isOverMemory();
   }
 
   /** Whether the run has been given up. */

@@ -19,6 +19,7 @@ import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * One script as a replica runs it, within one entry of the log. Its budget is counted and not
@@ -40,6 +41,7 @@ final class AppliedScript {
   private final Execution x;
   private final Commands commands;
   private final Invocation invocation;
+  private final SplittableRandom random;
   private final KeyNames keyNames = new KeyNames();
   private final KeyCursor cursor = new KeyCursor();
   private final Publications publications = new Publications();
@@ -56,6 +58,7 @@ final class AppliedScript {
 
   AppliedScript(Execution x, Commands commands, Invocation invocation) {
     this.x = x;
+    this.random = new SplittableRandom(x.seed);
     this.commands = commands;
     this.invocation = invocation;
     this.mayGrow = !x.isOverMemory() || invocation.allowsOom();
@@ -68,7 +71,7 @@ final class AppliedScript {
     }
     int begin = x.reply.length();
     boolean resp3 = x.reply.resp3();
-    ScriptRun run = invocation.start(MEMORY, x.seed);
+    ScriptRun run = invocation.start(MEMORY, random.nextLong());
     int events = x.events.mark();
     x.keyspace.begin();
     ScriptRefusal refusal = finish(run);
@@ -165,7 +168,7 @@ final class AppliedScript {
       each.args.add(named.offset(i), named.length(i));
     }
     each.database(x.database());
-    each.beginCall(x, spec, x.now, x.seed + calls * 0xd1342543de82ef95L);
+    each.beginCall(x, spec, x.now, random.nextLong());
     commands.run(each);
     elements = x.endCall(each);
     mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end

@@ -106,6 +106,7 @@ public final class Execution {
   private Execution nested;
   private ScriptSources sources = new ScriptSources();
   private boolean overMemory;
+  private boolean calledByScript;
   private byte[] scratch = new byte[1024];
   private long[] found = new long[64];
   private int foundCount;
@@ -145,6 +146,7 @@ public final class Execution {
     this.reads = spec.has(CommandSpec.Flag.READONLY);
     this.trial = false;
     this.overMemory = false;
+    this.calledByScript = false;
     this.now = now;
     this.seed = seed;
     this.replyStart = reply.length();
@@ -231,6 +233,7 @@ public final class Execution {
    */
   void beginCall(Execution outer, CommandSpec called, long time, long chance) {
     begin(called, time, chance);
+    calledByScript = true;
     unixAhead = outer.unixAhead;
     trial = outer.trial;
   }
@@ -256,6 +259,10 @@ public final class Execution {
    */
   public void overMemory(boolean isOver) {
     overMemory = isOver;
+  }
+
+  boolean isCalledByScript() {
+    return calledByScript;
   }
 
   boolean isOverMemory() {

@@ -94,8 +94,35 @@ final class ScoreRange {
     }
     // Behind a member is before the same one with a zero byte more.
     int length = bound.member.length + (bound.isBehind ? 1 : 0);
+    byte[] member = Arrays.copyOf(bound.member, length);
+    sets.seek(set, sets.size(set) - 1);
+    double highest = sets.score();
     sets.seek(set, 0);
-    return sets.rank(set, sets.score(), Arrays.copyOf(bound.member, length), 0, length);
+    return sets.score() == highest
+        ? sets.rank(set, highest, member, 0, length)
+        : bisect(set, member);
+  }
+
+  /**
+   * The rank of a member among different scores. Redis promises nothing for these, but answers
+   * right when members rise with their scores, and applications count on that.
+   */
+  private long bisect(long set, byte[] member) {
+    SortedSets sets = x.keyspace.sortedSets();
+    long low = 0;
+    long high = sets.size(set);
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      sets.seek(set, middle);
+      byte[] there = new byte[sets.length()];
+      sets.read(there, 0);
+      if (Arrays.compareUnsigned(there, member) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   /**

@@ -135,8 +135,8 @@ final class SetCommands {
       x.keyspace.sets().remove(from, args.array(), args.offset(2), args.length(2));
       x.changed(0);
       add(x, 1, x.find(1), 2);
-      x.changed(1);
       if (!x.keyspace.sets().found()) {
+        x.changed(1);
         x.event("sadd", 1);
       }
     }

@@ -59,8 +59,8 @@ final class SortCommand {
       x.fail(Errors.WRONG_TYPE);
       return;
     }
-    if (keepsOrder && type == ValueType.SET && destination >= 0) {
-      keepsOrder = false; // a set has no order, and a list is to be made of it
+    if (keepsOrder && type == ValueType.SET && (destination >= 0 || x.isCalledByScript())) {
+      keepsOrder = false; // a set has no order, and a list or a script needs one
       byBytes = true;
       by = null;
     }

@@ -115,6 +115,11 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private long seq;
 
+  /**
+   * Chance for the current batch of plain reads, which has no entry to bring it. Not replicated.
+   */
+  private long readSeed;
+
   /** The index of the current entry. */
   private long entry;
 
@@ -604,7 +609,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     epoch = batchOrigin.epoch();
     execution.unixAhead(unixAhead);
     session = 0;
-    run(batch, READ_REPLIES_ENOUGH, 0, now, now, false, locks);
+    readSeed = mix(readSeed + now);
+    run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, locks);
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.

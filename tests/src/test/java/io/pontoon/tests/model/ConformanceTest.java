@@ -212,6 +212,20 @@ class ConformanceTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SADD k a b c, SRANDMEMBER",
+    "HSET k a 1 b 2 c 3, HRANDFIELD",
+    "ZADD k 1 a 2 b 3 c, ZRANDMEMBER"
+  })
+  void randomReadsComeToEveryElement(String filling, String read, Target target) {
+    try (RespConnection client = target.connect()) {
+      client.call(filling.split(" "));
+      assertEquals(
+          3, Stream.generate(() -> client.call(read, "k").text()).limit(200).distinct().count());
+    }
+  }
+
   @Test
   void inlineCommandsAnswerAlike(Target target) {
     String[] lines = {
@@ -1595,6 +1609,18 @@ class ConformanceTest {
       MULTI
       SET {m}a 4
       RESET
+      EXEC
+      # members that rise with their scores
+      ZADD rising 1 a 2 b 3 c 4 d
+      ZRANGE rising [b [c BYLEX
+      ZLEXCOUNT rising (a +
+      # a member that is there already changes nothing
+      SADD {m}from a b
+      SADD {m}to a
+      WATCH {m}to
+      SMOVE {m}from {m}to a
+      MULTI
+      SCARD {m}to
       EXEC
       """;
 }

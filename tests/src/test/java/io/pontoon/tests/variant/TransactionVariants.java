@@ -54,8 +54,8 @@ final class TransactionVariants {
           Variant.of(
                   "strong reads ignore locks",
                   NODE + "replica/KeyspaceStateMachine.java",
-                  "now, now, false, locks);",
-                  "now, now, false, false);",
+                  "now, readSeed, false, locks);",
+                  "now, readSeed, false, false);",
                   90,
                   TORN)
               .under("none", 3),

@@ -25,6 +25,7 @@
     <!-- Not shipped: the build below takes out of it what gossip needs. -->
     <dependency><groupId>io.camunda</groupId><artifactId>zeebe-atomix-cluster</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.camunda</groupId><artifactId>zeebe-atomix-utils</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><scope>runtime</scope></dependency>

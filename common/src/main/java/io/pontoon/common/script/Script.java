@@ -34,25 +34,36 @@ public final class Script {
   private final Chunk chunk;
   private final String libraryName;
   private final List<ScriptFunction> functions;
-  private final Map<String, ScriptFunction> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, ScriptFunction> byName;
   private final Map<String, LuaFunction> sharedCallbacks;
   private final boolean declaresAllKeys;
+  private final long heapBytes;
 
-  private Script(
-      byte[] source,
-      Chunk chunk,
-      String libraryName,
-      List<ScriptFunction> functions,
-      Map<String, LuaFunction> sharedCallbacks,
-      boolean declaresAllKeys) {
+  private Script(byte[] source, Chunk chunk, ScriptFunction body, boolean declaresAllKeys) {
     this.source = source.clone();
-    this.sha1 = sha1(source);
+    this.chunk = chunk;
+    this.declaresAllKeys = declaresAllKeys;
+    sha1 = sha1(source);
+    libraryName = null;
+    functions = List.of(body);
+    byName = Map.of("", body);
+    sharedCallbacks = Map.of();
+    heapBytes = source.length + chunk.bytes();
+  }
+
+  private Script(byte[] source, Chunk chunk, String libraryName) {
+    this.source = source.clone();
     this.chunk = chunk;
     this.libraryName = libraryName;
-    this.functions = List.copyOf(functions);
-    this.sharedCallbacks = sharedCallbacks;
-    this.declaresAllKeys = declaresAllKeys;
+    sha1 = sha1(source);
+    declaresAllKeys = false;
+    Meter meter = new Meter(LOAD_MEMORY_MAX);
+    Registrations loaded = load(chunk, meter);
+    functions = List.copyOf(loaded.functions);
+    byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     functions.forEach(function -> byName.putIfAbsent(function.name(), function));
+    sharedCallbacks = Closure.shareAll(loaded.callbacks.values()) ? loaded.callbacks : Map.of();
+    heapBytes = source.length + chunk.bytes() + meter.bytes();
   }
 
   /**
@@ -67,8 +78,7 @@ public final class Script {
     try {
       Expression.Lambda tree = Parser.parse(Shebang.body(text));
       Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree), source.length);
-      return new Script(
-          source, chunk, null, List.of(body), Map.of(), KeyAnalysis.declaresAllKeys(tree));
+      return new Script(source, chunk, body, KeyAnalysis.declaresAllKeys(tree));
     } catch (SyntaxException e) {
       throw new ScriptException(
           "Error compiling script (new function): " + Chunk.describe(name, e));
@@ -88,15 +98,7 @@ public final class Script {
       Chunk chunk =
           new Chunk(
               name, FunctionCompiler.compile(Parser.parse(Shebang.body(text))), source.length);
-      Registrations loaded = load(chunk);
-      boolean stateless = Closure.shareAll(loaded.callbacks.values());
-      return new Script(
-          source,
-          chunk,
-          libraryName,
-          loaded.functions,
-          stateless ? loaded.callbacks : Map.of(),
-          false);
+      return new Script(source, chunk, libraryName);
     } catch (SyntaxException e) {
       throw new ScriptException("Error compiling function: " + Chunk.describe(name, e));
     } catch (MemoryExceeded e) {
@@ -104,10 +106,9 @@ public final class Script {
     }
   }
 
-  private static Registrations load(Chunk chunk) {
+  private static Registrations load(Chunk chunk, Meter meter) {
     RunContext context = new RunContext();
     context.registrations = new Registrations();
-    Meter meter = new Meter(LOAD_MEMORY_MAX);
     Machine machine = new Machine(meter, Library.stringMetatable(), context);
     machine.start(Sandbox.LOADING, chunk.instantiate(meter));
     Machine.State state = machine.run(LOAD_STEPS_MAX);
@@ -149,7 +150,7 @@ public final class Script {
 
   /** About how many bytes of the heap it takes; the same on every replica. */
   public long heapBytes() {
-    return source.length + chunk.bytes();
+    return heapBytes;
   }
 
   public boolean isLibrary() {

@@ -149,15 +149,9 @@ public final class ScriptRun {
   private State failed() {
     Position at = machine.failedAt();
     String name = script.isLibrary() ? function.name() : script.sha1();
-    error =
-        ErrorTables.describe(meter, machine.outcome())
-            + " script: "
-            + name
-            + ", on "
-            + at.source()
-            + ":"
-            + at.line()
-            + ".";
+    String where =
+        at == null ? "" : " script: " + name + ", on " + at.source() + ":" + at.line() + ".";
+    error = ErrorTables.describe(meter, machine.outcome()) + where;
     return State.DONE;
   }
 

@@ -22,6 +22,8 @@ final class RedisOracle implements AutoCloseable {
   private final Process process;
   private final SocketChannel channel;
   private final InputStream in;
+  private final RespWriter request = new RespWriter(4096);
+  private int queued;
   private boolean resp3;
 
   RedisOracle(Path directory) throws IOException {
@@ -57,21 +59,30 @@ final class RedisOracle implements AutoCloseable {
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "redis-server")));
   }
 
+  /** Has a command sent with the next call, and its reply skipped. */
+  void queue(String... words) {
+    request.array(words.length);
+    Arrays.stream(words).forEach(request::bulk);
+    queued++;
+  }
+
   /** The raw reply in this protocol. */
   String call(boolean inResp3, List<String> words) {
     if (inResp3 != resp3) {
       resp3 = inResp3;
-      call("hello", resp3 ? "3" : "2");
+      queue("hello", resp3 ? "3" : "2");
     }
     return call(words.toArray(String[]::new));
   }
 
   String call(String... words) {
-    RespWriter request = new RespWriter(256);
-    request.array(words.length);
-    Arrays.stream(words).forEach(request::bulk);
+    queue(words);
     try {
-      channel.write(ByteBuffer.wrap(request.array(), 0, request.length()));
+      channel.write(ByteBuffer.wrap(request.toBytes()));
+      request.truncate(0);
+      while (--queued > 0) {
+        receive();
+      }
       return receive();
     } catch (IOException e) {
       throw new UncheckedIOException(String.join(" ", words), e);

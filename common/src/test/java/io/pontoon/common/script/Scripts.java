@@ -1,6 +1,9 @@
 package io.pontoon.common.script;
 
 import io.pontoon.common.resp.RespWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,5 +78,18 @@ final class Scripts {
 
   static String eval(String source) {
     return finish(start(source));
+  }
+
+  /** The lines of a resource without blank ones and comments; ¶ becomes a line end. */
+  static List<String> lines(String file) {
+    try (InputStream in = Scripts.class.getResourceAsStream(file)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("-- "))
+          .map(line -> line.replace('¶', '\n'))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,13 +1,13 @@
 package io.pontoon.common.script;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
  * commands of our runs are carried out by that server, too.
  */
 class ScriptsAsInRedisTest {
+  private static final String PRELUDE = String.join("\n", Scripts.lines("prelude.lua"));
+  private static final int DIFFERENCES_MAX = 25;
+
   private static RedisOracle redis;
   private final List<String> differences = new ArrayList<>();
 
@@ -43,16 +46,16 @@ class ScriptsAsInRedisTest {
   }
 
   @Test
-  void chosenScripts() throws IOException {
-    for (String source : cases("scripts.txt")) {
+  void chosenScripts() {
+    for (String source : Scripts.lines("scripts.txt")) {
       compareScript(source, false, 1);
       compareScript(source, true, Scripts.STEPS);
     }
   }
 
   @Test
-  void chosenLibraries() throws IOException {
-    for (String text : cases("libraries.txt")) {
+  void chosenLibraries() {
+    for (String text : Scripts.lines("libraries.txt")) {
       String source = text.startsWith("#") ? text : "#!lua name=lib\n" + text;
       redis.call("function", "flush");
       String loaded = redis.call("function", "load", source);
@@ -64,22 +67,30 @@ class ScriptsAsInRedisTest {
     }
   }
 
-  private static List<String> cases(String file) throws IOException {
-    try (InputStream in = ScriptsAsInRedisTest.class.getResourceAsStream(file)) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isBlank() && !line.startsWith("-- "))
-          .map(line -> line.replace('¶', '\n'))
-          .toList();
+  /** {@code -Dscripts.count=500000} compares more, {@code -Dscripts.seed=n} others. */
+  @Test
+  void randomScripts() {
+    RandomScripts scripts = new RandomScripts();
+    long first = Long.getLong("scripts.seed", 0);
+    long end = first + Long.getLong("scripts.count", 2000);
+    for (long seed = first; seed < end && differences.size() < DIFFERENCES_MAX; seed++) {
+      compareScript(
+          PRELUDE + "-- seed " + seed + "\n" + scripts.script(seed), seed % 2 == 0, 1 + seed % 97);
+      if (seed % 100 == 0) {
+        redis.call("script", "flush");
+      }
     }
   }
 
   private void compareScript(String source, boolean resp3, long slice) {
-    compare(source, theirs("eval", source, resp3), ours(() -> Scripts.start(source), resp3, slice));
+    String actual = ours(() -> Scripts.start(source), resp3, slice);
+    // Redis has no limits, and would take the machine with it.
+    assertFalse(actual.startsWith("out of "), source);
+    compare(source, theirs("eval", source, resp3), actual);
   }
 
   private static String theirs(String command, String script, boolean resp3) {
-    redis.call("flushdb");
+    redis.queue("flushdb", "async");
     List<String> words = new ArrayList<>(List.of(command, script, "" + Scripts.KEYS.size()));
     words.addAll(Scripts.KEYS);
     words.addAll(Scripts.ARGV);
@@ -87,7 +98,7 @@ class ScriptsAsInRedisTest {
   }
 
   private static String ours(Supplier<ScriptRun> start, boolean resp3, long slice) {
-    redis.call("flushdb");
+    redis.queue("flushdb", "async");
     try {
       return Scripts.finish(
           start.get(), slice, resp3, run -> redis.call(run.resp3(), Scripts.command(run)));
@@ -97,13 +108,20 @@ class ScriptsAsInRedisTest {
   }
 
   private void compare(String source, String expected, String actual) {
-    if (!expected.equals(actual)) {
+    int at = Arrays.mismatch(expected.toCharArray(), actual.toCharArray());
+    if (at >= 0) {
       differences.add(
-          source
-              + "\n  Redis: "
-              + expected.replace("\r\n", " ")
-              + "\n  here:  "
-              + actual.replace("\r\n", " "));
+          "%s%n  Redis: %s%n  here:  %s"
+              .formatted(
+                  source.replace(PRELUDE, "").replace('\n', '¶'),
+                  around(at, expected),
+                  around(at, actual)));
     }
+  }
+
+  private static String around(int at, String reply) {
+    return reply
+        .substring(Math.max(0, at - 70), Math.min(reply.length(), at + 90))
+        .replaceAll("\r?\n", " ");
   }
 }

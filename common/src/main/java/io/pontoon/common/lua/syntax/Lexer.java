@@ -263,9 +263,6 @@ final class Lexer {
       if (peek(0) == END) {
         throw error("unfinished long " + what, Token.END);
       }
-      if (level == 0 && peek(0) == '[' && peek(1) == '[') {
-        throw error("nesting of [[...]] is deprecated", "[");
-      }
       if (isLineEnd()) {
         skipLineEnd();
         text.append('\n');

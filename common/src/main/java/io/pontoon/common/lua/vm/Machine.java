@@ -151,7 +151,7 @@ public final class Machine {
     return outcome;
   }
 
-  /** The function that raised the uncaught error; if that is a builtin, its caller. */
+  /** The function that raised the uncaught error; if that is a builtin, its caller, or null. */
   public Position failedAt() {
     return failedAt;
   }
@@ -177,7 +177,8 @@ public final class Machine {
       handler = handler.caller;
     }
     if (handler == null) {
-      failedAt = position(inBuiltin || top instanceof Task ? 1 : 0);
+      boolean withoutLua = top instanceof Task && top.caller == null;
+      failedAt = withoutLua ? null : position(inBuiltin || top instanceof Task ? 1 : 0);
       outcome = value;
     }
     state = handler == null ? State.FAILED : State.READY;

@@ -126,4 +126,24 @@ return seen
     assertEquals(100, run.logLines().size());
     assertEquals(List.of("a b 1", "x".repeat(1024)), run.logLines().subList(0, 2));
   }
+
+  /**
+   * Replicas of two builds must stop a script at the same step: other prices need a new cluster
+   * version.
+   */
+  @Test
+  void thePricesOfStepsAndMemoryStayAsTheyAre() {
+    ScriptRun run =
+        Scripts.start(
+"""
+local rows = {}
+for i = 1, 20 do rows[i] = {name = ('%s:%.1f'):format(KEYS[1], i / 3), n = redis.call('incr', i)} end
+table.sort(rows, function(a, b) return a.name > b.name end)
+local text = cjson.encode(cmsgpack.unpack(cmsgpack.pack(rows))):gsub('%d+', '%0')
+pcall(error, redis.sha1hex(text .. #cjson.decode(text)))
+collectgarbage()
+return {collectgarbage('count') * 1024}
+""");
+    assertEquals("*1 :19873 after 10391", Scripts.finish(run) + " after " + run.steps());
+  }
 }

@@ -165,7 +165,7 @@ public final class LuaTable extends LuaObject {
     int entry = find(key);
     if (entry != KeyIndex.ABSENT) {
       values[entry] = value;
-    } else if (value != null || item > 0) { // A nil item takes room, as in Lua.
+    } else if (value != null || key instanceof Double) { // A nil item takes room, as in Lua.
       if (index.isFull()) {
         rehash(item);
       }

@@ -37,6 +37,7 @@ class ConformanceTest {
   /** So many commands begin with no keys and limits of their own, so that they can be replayed. */
   private static final int EPISODE = 2_500;
 
+  private static final int REPORTS_MAX = 8;
   private static final int SHRINKING_RUNS = 400;
 
   private static final List<String> USUAL_LIMITS = limits(512, 128, 64);
@@ -59,18 +60,20 @@ class ConformanceTest {
   /** Compares so many random commands; what differs is shrunk. */
   static void answerAlike(int protocol, long seed, int count, Target target) {
     Random random = new Random(seed);
+    List<String> reports = new ArrayList<>();
     try (Pair pair = new Pair(target, protocol, "seed " + seed)) {
       try {
-        for (int sent = 0; sent < count; sent += EPISODE) {
+        for (int sent = 0; sent < count && reports.size() < REPORTS_MAX; sent += EPISODE) {
           CommandStream stream = new CommandStream(random.nextLong());
           List<String> limits =
               sent / EPISODE % 3 == 2 ? limits(1 + random.nextInt(5), 3, 8) : USUAL_LIMITS;
+          pair.differences.clear();
           pair.exchange(List.of(limits));
           pair.assertAlike();
           List<List<String>> commands = Stream.generate(stream::next).limit(EPISODE).toList();
           if (pair.differIn(commands)) {
             List<List<String>> shrunk = shrink(pair, commands);
-            throw new AssertionError(
+            reports.add(
                 pair.report
                     + "\nafter "
                     + limits
@@ -84,6 +87,7 @@ class ConformanceTest {
         pair.exchange(List.of(USUAL_LIMITS));
       }
     }
+    assertTrue(reports.isEmpty(), String.join("\n", reports));
   }
 
   /** The command that sets the limits of listpacks. */

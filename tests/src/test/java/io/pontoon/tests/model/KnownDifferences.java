@@ -69,6 +69,13 @@ enum KnownDifferences {
           + " waits until a long one has shrunk to half of the limit",
       List.of("OBJECT ENCODING"),
       (redis, ours) -> redis.equals("$9\r\nquicklist\r\n") && ours.equals("$8\r\nlistpack\r\n")),
+  ZERO_BYTES(
+      "all bytes are compared; Redis stops at a zero byte, and leaves the order of what is equal up"
+          + " to there to its C library",
+      List.of("SORT"),
+      (redis, ours) ->
+          redis.lines().findFirst().equals(ours.lines().findFirst())
+              && (redis + ours).contains("\0")),
   SHARED_INTEGERS(
       "Redis shares small integers that were written but not those that were counted; told from the"
           + " value as it is",

@@ -17,7 +17,10 @@ final class LaneMemory {
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
   private int clusterVersion;
-  private long settingsRevision;
+
+  /** The map that the bound was last taken from; null as long as nothing is set. */
+  private ClusterMap followed;
+
   private Eviction eviction = Eviction.NONE;
   private boolean full;
 
@@ -32,9 +35,13 @@ final class LaneMemory {
 
   void mapChanged(ClusterMap map) {
     clusterVersion = map.version();
-    if (map.settings().revision() != settingsRevision) {
-      settingsRevision = map.settings().revision();
-      limit.configure(map.settings());
+    boolean same =
+        followed == null
+            ? map.settings().revision() == 0
+            : map.settings().equals(followed.settings()) && map.hasSamePlaces(followed);
+    if (!same) {
+      followed = map;
+      limit.configure(map);
       tick(); // the very next write is under the new bound
     }
   }

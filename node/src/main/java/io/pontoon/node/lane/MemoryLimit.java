@@ -2,6 +2,8 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.replica.Eviction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,13 +20,15 @@ public final class MemoryLimit {
   /** What the node was started with. */
   private final Terms own;
 
+  private final int node;
   private volatile Terms terms;
   private final Map<Object, Long> used = new ConcurrentHashMap<>();
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
-  public MemoryLimit(long max, EvictionPolicy policy, int samples) {
+  public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
+    this.node = node;
     this.own = new Terms(max, policy, samples);
     this.terms = own;
   }
@@ -33,8 +37,9 @@ public final class MemoryLimit {
    * Follows {@code CONFIG SET}. It can only lower the node's own bound, which is what fits the
    * machine.
    */
-  void configure(ClusterSettings settings) {
-    long max = settings.number("maxmemory");
+  void configure(ClusterMap map) {
+    ClusterSettings settings = map.settings();
+    long max = share(settings.number("maxmemory"), map);
     terms =
         new Terms(
             max == 0 || own.max > 0 && own.max < max ? own.max : max,
@@ -42,6 +47,21 @@ public final class MemoryLimit {
             Math.min(
                 SAMPLES_MAX,
                 settings.find("maxmemory-samples").map(Integer::valueOf).orElse(own.samples)));
+  }
+
+  /**
+   * {@code maxmemory} bounds all nodes together, as {@code used_memory} counts them; each has the
+   * part that it has of the replicas. Those that are only joining make no other part smaller.
+   */
+  private long share(long whole, ClusterMap map) {
+    int here = 0;
+    long all = 0;
+    for (GroupInfo group : map.groups().subList(1, map.groups().size())) {
+      here += group.replicaOn(node) == null ? 0 : 1;
+      all +=
+          group.replicas().stream().filter(each -> each.role() != GroupInfo.Role.JOINING).count();
+    }
+    return (long) Math.ceil((double) whole * here / all);
   }
 
   /** In bytes; 0 for none. */

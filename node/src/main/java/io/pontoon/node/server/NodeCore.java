@@ -303,6 +303,7 @@ public final class NodeCore {
       SnapshotStore snapshots, List<PeerLinks> links, NodeHeartbeat heartbeat) {
     MemoryLimit memory =
         new MemoryLimit(
+            id(),
             config.get(NodeConfig.MEMORY_MAX),
             config.get(NodeConfig.MEMORY_POLICY),
             config.get(NodeConfig.MEMORY_SAMPLES));

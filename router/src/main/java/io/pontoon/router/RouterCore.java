@@ -20,6 +20,7 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReadSettings;
 import io.pontoon.router.command.GossipHealth;
 import io.pontoon.router.command.RouterFacts;
+import io.pontoon.router.command.Statistics;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.NearCache;
@@ -132,7 +133,8 @@ public final class RouterCore {
         status -> new GossipHealth(status, membership.members()),
         metrics,
         clientGateway.messageMeters(),
-        clientGateway::settings);
+        clientGateway::settings,
+        new Statistics(CommandTable.standard(), clientGateway.counters()));
   }
 
   private String clusterLines() {

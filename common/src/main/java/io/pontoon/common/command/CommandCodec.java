@@ -35,6 +35,12 @@ public final class CommandCodec {
    */
   public static final int ALLOW_OOM = 2;
 
+  /**
+   * The command is no use of its keys, for eviction. Only a hint: {@link #flags} leaves it out, and
+   * so does a command that waits or is sent on.
+   */
+  public static final int NO_TOUCH = 0x80;
+
   private CommandCodec() {}
 
   /** Bytes that {@link #write} will use at the most. */
@@ -69,7 +75,12 @@ public final class CommandCodec {
   }
 
   public static int flags(byte[] from, int at) {
-    return from[at + 2];
+    return from[at + 2] & (NO_TOUCH - 1);
+  }
+
+  /** Whether the command has the hint {@link #NO_TOUCH}. */
+  public static boolean isNoTouch(byte[] from, int at) {
+    return (from[at + 2] & NO_TOUCH) != 0;
   }
 
   /** Sets more flags of the command that begins at {@code at}. */

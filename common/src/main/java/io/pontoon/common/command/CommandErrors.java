@@ -68,6 +68,14 @@ public final class CommandErrors {
         .toString();
   }
 
+  /** For a subcommand, argument 0, that is unknown or does not take the arguments behind it. */
+  public static String wrongSubcommand(String container, Args args) {
+    StringBuilder text =
+        new StringBuilder("ERR unknown subcommand or wrong number of arguments for '");
+    show(text, args.array(), args.offset(0), args.length(0), SHOWN_MAX);
+    return text + "'. Try " + container + " HELP.";
+  }
+
   /** For a command, or a subcommand, whose row does not accept so many arguments. */
   public static String wrongArity(CommandSpec spec) {
     return "ERR wrong number of arguments for '" + spec.name() + "' command";

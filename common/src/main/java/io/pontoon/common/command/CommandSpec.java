@@ -62,6 +62,8 @@ public record CommandSpec(
     FAST,
     NO_AUTH,
     NO_MANDATORY_KEYS,
+    NO_ASYNC_LOADING,
+    NO_MULTI,
     MOVABLEKEYS,
     ALLOW_BUSY;
 

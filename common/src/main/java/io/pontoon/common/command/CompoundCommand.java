@@ -372,6 +372,10 @@ public final class CompoundCommand {
   /** The others begin with an id, and {@code unblock} and {@code late} have nothing else. */
   private void checkIds(CommandSpec spec, Args args) {
     boolean sound = spec.accepts(args.count());
+    if (spec.name().equals("debug_object")) { // a key alone
+      requireSound(sound, spec);
+      return;
+    }
     if (spec == outcome) {
       requireSound(sound && args.length(0) == CommandTrace.LENGTH, spec);
       return;

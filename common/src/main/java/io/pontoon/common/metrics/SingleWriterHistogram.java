@@ -15,7 +15,8 @@ public final class SingleWriterHistogram {
   /** Numbers of more bits fall into the last bucket: 2^44 nanoseconds are five hours. */
   private static final int BITS_MAX = 44;
 
-  static final int BUCKETS = (BITS_MAX - LINEAR_BITS + 1) * LINEAR;
+  /** How many there are. */
+  public static final int BUCKETS = (BITS_MAX - LINEAR_BITS + 1) * LINEAR;
 
   private static final VarHandle COUNTS = MethodHandles.arrayElementVarHandle(long[].class);
   private static final VarHandle SUM;
@@ -54,7 +55,7 @@ public final class SingleWriterHistogram {
   }
 
   /** The least number of a bucket. */
-  static long floor(int bucket) {
+  public static long floor(int bucket) {
     if (bucket < LINEAR * 2) {
       return bucket;
     }
@@ -63,7 +64,7 @@ public final class SingleWriterHistogram {
   }
 
   /** Adds this one's counts; from any thread. */
-  void addTo(long[] total) {
+  public void addTo(long[] total) {
     for (int i = 0; i < BUCKETS; i++) {
       total[i] += (long) COUNTS.getOpaque(counts, i);
     }

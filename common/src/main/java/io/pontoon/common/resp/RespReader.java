@@ -65,7 +65,7 @@ public final class RespReader {
     Budget UNBOUNDED = bytes -> true;
   }
 
-  private final Limits limits;
+  private Limits limits;
 
   private byte[] input = EMPTY;
   private int start;
@@ -405,5 +405,10 @@ public final class RespReader {
     end = rest;
     input = kept.array();
     return true;
+  }
+
+  /** Other limits, for what is read from now on. */
+  public void limits(Limits changed) {
+    limits = changed;
   }
 }

@@ -45,7 +45,7 @@ public final class Commands {
     NameCommands.bind(binder);
     ExpiryCommands.bind(binder);
     ScanCommands.bind(binder);
-    ObjectCommands.bind(binder);
+    ObjectCommands.bind(binder, table);
     binder.bind("dump", DumpCommand::run);
     binder.bind("restore", RestoreCommand::run);
     SlotCommands.bind(binder);

@@ -174,7 +174,14 @@ public final class LockedKeys {
   /** Internal rows that use keys, besides those that hold commands. */
   private static boolean looks(CommandSpec spec) {
     return switch (spec.name()) {
-      case "watch", "gather", "open_session", "remember", "run_script", "run_script_ro" -> true;
+      case "debug_object",
+          "watch",
+          "gather",
+          "open_session",
+          "remember",
+          "run_script",
+          "run_script_ro" ->
+          true;
       default -> false;
     };
   }

@@ -2,9 +2,12 @@ package io.pontoon.node.command;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.node.store.Hashes;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Numbers;
 import io.pontoon.node.store.ValueType;
+import java.util.Locale;
 
 /**
  * OBJECT and MEMORY USAGE: what Redis would say about a value, derived from its bytes alone. Where
@@ -17,6 +20,8 @@ final class ObjectCommands {
   /** Redis's default. */
   private static final int SAMPLES = 5;
 
+  private static final int DUMPED_MAX = 1 << 20;
+  private static final int LRU_CLOCK_SECONDS = 1 << 24;
   private static final int SHARED_INTEGERS = 10_000;
   private static final String SWITCHING =
       " not tracked. Please note that when switching between policies at runtime LRU and LFU data"
@@ -28,7 +33,8 @@ final class ObjectCommands {
 
   private ObjectCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Commands.Binder binder, CommandTable table) {
+    binder.bind(table.internal("debug_object"), ObjectCommands::debug);
     binder.bind("object|encoding", ObjectCommands::encoding);
     binder.bind("object|refcount", ObjectCommands::refCount);
     binder.bind("object|idletime", ObjectCommands::idleTime);
@@ -40,23 +46,48 @@ final class ObjectCommands {
     long entry = x.find(KEY);
     if (entry == ABSENT) {
       x.reply.nil();
-    } else if (x.keyspace.type(entry) == ValueType.HASH) {
-      Hashes hashes = x.keyspace.hashes();
-      String listpack = hashes.hasExpiry(entry) ? "listpackex" : "listpack";
-      x.reply.bulk(hashes.isListpack(entry) ? listpack : "hashtable");
-    } else if (x.keyspace.type(entry) == ValueType.LIST) {
-      x.reply.bulk(ListEncoding.isListpack(x, entry) ? "listpack" : "quicklist");
-    } else if (x.keyspace.type(entry) == ValueType.SORTED_SET) {
-      x.reply.bulk(x.keyspace.sortedSets().isListpack(entry) ? "listpack" : "skiplist");
-    } else if (x.keyspace.type(entry) == ValueType.SET) {
-      x.reply.bulk(x.keyspace.sets().encoding(entry));
-    } else if (x.keyspace.type(entry) == ValueType.STREAM) {
-      x.reply.bulk("stream");
-    } else if (isInteger(x, entry)) {
-      x.reply.bulk("int");
     } else {
-      x.reply.bulk(x.keyspace.valueLength(entry) <= EMBEDDED_MAX ? "embstr" : "raw");
+      x.reply.bulk(encoding(x, entry));
     }
+  }
+
+  private static String encoding(Execution x, long entry) {
+    Keyspace keys = x.keyspace;
+    return switch (keys.type(entry)) {
+      case HASH ->
+          !keys.hashes().isListpack(entry)
+              ? "hashtable"
+              : keys.hashes().hasExpiry(entry) ? "listpackex" : "listpack";
+      case LIST -> ListEncoding.isListpack(x, entry) ? "listpack" : "quicklist";
+      case SORTED_SET -> keys.sortedSets().isListpack(entry) ? "listpack" : "skiplist";
+      case SET -> keys.sets().encoding(entry);
+      case STREAM -> "stream";
+      default ->
+          isInteger(x, entry) ? "int" : keys.valueLength(entry) <= EMBEDDED_MAX ? "embstr" : "raw";
+    };
+  }
+
+  /** DEBUG OBJECT. Of a large value the memory that it takes stands for its dumped length. */
+  private static void debug(Execution x) {
+    long entry = x.find(0);
+    if (entry == ABSENT) {
+      x.reply.error("ERR no such key");
+      return;
+    }
+    ValueWriter dump = new ValueWriter(256);
+    boolean whole =
+        new ValueDump(x.keyspace, dump, x.unixAhead(), more -> dump.length() + more <= DUMPED_MAX)
+            .write(entry);
+    long idle = x.keyspace.countsUse() ? 0 : x.keyspace.idleSeconds(entry, x.now);
+    x.reply.simple(
+        String.format(
+            Locale.ROOT,
+            "Value at:0x0 refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
+            encoding(x, entry),
+            whole ? dump.length() - 1 : x.keyspace.usedBytes(entry, SAMPLES),
+            (x.toUnix(x.now) / 1000 - idle) % LRU_CLOCK_SECONDS,
+            idle));
+    x.repliedByChance();
   }
 
   /** Redis shares the objects of small whole numbers and counts them without end. */

@@ -475,6 +475,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       alike &= spec.isWrite();
       events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
+      keyspace.noTouch(CommandCodec.isNoTouch(bytes, at));
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());

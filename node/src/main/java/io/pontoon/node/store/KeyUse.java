@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.common.command.ClusterSettings;
+
 /**
  * What the 24 bits of an entry say that tell of its use: the second in which it was last used; or,
  * where keys are evicted by how often they are used, the minute in 16 bits and a count in 8. The
@@ -13,10 +15,12 @@ final class KeyUse {
   /** A new key's: at 0 it would be the first to go. */
   private static final int COUNT_FIRST = 5;
 
-  private static final int RARER = 10;
   private static final int MINUTES = 0xffff;
 
   private boolean counts;
+  private boolean ignores;
+  private long logFactor = 10;
+  private int decayMinutes = 1;
   private int seconds;
   private long chance;
 
@@ -29,9 +33,19 @@ final class KeyUse {
     return counts;
   }
 
-  /** As in Redis, the bits of an entry are misread from here on until it is used again. */
-  void counts(boolean often) {
-    counts = often;
+  /**
+   * As in Redis, after a change of policy the bits of an entry are misread until it is used again.
+   */
+  void configure(ClusterSettings settings) {
+    counts =
+        settings.find("maxmemory-policy").map(policy -> policy.endsWith("-lfu")).orElse(counts);
+    logFactor = settings.number("lfu-log-factor");
+    decayMinutes = (int) settings.number("lfu-decay-time");
+  }
+
+  /** Whether uses go unnoticed from now on. */
+  void ignores(boolean on) {
+    ignores = on;
   }
 
   void clock(long now) {
@@ -45,11 +59,14 @@ final class KeyUse {
 
   /** Of an entry used now, which had {@code before}. */
   int again(int before) {
+    if (ignores) {
+      return before;
+    }
     if (!counts) {
       return seconds;
     }
     int count = count(before);
-    long odds = 1 + (long) RARER * Math.max(0, count - COUNT_FIRST);
+    long odds = 1 + logFactor * Math.max(0, count - COUNT_FIRST);
     chance = KeyHash.mix(chance + 1);
     boolean more = count < COUNT_MAX && Long.remainderUnsigned(chance, odds) == 0;
     return bits(more ? count + 1 : count);
@@ -63,7 +80,7 @@ final class KeyUse {
   /** How often it was used, less the minutes since. */
   int count(int bits) {
     int idle = seconds / 60 - (bits >>> 8) & MINUTES;
-    return Math.max(0, (bits & COUNT_MAX) - idle);
+    return Math.max(0, (bits & COUNT_MAX) - (decayMinutes == 0 ? 0 : idle / decayMinutes));
   }
 
   /** Seconds since it was used; the clock behind it comes round every 194 days. */

@@ -84,6 +84,7 @@ public final class Keyspace implements AutoCloseable {
   private ExpiryScan expiryScan;
   private ExpiryScan evictionScan;
   private final KeyUse use;
+  private boolean expiresActively = true;
   private EncodingLimits encodings = EncodingLimits.DEFAULTS;
   private long expirySeen = Long.MIN_VALUE;
   private final HiddenSlots hidden = new HiddenSlots();
@@ -118,7 +119,8 @@ public final class Keyspace implements AutoCloseable {
   /** Goes by these settings from now on. */
   public void configure(ClusterSettings settings) {
     encodings = EncodingLimits.of(settings);
-    settings.find("maxmemory-policy").ifPresent(policy -> use.counts(policy.endsWith("-lfu")));
+    use.configure(settings);
+    expiresActively = settings.text("active-expire").equals("yes");
   }
 
   /** An empty one that encodes values alike, for values from several groups. */
@@ -126,6 +128,11 @@ public final class Keyspace implements AutoCloseable {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
     return scratch;
+  }
+
+  /** Whether {@link #touch} does nothing from now on: {@code CLIENT NO-TOUCH}. */
+  public void noTouch(boolean on) {
+    use.ignores(on);
   }
 
   public EncodingLimits encodings() {
@@ -746,7 +753,7 @@ public final class Keyspace implements AutoCloseable {
    * Returns how many it visited.
    */
   public int expired(long now, int max, EntryVisitor visitor) {
-    return expiryScan.expired(now, max, visitor);
+    return expiresActively ? expiryScan.expired(now, max, visitor) : 0;
   }
 
   /** A time before which no key and no field expires, {@link Long#MAX_VALUE} when none does. */

@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SameAsRedisTest {
   private static final Set<String> SINCE_7_2 =
-      Set.of("client|setinfo", "cluster|myshardid", "waitaof", "zrank", "zrevrank");
+      Set.of(
+          "client|no-touch", "client|setinfo", "cluster|myshardid", "waitaof", "zrank", "zrevrank");
 
   private static RedisServer redis;
 

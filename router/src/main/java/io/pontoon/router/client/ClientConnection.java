@@ -15,7 +15,10 @@ import io.pontoon.router.command.CommandCaller;
 import io.pontoon.router.command.Submitter;
 import io.pontoon.router.read.Consistency;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -316,7 +319,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
 
   /** Whether a command of its is under way, which may take any time. */
   boolean isServed() {
-    return replies.size() > 0 || blocked.isHeld();
+    return replies.size() > 0 || blocked.isHeld() || state.monitors;
   }
 
   /** Whether it is to be closed at the next moment when nothing is under way. */
@@ -389,8 +392,28 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   }
 
   @Override
-  public void clientLines(Consumer<String> then) {
-    loop.clients().lines(loop, then);
+  public void clientLines(Predicate<ClientState> wanted, Consumer<String> then) {
+    loop.clients().lines(loop, wanted, then);
+  }
+
+  @Override
+  public void kill(Predicate<ClientState> wanted, IntConsumer then) {
+    AtomicInteger killed = new AtomicInteger();
+    loop.clients()
+        .onEachLoop(
+            loop,
+            each -> killed.addAndGet(each.kill(wanted, this)),
+            () -> then.accept(killed.get()));
+  }
+
+  @Override
+  public void pauseClients(long millis, boolean all, Runnable then) {
+    loop.clients().onEachLoop(loop, each -> each.pause().begin(millis, all), then);
+  }
+
+  @Override
+  public void unpauseClients(Runnable then) {
+    loop.clients().onEachLoop(loop, each -> each.pause().end(), then);
   }
 
   @Override
@@ -440,6 +463,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       pipelineLimit.took(took, pendingReply.ahead);
     }
     loop.counters().count(pendingReply.command, took, failed);
+    loop.slowCommands()
+        .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
     if (failed) {
       loop.counters().countFailure(from, offset, length);
     }

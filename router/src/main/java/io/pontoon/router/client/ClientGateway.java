@@ -24,6 +24,7 @@ import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.CommandCounters;
 import io.pontoon.router.command.FanOut;
 import io.pontoon.router.command.RouterFacts;
+import io.pontoon.router.command.SlowCommands;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.read.Consistency;
@@ -158,6 +159,7 @@ public final class ClientGateway {
                         loop::wake);
                 loop.start(
                     clusterClient,
+                    new SlowCommands(facts),
                     new Dispatcher(
                         table,
                         loop,
@@ -177,7 +179,7 @@ public final class ClientGateway {
                 clusterClient.start(
                     bootstrap,
                     () -> {
-                      clients.configure(clusterClient.table().map().settings());
+                      loop.configure(clusterClient.table().map().settings());
                       onMap.accept(clusterClient);
                     });
               });

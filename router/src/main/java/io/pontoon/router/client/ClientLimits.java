@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.resp.RespReader;
 
 /**
@@ -30,4 +31,39 @@ public record ClientLimits(
    * connected.
    */
   public static final int ARGUMENT_MAX = 64 << 20;
+
+  /** Bytes below which no setting brings a limit: the command that takes it back must pass. */
+  private static final int LOWEST = 64 << 10;
+
+  /**
+   * What {@code CONFIG SET} leaves of them. No client can raise one: they are what fits the heap.
+   */
+  ClientLimits loweredBy(ClusterSettings settings) {
+    String share = settings.text("maxmemory-clients");
+    long unsent =
+        share.endsWith("%")
+            ? settings.number("maxmemory") / 100 * Long.parseLong(share.replace("%", ""))
+            : Long.parseLong(share);
+    long hardOfNormal =
+        Long.parseLong(settings.text("client-output-buffer-limit").split(" ", 3)[1]);
+    long buffer = settings.find("client-query-buffer-limit").map(Long::valueOf).orElse(0L);
+    return new ClientLimits(
+        new RespReader.Limits(
+            (int) lower(reader.bulkMax(), settings.number("proto-max-bulk-len")),
+            reader.wordsMax(),
+            reader.lineMax(),
+            (int) lower(reader.bufferMax(), buffer)),
+        pipelineMax,
+        outputPause,
+        lower(outputMax, hardOfNormal),
+        lower(unsentBytes, unsent),
+        queryBytes,
+        waitingBytes,
+        ageNanos);
+  }
+
+  /** {@code set}: 0 for no limit. */
+  private static long lower(long own, long set) {
+    return set == 0 ? own : Math.min(own, Math.max(set, LOWEST));
+  }
 }

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.GroupLink;
@@ -145,6 +146,11 @@ final class ClientSession implements Submitter {
   public String submit(int group, CommandSpec spec, Args args, ReplySink sink, int more) {
     int flags =
         more | (state.resp3 ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
+    if (state.noTouch
+        && !spec.name().equals("touch")
+        && clusterClient().table().map().version() >= ClusterVersion.SETTINGS) {
+      flags |= CommandCodec.NO_TOUCH;
+    }
     boolean behindWrites = !spec.isWrite() && mayFollowWrites(group);
     return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
         ? toReplica(group, spec, args, sink, flags)

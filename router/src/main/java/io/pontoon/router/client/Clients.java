@@ -3,6 +3,7 @@ package io.pontoon.router.client;
 import io.netty.util.NetUtil;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.HostPort;
+import io.pontoon.router.command.ClientState;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.script.RunningScripts;
 import java.net.InetSocketAddress;
@@ -14,11 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The clients of all loops: their number, ids, unread replies and descriptions. Any thread. */
 final class Clients {
   private final AtomicReference<ClusterSettings> settings =
       new AtomicReference<>(ClusterSettings.DEFAULTS);
+  private final Monitors monitors = new Monitors();
   private final AtomicLong ids = new AtomicLong();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong unsentBytes = new AtomicLong();
@@ -125,19 +128,31 @@ final class Clients {
   }
 
   /** Calls {@code then} on the loop {@code caller} with the lines of CLIENT LIST, ordered by id. */
-  void lines(RouterLoop caller, Consumer<String> then) {
+  void lines(RouterLoop caller, Predicate<ClientState> wanted, Consumer<String> then) {
     Map<Long, String> lines = new ConcurrentSkipListMap<>();
+    onEachLoop(
+        caller,
+        loop -> loop.describeClients(wanted, lines),
+        () -> then.accept(String.join("\n", lines.values())));
+  }
+
+  /** Has each loop do something on its own thread; then {@code caller} goes on. */
+  void onEachLoop(RouterLoop caller, Consumer<RouterLoop> task, Runnable then) {
     AtomicInteger missing = new AtomicInteger(loops.size());
     for (RouterLoop loop : loops) {
       loop.scheduler()
           .execute(
               () -> {
-                loop.describeClients(lines);
+                task.accept(loop);
                 if (missing.decrementAndGet() == 0) {
-                  caller.scheduler().execute(() -> then.accept(String.join("\n", lines.values())));
+                  caller.scheduler().execute(then);
                 }
               });
     }
+  }
+
+  Monitors monitors() {
+    return monitors;
   }
 
   /**
@@ -145,18 +160,11 @@ final class Clients {
    * it waited.
    */
   void endWait(RouterLoop caller, long client, String error, Consumer<Boolean> then) {
-    AtomicInteger missing = new AtomicInteger(loops.size());
     AtomicInteger ended = new AtomicInteger();
-    for (RouterLoop loop : loops) {
-      loop.scheduler()
-          .execute(
-              () -> {
-                ended.addAndGet(loop.endWait(client, error) ? 1 : 0);
-                if (missing.decrementAndGet() == 0) {
-                  caller.scheduler().execute(() -> then.accept(ended.get() > 0));
-                }
-              });
-    }
+    onEachLoop(
+        caller,
+        loop -> ended.addAndGet(loop.endWait(client, error) ? 1 : 0),
+        () -> then.accept(ended.get() > 0));
   }
 
   /**
@@ -164,18 +172,9 @@ final class Clients {
    * none.
    */
   void find(RouterLoop caller, long client, Consumer<ClientConnection> then) {
-    AtomicInteger missing = new AtomicInteger(loops.size());
     AtomicReference<ClientConnection> found = new AtomicReference<>();
-    for (RouterLoop loop : loops) {
-      loop.scheduler()
-          .execute(
-              () -> {
-                loop.find(client).ifPresent(found::set);
-                if (missing.decrementAndGet() == 0) {
-                  caller.scheduler().execute(() -> then.accept(found.get()));
-                }
-              });
-    }
+    onEachLoop(
+        caller, loop -> loop.find(client).ifPresent(found::set), () -> then.accept(found.get()));
   }
 
   static String name(SocketAddress address) {

@@ -80,6 +80,9 @@ final class Dispatcher {
   private final Args inner = new Args();
   private final RespWriter writer = new RespWriter(4096);
 
+  /** How the name of the current command is written, for MONITOR and SLOWLOG. */
+  private boolean upperCase;
+
   /** {@code redirects}: null for a router process, which serves all keys. */
   Dispatcher(
       CommandTable table,
@@ -137,6 +140,9 @@ final class Dispatcher {
             case "reset" -> endsTransaction(byRouter(spec));
             case "client|tracking", "client|caching", "client|getredir", "client|trackinginfo" ->
                 (client, at, row, args, reply) -> tracking.run(client, row, args, reply);
+            case "monitor" ->
+                (client, at, row, args, reply) -> loop.clients().monitors().add(client, reply);
+            case "debug" -> debug(byRouter(spec));
             case "client|session" -> this::openSession;
             case "client|outcome" ->
                 (client, at, row, args, reply) -> outcomes.ask(client, args, reply);
@@ -170,6 +176,7 @@ final class Dispatcher {
   }
 
   void dispatch(ClientConnection client, byte[] name, int offset, int length, Args args) {
+    upperCase = length > 0 && name[offset] < 'a';
     dispatch(client, client.session(), name, offset, length, args);
   }
 
@@ -211,6 +218,11 @@ final class Dispatcher {
   }
 
   private void run(ClientConnection client, ClientSession session, CommandSpec named, Args args) {
+    if (loop.pause().holds(client, named)) {
+      Args kept = args.copy();
+      loop.pause().hold(client, () -> run(client, session, named, kept));
+      return;
+    }
     PendingReply pendingReply = client.pendingReply(named.id());
     client.state().lastCommand = named.name();
     CommandSpec spec = readingForms.of(named, args);
@@ -222,6 +234,10 @@ final class Dispatcher {
     if (refusal != null) {
       transactions.refused(client, spec, refusal, pendingReply);
       return;
+    }
+    pendingReply.excerpt.take(upperCase, args);
+    if (!loop.clients().monitors().isEmpty()) {
+      loop.clients().monitors().show(client, named, upperCase, args);
     }
     int database = transaction.database(client.state().database);
     Args own = keyNames.of(database, spec, args);
@@ -598,10 +614,31 @@ final class Dispatcher {
     return transactions;
   }
 
+  /** DEBUG OBJECT is for the group of its key. */
+  private Handler debug(Handler others) {
+    CommandSpec object = table.internal("debug_object");
+    return (client, session, spec, args, pendingReply) -> {
+      if (args.count() == 2 && args.is(0, "OBJECT")) {
+        Args key = new Args();
+        key.reset(args.array());
+        key.add(args.offset(1), args.length(1));
+        runInstead(
+            client,
+            session,
+            object,
+            keyNames.of(client.state().database, object, key),
+            pendingReply);
+      } else {
+        others.run(client, session, spec, args, pendingReply);
+      }
+    };
+  }
+
   /** For RESET. */
   private Handler endsTransaction(Handler handler) {
     return (client, session, spec, args, pendingReply) -> {
       transactions.end(client);
+      loop.clients().monitors().remove(client);
       numberedWrites.left(client);
       client.endPushes();
       handler.run(client, session, spec, args, pendingReply);

@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.command.CommandExcerpt;
 import io.pontoon.router.read.Level;
 
 /**
@@ -21,6 +22,9 @@ final class PendingReply implements ReplySink {
 
   /** The command's id, for the counters. */
   int command;
+
+  /** Empty for a command that was refused. */
+  final CommandExcerpt excerpt = new CommandExcerpt();
 
   /** When the command arrived, monotonic nanoseconds. */
   long since;

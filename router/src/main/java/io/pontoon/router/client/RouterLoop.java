@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.netty.channel.Channel;
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
@@ -9,12 +10,14 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
+import io.pontoon.router.command.SlowCommands;
 import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * State that the connections of one event loop share, and the loop's tick. Whatever happens in one
@@ -31,12 +34,15 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
 
   private final Scheduler loop;
   private final Clock clock;
-  private final ClientLimits limits;
+  private final ClientLimits ownLimits;
   private final Clients clients;
   private final CachedReads cachedReads;
   private final CommandCounters counters;
   private ClusterClient clusterClient;
   private Dispatcher dispatcher;
+  private SlowCommands slowCommands;
+  private ClientLimits limits;
+  private long settingsRevision;
 
   private final List<ClientConnection> connections = new ArrayList<>();
   private List<ClientConnection> dirty = new ArrayList<>();
@@ -44,6 +50,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private List<ClientConnection> waiting = new ArrayList<>();
   private List<ClientConnection> resuming = new ArrayList<>();
   private final List<ClientConnection> leaving = new ArrayList<>();
+  private final ClientPause pause = new ClientPause(this);
   private final ConnectionDrain drain = new ConnectionDrain(this);
   private final PendingReply[] pool = new PendingReply[REPLIES_POOLED];
   private int pooled;
@@ -69,6 +76,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       Metrics metrics) {
     this.loop = loop;
     this.clock = clock;
+    this.ownLimits = limits;
     this.limits = limits;
     this.clients = clients;
     this.cachedReads = cachedReads;
@@ -77,7 +85,8 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** Called once, on the loop, before the first client. */
-  void start(ClusterClient clusterClient, Dispatcher dispatcher) {
+  void start(ClusterClient clusterClient, SlowCommands slowCommands, Dispatcher dispatcher) {
+    this.slowCommands = slowCommands;
     this.clusterClient = clusterClient;
     clusterClient.rerouter(dispatcher.rerouter());
     clusterClient.lateReplies(dispatcher.late());
@@ -159,6 +168,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       dispatcher.numberedWrites().onTimer(now);
       clusterClient.onTimer(now);
       drain.onTimer(connections, now);
+      counters.sample(now);
       leaving.removeIf(ClientConnection::hasLeft);
       if (clients.unsentBytes() > limits.unsentBytes()) {
         disconnectLargest();
@@ -173,17 +183,20 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
    * on another loop.
    */
   private void disconnectLargest() {
+    // CLIENT NO-EVICT holds up to a point: the memory must not end.
+    boolean spares = clients.unsentBytes() < limits.unsentBytes() + limits.unsentBytes() / 2;
     ClientConnection most = null;
     long unsent = 0;
     for (ClientConnection connection : connections) {
       long its = connection.output().count();
-      if (its > unsent) {
+      if (its > unsent && !(spares && connection.state().noEvict)) {
         most = connection;
         unsent = its;
       }
     }
     long all = clients.unsentBytes();
     if (most != null && all > limits.unsentBytes() && unsent >= all / clients.count()) {
+      counters.evictedClients().increment();
       most.disconnect(
           "all clients together have left more replies unread than maxmemory-clients allows, and it"
               + " the most");
@@ -236,6 +249,8 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       connections.set(connection.place, last);
       last.place = connection.place;
     }
+    clients.monitors().remove(connection);
+    pause.left(connection);
     clients.left();
   }
 
@@ -292,6 +307,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
 
   void recycle(PendingReply pendingReply) {
     pendingReply.reply = null;
+    pendingReply.excerpt.clear();
     pendingReply.owner = null;
     pendingReply.next = null;
     if (pooled < REPLIES_POOLED) {
@@ -349,10 +365,12 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** Adds a line of CLIENT LIST for each client of this loop, by the client's id. */
-  void describeClients(Map<Long, String> lines) {
+  void describeClients(Predicate<ClientState> wanted, Map<Long, String> lines) {
     long time = clock.monotonicNanos();
     for (ClientConnection connection : connections) {
-      lines.put(connection.state().id(), connection.currentState().line(time));
+      if (wanted.test(connection.state())) {
+        lines.put(connection.state().id(), connection.currentState().line(time));
+      }
     }
   }
 
@@ -370,6 +388,44 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       }
     }
     return false;
+  }
+
+  /** Closes connections of this loop, that of {@code caller} behind its reply; returns how many. */
+  int kill(Predicate<ClientState> wanted, ClientConnection caller) {
+    List<ClientConnection> found =
+        connections.stream().filter(each -> wanted.test(each.state())).toList();
+    for (ClientConnection connection : found) {
+      if (connection == caller) {
+        connection.closeWhenWritten();
+      } else {
+        connection.closeNow();
+      }
+    }
+    return found.size();
+  }
+
+  /** Follows the settings of a new map. */
+  void configure(ClusterSettings settings) {
+    if (settings.revision() != settingsRevision) {
+      settingsRevision = settings.revision();
+      clients.configure(settings);
+      slowCommands.configure(settings);
+      limits = ownLimits.loweredBy(settings);
+      connections.forEach(connection -> connection.input().command().limits(limits.reader()));
+    }
+  }
+
+  ClientPause pause() {
+    return pause;
+  }
+
+  SlowCommands slowCommands() {
+    return slowCommands;
+  }
+
+  /** Unix time, ms. */
+  long wallMillis() {
+    return clock.wallMillis();
   }
 
   /** Bytes of unfinished commands. */

@@ -74,6 +74,9 @@ final class Transactions {
 
   /** The error when the command cannot be part of a transaction; else null. */
   static String refusal(CommandSpec spec, RouteTable table) {
+    if (spec.has(CommandSpec.Flag.NO_MULTI)) {
+      return "ERR Command not allowed inside a transaction";
+    }
     if (spec.name().equals("client|session")) {
       return "ERR CLIENT SESSION inside MULTI is not allowed";
     }

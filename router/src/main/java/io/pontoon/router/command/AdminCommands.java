@@ -12,7 +12,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -47,12 +47,32 @@ public final class AdminCommands {
   public interface Handler {
     /** Returns true when the reply was written to {@code to}, false when {@code sink} gets it. */
     boolean run(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink);
+
+    /** The same when all earlier commands of the client have their replies; later ones wait. */
+    static Handler inOrder(Handler command) {
+      return (args, caller, to, sink) -> {
+        Args own = args.copy();
+        caller.alone(
+            sink,
+            reply -> {
+              RespWriter written = new RespWriter(256).protocol(caller.state().resp3);
+              if (command.run(own, caller, written, reply)) {
+                reply.onReply(written.array(), 0, written.length());
+              }
+            });
+        return false;
+      };
+    }
   }
 
   /** Writes its reply at once. */
   @FunctionalInterface
   interface Writing {
     void run(Args args, CommandCaller commandCaller, RespWriter to);
+
+    static Handler inOrder(Writing command) {
+      return Handler.inOrder(handler(command));
+    }
 
     static Handler handler(Writing command) {
       return (args, commandCaller, to, sink) -> {
@@ -93,8 +113,8 @@ public final class AdminCommands {
               });
       case "config|get" -> Writing.handler((args, client, to) -> config.get(args, to));
       case "config|set" -> config::set;
-      case "info" -> this::info;
-      case "debug" -> AdminCommands::debug;
+      case "info" -> Handler.inOrder(this::info);
+      case "debug" -> new DebugCommand(config);
       case "memory|stats" -> memory(MemoryReport::stats);
       case "memory|doctor" -> memory((report, to) -> to.verbatim("txt", report.doctor()));
       case "memory|malloc-stats" -> memory((report, to) -> to.verbatim("txt", report.ofNodes()));
@@ -103,7 +123,7 @@ public final class AdminCommands {
       default ->
           spec.name().startsWith("client|")
               ? ClientCommands.handler(spec, facts.isNodePort())
-              : withoutSubcommand(spec);
+              : new ServerCommands(facts).handler(spec);
     };
   }
 
@@ -175,6 +195,18 @@ public final class AdminCommands {
   public static Integer database(Args args) {
     Integer index = integer(args.text(0));
     return index == null || index < 0 || index >= Database.COUNT ? null : index;
+  }
+
+  /** Argument {@code i} as a whole number; empty when Redis would not read it as one. */
+  static OptionalLong number(Args args, int i) {
+    try {
+      long number = Long.parseLong(args.text(i));
+      return Long.toString(number).equals(args.text(i))
+          ? OptionalLong.of(number)
+          : OptionalLong.empty();
+    } catch (NumberFormatException e) {
+      return OptionalLong.empty();
+    }
   }
 
   private static Integer integer(String text) {
@@ -315,44 +347,9 @@ public final class AdminCommands {
     }
   }
 
-  private static void answer(String text, boolean resp3, ReplySink sink) {
+  static void answer(String text, boolean resp3, ReplySink sink) {
     RespWriter own = new RespWriter(4096).protocol(resp3);
     own.verbatim("txt", text);
     sink.onReply(own.array(), 0, own.length());
-  }
-
-  private static boolean debug(
-      Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
-    if (args.is(0, "CHECKSUM") && args.count() == 1) {
-      checksum(commandCaller, to);
-      return true;
-    }
-    if (!args.is(0, "SLEEP") || args.count() != 2) {
-      to.error(
-          "ERR unknown subcommand or wrong number of arguments for '"
-              + args.text(0).toLowerCase(Locale.ROOT)
-              + "'. Try DEBUG HELP.");
-      return true;
-    }
-    double seconds;
-    try {
-      seconds = Double.parseDouble(args.text(1));
-    } catch (NumberFormatException e) {
-      seconds = 0; // as strtod does
-    }
-    long millis = (long) Math.max(0, Math.min(seconds * 1000, 3_600_000));
-    commandCaller.block(
-        millis,
-        () -> sink.onReply("+OK\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII), 0, 5));
-    return false;
-  }
-
-  /** Pontoon's own command. INFO raft shows the checksums when they have been computed. */
-  private static void checksum(CommandCaller commandCaller, RespWriter to) {
-    if (commandCaller.clusterClient().askForChecksums() == 0) {
-      to.error("CLUSTERDOWN no node is connected; not executed");
-    } else {
-      to.ok();
-    }
   }
 }

@@ -1,17 +1,22 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.AdminCommands.Writing;
 import io.pontoon.router.command.ClientState.ReplyMode;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** {@code CLIENT} and its subcommands. See https://redis.io/docs/latest/commands/client/. */
 final class ClientCommands {
+  /** Over a century, and as nanoseconds it can be added to a clock. */
+  private static final long PAUSE_MILLIS_MAX = 1L << 42;
+
   private ClientCommands() {}
 
   static AdminCommands.Handler handler(CommandSpec spec, boolean nodePort) {
@@ -26,6 +31,9 @@ final class ClientCommands {
           Writing.handler(
               (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
       case "client|list" -> ClientCommands::list;
+      case "client|kill" -> AdminCommands.Handler.inOrder(ClientCommands::kill);
+      case "client|pause" -> AdminCommands.Handler.inOrder(ClientCommands::pause);
+      case "client|unpause" -> AdminCommands.Handler.inOrder(ClientCommands::unpause);
       case "client|unblock" -> ClientCommands::unblock;
       case "client|no-evict" ->
           Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noEvict = on));
@@ -148,53 +156,70 @@ final class ClientCommands {
     commandCaller.endWait(
         Long.parseLong(args.text(1)),
         error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null,
-        waited -> {
-          byte[] reply = (waited ? ":1\r\n" : ":0\r\n").getBytes(StandardCharsets.US_ASCII);
-          sink.onReply(reply, 0, reply.length);
-        });
+        waited -> answer(waited ? ":1" : ":0", sink));
     return false;
   }
 
-  private static boolean list(
-      Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
-    Set<String> ids = new HashSet<>();
-    boolean none = false;
-    if (args.count() == 3 && args.is(1, "TYPE")) {
-      if (args.is(2, "MASTER")
-          || args.is(2, "REPLICA")
-          || args.is(2, "SLAVE")
-          || args.is(2, "PUBSUB")) {
-        none = true;
-      } else if (!args.is(2, "NORMAL")) {
-        to.error("ERR Unknown client type '" + args.text(2) + "'");
-        return true;
-      }
-    } else if (args.count() > 2 && args.is(1, "ID")) {
-      for (int i = 2; i < args.count(); i++) {
-        if (!args.text(i).matches("[1-9][0-9]{0,18}")) {
-          to.error("ERR Invalid client ID");
-          return true;
-        }
-        ids.add(args.text(i));
-      }
-    } else if (args.count() != 1) {
-      to.error("ERR syntax error");
-      return true;
+  private static boolean list(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Predicate<ClientState> wanted = filter(() -> ClientFilter.ofList(args), to);
+    boolean resp3 = caller.state().resp3;
+    if (wanted != null) {
+      caller.clientLines(
+          wanted, lines -> AdminCommands.answer(lines.isEmpty() ? "" : lines + "\n", resp3, sink));
     }
-    boolean empty = none;
-    boolean resp3 = commandCaller.state().resp3;
-    commandCaller.clientLines(
-        lines -> {
-          StringBuilder wanted = new StringBuilder();
-          for (String line : lines.split("\n")) {
-            if (!empty && (ids.isEmpty() || ids.contains(line.substring(3, line.indexOf(' '))))) {
-              wanted.append(line).append('\n');
-            }
-          }
-          RespWriter own = new RespWriter(256).protocol(resp3);
-          own.verbatim("txt", wanted.toString());
-          sink.onReply(own.array(), 0, own.length());
-        });
+    return wanted == null;
+  }
+
+  private static boolean kill(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Predicate<ClientState> wanted = filter(() -> ClientFilter.ofKill(args, caller.state()), to);
+    boolean counts = args.count() > 2;
+    if (wanted != null) {
+      caller.kill(
+          wanted,
+          killed ->
+              answer(counts ? ":" + killed : killed > 0 ? "+OK" : "-ERR No such client", sink));
+    }
+    return wanted == null;
+  }
+
+  /** Null when the error is the reply. */
+  private static Predicate<ClientState> filter(
+      Supplier<Predicate<ClientState>> parser, RespWriter to) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException wrong) {
+      to.error(wrong.getMessage());
+      return null;
+    }
+  }
+
+  private static boolean pause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    OptionalLong millis = AdminCommands.number(args, 1);
+    boolean all = args.count() == 2 || args.is(2, "ALL");
+    if (args.count() > 3) {
+      to.error(CommandErrors.wrongSubcommand("CLIENT", args));
+    } else if (!all && !args.is(2, "WRITE")) {
+      to.error("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    } else if (millis.isEmpty()) {
+      to.error("ERR timeout is not an integer or out of range");
+    } else if (millis.getAsLong() < 0) {
+      to.error("ERR timeout is negative");
+    } else if (millis.getAsLong() > PAUSE_MILLIS_MAX) {
+      to.error("ERR timeout is out of range");
+    } else {
+      caller.pauseClients(millis.getAsLong(), all, () -> answer("+OK", sink));
+      return false;
+    }
+    return true;
+  }
+
+  private static boolean unpause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    caller.unpauseClients(() -> answer("+OK", sink));
     return false;
+  }
+
+  private static void answer(String line, ReplySink sink) {
+    byte[] reply = (line + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    sink.onReply(reply, 0, reply.length);
   }
 }

@@ -49,6 +49,9 @@ public final class ClientState {
   public boolean noEvict;
   public boolean noTouch;
 
+  /** Whether it has called {@code MONITOR}. */
+  public boolean monitors;
+
   /** {@code CLIENT MAINT_NOTIFICATIONS}: whether it is told to connect again in good time. */
   public boolean moveNotices;
 
@@ -106,6 +109,10 @@ public final class ClientState {
     return address;
   }
 
+  String localAddress() {
+    return localAddress;
+  }
+
   /** Sets the consistency now and after each RESET. */
   public void usual(Consistency level) {
     usual = level;
@@ -139,7 +146,7 @@ public final class ClientState {
             + listening.get().trackingFlags
             + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
-    return flags.isEmpty() ? "N" : flags;
+    return monitors ? "O" + flags : flags.isEmpty() ? "N" : flags;
   }
 
   /** One line of {@code CLIENT LIST}, without the line end. */

@@ -86,7 +86,7 @@ final class ClusterCommands {
   }
 
   /** Writes the reply when the status of the nodes has come. */
-  private static AdminCommands.Handler withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
+  static AdminCommands.Handler withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
     return (args, client, to, sink) -> {
       boolean resp3 = client.state().resp3;
       client

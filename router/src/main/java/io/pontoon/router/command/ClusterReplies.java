@@ -50,7 +50,9 @@ final class ClusterReplies {
       case "info" -> to.verbatim("txt", info(cluster));
       case "keyslot" -> to.integer(Slots.of(args.array(), args.offset(1), args.length(1)));
       case "myid", "myshardid" -> to.bulk(self(cluster.map()));
-      case "replicas" -> replicas(args.text(1), cluster, to);
+      case "links" -> to.array(0);
+      case "saveconfig" -> to.ok();
+      case "replicas", "slaves" -> replicas(args.text(1), cluster, to);
       default -> throw new AssertionError(subcommand);
     }
   }

@@ -3,6 +3,8 @@ package io.pontoon.router.command;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * The client connection, as the router's own commands see it. Results that need other threads or
@@ -47,5 +49,16 @@ public interface CommandCaller {
   void endWait(long client, String error, Consumer<Boolean> then);
 
   /** Passes the lines of {@code CLIENT LIST}, ordered by id, to {@code then}. */
-  void clientLines(Consumer<String> then);
+  void clientLines(Predicate<ClientState> wanted, Consumer<String> then);
+
+  /**
+   * Closes connections of this router, its own behind the reply, and tells {@code then} how many.
+   */
+  void kill(Predicate<ClientState> wanted, IntConsumer then);
+
+  /** Holds back all commands of this router's clients for a time, or their writes. */
+  void pauseClients(long millis, boolean all, Runnable then);
+
+  /** Ends that before its time. */
+  void unpauseClients(Runnable then);
 }

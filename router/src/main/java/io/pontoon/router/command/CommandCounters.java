@@ -1,13 +1,16 @@
 package io.pontoon.router.command;
 
-import com.codahale.metrics.Histogram;
-import com.codahale.metrics.Snapshot;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * One loop's counters of clients and commands; written by the loop's thread, read by any. A
@@ -21,6 +24,11 @@ public final class CommandCounters {
   /** Redis's default for its slow log. */
   private static final long SLOW_NANOS = 10_000_000;
 
+  /** Scripts can make up errors; further kinds count as ERR, and so do longer words. */
+  private static final int ERROR_KINDS_MAX = 128;
+
+  private static final int ERROR_WORD_MAX = 32;
+
   private record Instruments(
       SingleWriterCounter calls,
       SingleWriterCounter failed,
@@ -28,6 +36,16 @@ public final class CommandCounters {
       SingleWriterCounter slow,
       long slowNanos,
       SingleWriterHistogram took) {}
+
+  /** Commands and their bytes. */
+  record Traffic(long commands, long bytesIn, long bytesOut) {
+    Traffic perSecondSince(Traffic before, double seconds) {
+      return new Traffic(
+          Math.round((commands - before.commands) / seconds),
+          Math.round((bytesIn - before.bytesIn) / seconds),
+          Math.round((bytesOut - before.bytesOut) / seconds));
+    }
+  }
 
   private final Metrics metrics;
   private final CommandTable table;
@@ -45,6 +63,12 @@ public final class CommandCounters {
 
   /** Written by the loop's thread only. */
   private volatile int blockedClients;
+
+  private final Map<String, Long> errors = new ConcurrentHashMap<>();
+  private final LongAdder evictedClients = new LongAdder();
+  private volatile Traffic rate = new Traffic(0, 0, 0);
+  private Traffic sampled;
+  private long sampledAt;
 
   public CommandCounters(Metrics metrics, CommandTable table) {
     this.metrics = metrics;
@@ -85,8 +109,15 @@ public final class CommandCounters {
     }
   }
 
-  /** The reply to a command was this error; counts it when it is the cluster's fault. */
+  /** The reply to a command was this error. */
   public void countFailure(byte[] reply, int offset, int length) {
+    String head =
+        new String(
+            reply, offset + 1, Math.min(length - 1, ERROR_WORD_MAX), StandardCharsets.ISO_8859_1);
+    String word = head.substring(0, Math.max(0, head.indexOf(' ')));
+    boolean own =
+        errors.containsKey(word) || errors.size() < ERROR_KINDS_MAX && word.matches("[\\w-]+");
+    errors.merge(own ? word : "ERR", 1L, Long::sum);
     ClusterFailure failure = ClusterFailure.of(reply, offset, length);
     if (failure != null) {
       failures[failure.ordinal()].increment();
@@ -145,53 +176,54 @@ public final class CommandCounters {
     return bytesOut;
   }
 
-  public int ids() {
-    return commands.length;
+  /** Clients that were disconnected for {@code maxmemory-clients}. */
+  public LongAdder evictedClients() {
+    return evictedClients;
   }
 
-  public long calls(int id) {
-    return commands[id] == null ? 0 : commands[id].calls.value();
+  /** Errors by their first words. */
+  Map<String, Long> errors() {
+    return errors;
   }
 
-  public long failed(int id) {
-    return commands[id] == null ? 0 : commands[id].failed.value();
-  }
-
-  public long rejected(int id) {
-    return commands[id] == null ? 0 : commands[id].rejected.value();
-  }
-
-  public long nanos(int id) {
-    return commands[id] == null ? 0 : commands[id].took.sum();
-  }
-
-  /**
-   * Quantiles of a command's duration over all loops, in microseconds; null when it was never
-   * called.
-   */
-  double[] tookMicros(int id, double[] quantiles) {
-    CommandSpec row = table.byId(id);
-    Histogram took =
-        metrics
-            .registry()
-            .getHistograms()
-            .get(MetricName.COMMAND.text() + "." + (row == null ? UNKNOWN : row.name()));
-    if (took == null || took.getCount() == 0) {
-      return null;
+  /** Empty for a command that has not come yet. */
+  Optional<CommandStats> stats(int id) {
+    Instruments command = commands[id];
+    if (command == null) {
+      return Optional.empty();
     }
-    Snapshot snapshot = took.getSnapshot();
-    double[] micros = new double[quantiles.length];
-    for (int i = 0; i < quantiles.length; i++) {
-      micros[i] = snapshot.getValue(quantiles[i]) / 1000;
-    }
-    return micros;
+    long[] buckets = new long[SingleWriterHistogram.BUCKETS];
+    command.took.addTo(buckets);
+    return Optional.of(
+        new CommandStats(
+            command.calls.value(),
+            command.failed.value(),
+            command.rejected.value(),
+            command.took.sum(),
+            buckets));
   }
 
-  public long allCalls() {
+  long allCalls() {
     long all = 0;
-    for (int id = 0; id < commands.length; id++) {
-      all += calls(id);
+    for (Instruments command : commands) {
+      all += command == null ? 0 : command.calls.value();
     }
     return all;
+  }
+
+  /** In a second, as of the last one. */
+  Traffic rate() {
+    return rate;
+  }
+
+  /** For the loop's timer; {@code now}: monotonic. */
+  public void sample(long now) {
+    double seconds = (now - sampledAt) / 1e9;
+    if (sampled == null || seconds >= 1) {
+      Traffic all = new Traffic(allCalls(), bytesIn.value(), bytesOut.value());
+      rate = sampled == null ? rate : all.perSecondSince(sampled, seconds);
+      sampled = all;
+      sampledAt = now;
+    }
   }
 }

@@ -76,12 +76,22 @@ final class ConfigParameters {
 
   /** Sets all of the options or none; an {@link AdminCommands.Handler}. */
   boolean set(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Map<String, String> values = new TreeMap<>();
+    String error = args.count() % 2 == 0 ? "ERR syntax error" : read(args, values);
+    if (error != null) {
+      to.error(error);
+      return true;
+    }
+    return set(values, caller, to, sink);
+  }
+
+  /** As above; {@code values}: normalized, by the options' names. */
+  boolean set(Map<String, String> values, CommandCaller caller, RespWriter to, ReplySink sink) {
     RouteTable routes = caller.clusterClient().table();
-    SortedMap<String, String> shared = new TreeMap<>();
-    String error = args.count() % 2 == 0 ? "ERR syntax error" : read(args, shared);
-    Map<String, String> own = Map.copyOf(shared);
+    SortedMap<String, String> shared = new TreeMap<>(values);
+    String error = null;
     shared.keySet().removeIf(name -> !ConfigOption.find(name).scope().isOfCluster());
-    if (error == null && (routes == null || routes.map().version() < ClusterVersion.SETTINGS)) {
+    if (routes == null || routes.map().version() < ClusterVersion.SETTINGS) {
       shared
           .entrySet()
           .removeIf(set -> set.getValue().equals(value(ConfigOption.find(set.getKey()))));
@@ -92,13 +102,13 @@ final class ConfigParameters {
     if (error != null) {
       to.error(error);
     } else if (shared.isEmpty()) {
-      setOwn(own);
+      setOwn(values);
       to.ok();
     } else {
       caller.alone(
           sink,
           reply ->
-              new SettingsChange(shared, caller.leaders(), facts, () -> setOwn(own), reply)
+              new SettingsChange(shared, caller.leaders(), facts, () -> setOwn(values), reply)
                   .request());
       return false;
     }

@@ -1,6 +1,6 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.NodeData;
@@ -10,9 +10,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -32,8 +34,6 @@ final class InfoReply {
           "cluster",
           "keyspace");
   private static final Set<String> ALL_WORDS = Set.of("all", "everything");
-  private static final double[] QUANTILES = {0.5, 0.99, 0.999};
-  private static final String[] QUANTILE_NAMES = {"p50", "p99", "p99.9"};
 
   private final RouterFacts facts;
   private final String replicationId;
@@ -96,7 +96,7 @@ final class InfoReply {
     section(text, sections, "server", this::server);
     section(text, sections, "clients", this::clients);
     section(text, sections, "memory", to -> memory(to, memory));
-    section(text, sections, "persistence", InfoReply::persistence);
+    section(text, sections, "persistence", this::persistence);
     section(text, sections, "stats", to -> stats(to, memory.data));
     section(text, sections, "replication", to -> info.replication(to, replicationId));
     section(text, sections, "cpu", InfoReply::cpu);
@@ -134,6 +134,7 @@ final class InfoReply {
       String title = name.equals("cpu") ? "CPU" : name.substring(0, 1).toUpperCase(Locale.ROOT);
       text.append("# ").append(title).append(name, title.length(), name.length()).append("\r\n");
       section.write(text);
+      ConstantInfo.write(name, text);
     }
   }
 
@@ -160,6 +161,9 @@ final class InfoReply {
     line(to, "server_time_usec", facts.clock().wallMillis() * 1000);
     line(to, "uptime_in_seconds", up);
     line(to, "uptime_in_days", up / 86_400);
+    line(to, "hz", facts.settings().get().text("hz"));
+    line(to, "configured_hz", facts.settings().get().text("hz"));
+    line(to, "lru_clock", facts.clock().wallMillis() / 1000 % (1 << 24));
     line(to, "pontoon_role", facts.isNodePort() ? "client port of node" + facts.node() : "router");
   }
 
@@ -180,57 +184,63 @@ final class InfoReply {
 
   private void memory(StringBuilder to, MemoryReport report) {
     long used = report.data.usedBytes();
-    long max = report.data.maxBytes();
-    line(to, "used_memory", used);
-    line(to, "used_memory_human", MemoryReport.mebibytes(used));
-    line(to, "used_memory_rss", used);
+    long set = facts.settings().get().number("maxmemory");
+    long peak = facts.statistics().peakBytes(used);
+    size(to, "used_memory", used);
+    size(to, "used_memory_rss", used);
+    size(to, "used_memory_peak", peak);
+    line(to, "used_memory_peak_perc", decimal(100.0 * used / Math.max(1, peak)) + "%");
     line(to, "used_memory_overhead", Math.max(0, used - report.datasetBytes));
     line(to, "used_memory_dataset", report.datasetBytes);
-    line(to, "maxmemory", max);
-    line(to, "maxmemory_human", MemoryReport.mebibytes(max));
+    line(
+        to,
+        "used_memory_dataset_perc",
+        decimal(100.0 * report.datasetBytes / Math.max(1, used)) + "%");
+    line(to, "allocator_allocated", used);
+    line(to, "allocator_active", used);
+    line(to, "allocator_resident", used);
+    if (ManagementFactory.getOperatingSystemMXBean()
+        instanceof com.sun.management.OperatingSystemMXBean system) {
+      size(to, "total_system_memory", system.getTotalMemorySize());
+    }
+    size(to, "maxmemory", set > 0 ? set : report.data.maxBytes());
     line(to, "maxmemory_policy", policy().word());
-    line(to, "mem_fragmentation_ratio", "1.00");
   }
 
-  private static void persistence(StringBuilder to) {
+  /** Two lines: the bytes, and the same for people. */
+  private static void size(StringBuilder to, String name, long bytes) {
+    int power = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
+    line(to, name, bytes);
+    line(
+        to,
+        name + "_human",
+        power == 0
+            ? bytes + "B"
+            : decimal(bytes / Math.pow(1024, power)) + "BKMGTPE".charAt(power));
+  }
+
+  private static String decimal(double value) {
+    return String.format(Locale.ROOT, "%.2f", value);
+  }
+
+  private void persistence(StringBuilder to) {
     line(to, "loading", 0);
-    line(to, "aof_enabled", 1);
+    line(to, "rdb_last_save_time", facts.clock().wallMillis() / 1000);
   }
 
   private void stats(StringBuilder to, NodeData data) {
-    long commands = 0;
-    long connections = 0;
-    long refused = 0;
-    long in = 0;
-    long out = 0;
-    for (CommandCounters each : facts.counters()) {
-      commands += each.allCalls();
-      connections += each.accepted().value();
-      refused += each.refused().value();
-      in += each.bytesIn().value();
-      out += each.bytesOut().value();
-    }
-    line(to, "total_connections_received", connections);
-    line(to, "total_commands_processed", commands);
-    line(to, "total_net_input_bytes", in);
-    line(to, "total_net_output_bytes", out);
-    line(to, "rejected_connections", refused);
-    line(to, "expired_keys", data.expired());
-    line(to, "evicted_keys", data.evicted());
-    line(to, "keyspace_hits", data.hits());
-    line(to, "keyspace_misses", data.misses());
+    Statistics statistics = facts.statistics();
+    statistics.totals(data).forEach((name, count) -> line(to, name, count));
     facts.messages().statsFields((name, value) -> line(to, name, value));
-    line(to, "total_error_replies", errors());
-  }
-
-  private long errors() {
-    long errors = 0;
-    for (CommandCounters each : facts.counters()) {
-      for (int id = 0; id < each.ids(); id++) {
-        errors += each.failed(id);
-      }
-    }
-    return errors;
+    line(to, "instantaneous_ops_per_sec", statistics.sum(loop -> loop.rate().commands()));
+    line(
+        to,
+        "instantaneous_input_kbps",
+        decimal(statistics.sum(loop -> loop.rate().bytesIn()) / 1024.0));
+    line(
+        to,
+        "instantaneous_output_kbps",
+        decimal(statistics.sum(loop -> loop.rate().bytesOut()) / 1024.0));
   }
 
   private static void cpu(StringBuilder to) {
@@ -245,56 +255,33 @@ final class InfoReply {
   }
 
   private void commandStats(StringBuilder to) {
-    for (CommandSpec spec : facts.table().rows()) {
-      long calls = 0;
-      long nanos = 0;
-      long failed = 0;
-      long rejected = 0;
-      for (CommandCounters each : facts.counters()) {
-        calls += each.calls(spec.id());
-        nanos += each.nanos(spec.id());
-        failed += each.failed(spec.id());
-        rejected += each.rejected(spec.id());
-      }
-      if (calls > 0) {
-        double each = nanos / 1000.0 / calls;
-        line(
-            to,
-            "cmdstat_" + spec.name(),
-            String.format(
-                Locale.ROOT,
-                "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
-                calls,
-                nanos / 1000,
-                each,
-                rejected,
-                failed - rejected));
-      }
-    }
+    facts
+        .statistics()
+        .commands()
+        .forEach((name, stats) -> line(to, "cmdstat_" + name, stats.line()));
   }
 
   private void latencyStats(StringBuilder to) {
-    CommandCounters any = facts.counters().getFirst();
-    for (CommandSpec spec : facts.table().rows()) {
-      double[] micros = any.tookMicros(spec.id(), QUANTILES);
-      if (micros != null) {
-        StringBuilder values = new StringBuilder();
-        for (int i = 0; i < micros.length; i++) {
-          values
-              .append(i == 0 ? "" : ",")
-              .append(QUANTILE_NAMES[i])
-              .append(String.format(Locale.ROOT, "=%.3f", micros[i]));
-        }
-        line(to, "latency_percentiles_usec_" + spec.name(), values);
+    ClusterSettings settings = facts.settings().get();
+    String percents = settings.text("latency-tracking-info-percentiles");
+    if (percents.isEmpty() || settings.text("latency-tracking").equals("no")) {
+      return;
+    }
+    for (Map.Entry<String, CommandStats> command : facts.statistics().commands().entrySet()) {
+      List<String> values = new ArrayList<>();
+      for (String percent : percents.split(" ", -1)) {
+        double micros = command.getValue().percentile(Double.parseDouble(percent));
+        values.add(String.format(Locale.ROOT, "p%s=%.3f", percent, micros));
       }
+      line(to, "latency_percentiles_usec_" + command.getKey(), String.join(",", values));
     }
   }
 
   private void errorStats(StringBuilder to) {
-    long errors = errors();
-    if (errors > 0) {
-      line(to, "errorstat_ALL", "count=" + errors);
-    }
+    facts
+        .statistics()
+        .errors()
+        .forEach((word, count) -> line(to, "errorstat_" + word, "count=" + count));
   }
 
   private void cluster(StringBuilder to) {

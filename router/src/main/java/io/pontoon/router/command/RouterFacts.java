@@ -54,7 +54,8 @@ public record RouterFacts(
     Function<ClusterStatus, NodeHealth> liveness,
     Metrics metrics,
     MessageMeters messages,
-    Supplier<ClusterSettings> settings) {
+    Supplier<ClusterSettings> settings,
+    Statistics statistics) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
   public static final String REDIS_VERSION = RedisVersion.TEXT;
 
@@ -81,7 +82,8 @@ public record RouterFacts(
             liveness,
             metrics,
             messages,
-            settings);
+            settings,
+            statistics);
   }
 
   /**

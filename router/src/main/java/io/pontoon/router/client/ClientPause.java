@@ -1,0 +1,85 @@
+package io.pontoon.router.client;
+
+import io.pontoon.common.command.CommandSpec;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * {@code CLIENT PAUSE} on one loop: each client stops before its first command that is held back.
+ */
+final class ClientPause {
+  /** Held back like writes, as in Redis, though their rows do not say that they write. */
+  private static final Set<String> MAY_WRITE =
+      Set.of("eval", "evalsha", "fcall", "publish", "spublish", "pfcount");
+
+  /** A timer is never further ahead, so that pauses which were ended leave none behind for long. */
+  private static final long CHECK_NANOS = 10_000_000;
+
+  private final RouterLoop loop;
+  private final Map<ClientConnection, Runnable> held = new LinkedHashMap<>();
+  private boolean on;
+  private boolean all;
+  private boolean timerArmed;
+  private long until;
+
+  ClientPause(RouterLoop loop) {
+    this.loop = loop;
+  }
+
+  /** A pause that is under way gets neither shorter nor milder. */
+  void begin(long millis, boolean ofAll) {
+    long end = loop.clockNow() + TimeUnit.MILLISECONDS.toNanos(millis);
+    until = on && until - end > 0 ? until : end;
+    all = ofAll || on && all;
+    on = true;
+    if (!timerArmed) {
+      check();
+    }
+  }
+
+  private void check() {
+    long left = until - loop.clockNow();
+    timerArmed = on && left > 0 && !loop.isStopping();
+    if (timerArmed) {
+      loop.later(Math.min(left, CHECK_NANOS), this::check);
+    } else {
+      end();
+    }
+  }
+
+  /** The clients go on, in the order in which they were stopped. */
+  void end() {
+    on = false;
+    Map<ClientConnection, Runnable> released = new LinkedHashMap<>(held);
+    held.clear();
+    released.forEach(
+        (client, command) -> {
+          if (!client.isClosing()) {
+            client.blocked().block(false);
+            command.run();
+            client.resume();
+          }
+        });
+  }
+
+  /** Whether this command must wait. */
+  boolean holds(ClientConnection client, CommandSpec spec) {
+    return on
+        && (all
+            || spec.isWrite()
+            || MAY_WRITE.contains(spec.name())
+            || spec.name().equals("exec") && client.transaction().writes());
+  }
+
+  /** Stops a client until the pause ends; then {@code command} runs. */
+  void hold(ClientConnection client, Runnable command) {
+    client.blocked().block(true);
+    held.put(client, command);
+  }
+
+  void left(ClientConnection client) {
+    held.remove(client);
+  }
+}

@@ -1,0 +1,111 @@
+package io.pontoon.router.command;
+
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.ConfigOption;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * As much of a command's arguments as the slow log shows, kept until its reply tells whether it was
+ * slow. Reused from command to command, so that short ones allocate nothing. Used on one loop.
+ */
+public final class CommandExcerpt {
+  /** Redis shows 32 words, the name among them, and 128 bytes of each. */
+  private static final int ARGUMENTS_MAX = 31;
+
+  private static final int BYTES_MAX = 128;
+  private static final int BUFFER_KEPT = 512;
+  private static final byte[] EMPTY = {};
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+  /** Of each argument its whole length (4 bytes), then its first bytes. */
+  private byte[] buffer = EMPTY;
+
+  /** Of all arguments; -1 when nothing is kept. */
+  private int count = -1;
+
+  private boolean upperCase;
+
+  /** {@code upperCaseName}: how the client has written the command's name. */
+  public void take(boolean upperCaseName, Args args) {
+    upperCase = upperCaseName;
+    count = args.count();
+    int at = 0;
+    for (int i = 0; i < Math.min(count, ARGUMENTS_MAX); i++) {
+      int kept = Math.min(args.length(i), BYTES_MAX);
+      int end = at + Integer.BYTES + kept;
+      if (end > buffer.length) {
+        buffer = Arrays.copyOf(buffer, Math.max(end, 2 * at));
+      }
+      INT.set(buffer, at, args.length(i));
+      System.arraycopy(args.array(), args.offset(i), buffer, at + Integer.BYTES, kept);
+      at = end;
+    }
+  }
+
+  /** Forgets the command. */
+  public void clear() {
+    count = -1;
+    if (buffer.length > BUFFER_KEPT) {
+      buffer = EMPTY;
+    }
+  }
+
+  boolean isEmpty() {
+    return count < 0;
+  }
+
+  /** The command as {@code SLOWLOG GET} shows it, a character for each byte. */
+  List<String> words(CommandSpec spec) {
+    List<String> words = new ArrayList<>(List.of(name(spec, upperCase)));
+    int shown = count > ARGUMENTS_MAX ? ARGUMENTS_MAX - 1 : count;
+    int at = 0;
+    for (int i = 0; i < shown; i++) {
+      int length = (int) INT.get(buffer, at);
+      int kept = Math.min(length, BYTES_MAX);
+      String word = new String(buffer, at + Integer.BYTES, kept, StandardCharsets.ISO_8859_1);
+      words.add(kept == length ? word : word + "... (" + (length - kept) + " more bytes)");
+      at += Integer.BYTES + kept;
+    }
+    redact(spec, words);
+    if (shown < count) {
+      words.add("... (" + (count - shown) + " more arguments)");
+    }
+    return words;
+  }
+
+  /** The first word of a command. */
+  public static String name(CommandSpec spec, boolean upperCase) {
+    String name = spec.name().split("\\|", 2)[0];
+    return upperCase ? name.toUpperCase(Locale.ROOT) : name;
+  }
+
+  /** Replaces passwords among the words of a command, of which the first is its name. */
+  public static void redact(CommandSpec spec, List<String> words) {
+    for (int i = words.size() - 1; i > 0; i--) {
+      String before = words.get(i - 1);
+      boolean secret =
+          switch (spec.name()) {
+            case "auth" -> true;
+            case "hello" ->
+                before.equalsIgnoreCase("auth")
+                    || i > 1 && words.get(i - 2).equalsIgnoreCase("auth");
+            case "config|set" ->
+                ConfigOption.find(before) instanceof ConfigOption option
+                    && option.scope() == ConfigOption.Scope.SECURITY;
+            default -> false;
+          };
+      if (secret) {
+        words.set(i, "(redacted)");
+      }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.pontoon.router.command;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.protocol.NodeData;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+
+/**
+ * What a router tells of its past, over all loops. Metrics never go back, so {@code CONFIG
+ * RESETSTAT} notes where they stand, and INFO tells what has come since. Thread-safe.
+ */
+public final class Statistics {
+  private record Baseline(
+      Map<String, Long> totals, Map<String, Long> errors, Map<String, CommandStats> commands) {}
+
+  final SlowLog slowLog = new SlowLog();
+  final LatencyMonitor latency = new LatencyMonitor();
+
+  private final CommandTable table;
+  private final List<CommandCounters> loops;
+  private final AtomicLong peakBytes = new AtomicLong();
+  private volatile Baseline baseline = new Baseline(Map.of(), Map.of(), Map.of());
+
+  public Statistics(CommandTable table, List<CommandCounters> loops) {
+    this.table = table;
+    this.loops = loops;
+  }
+
+  /** {@code nodes}: what they have counted together. */
+  void reset(NodeData nodes) {
+    baseline = new Baseline(allTotals(nodes), allErrors(), allCommands());
+    peakBytes.set(0);
+  }
+
+  /** The most memory that anybody was told of, this included. */
+  long peakBytes(long used) {
+    return peakBytes.accumulateAndGet(used, Math::max);
+  }
+
+  /** Over all loops. */
+  long sum(ToLongFunction<CommandCounters> figure) {
+    return loops.stream().mapToLong(figure).sum();
+  }
+
+  /** The counters of {@code INFO stats}, by their names there. */
+  Map<String, Long> totals(NodeData nodes) {
+    return since(baseline.totals, allTotals(nodes));
+  }
+
+  /** Errors by their first words. */
+  Map<String, Long> errors() {
+    Map<String, Long> errors = since(baseline.errors, allErrors());
+    errors.values().removeIf(count -> count == 0);
+    return errors;
+  }
+
+  /** Commands that were called, by name. */
+  Map<String, CommandStats> commands() {
+    Map<String, CommandStats> before = baseline.commands;
+    Map<String, CommandStats> commands = allCommands();
+    commands.replaceAll((name, all) -> all.minus(before.getOrDefault(name, CommandStats.NONE)));
+    commands.values().removeIf(stats -> stats.replies() == 0);
+    return commands;
+  }
+
+  /** Never below 0, though a node that has started again has counted less than before. */
+  private static Map<String, Long> since(Map<String, Long> before, Map<String, Long> now) {
+    now.replaceAll((name, count) -> Math.max(0, count - before.getOrDefault(name, 0L)));
+    return now;
+  }
+
+  private Map<String, Long> allTotals(NodeData nodes) {
+    Map<String, Long> totals = new LinkedHashMap<>();
+    totals.put("total_connections_received", sum(loop -> loop.accepted().value()));
+    totals.put("total_commands_processed", sum(CommandCounters::allCalls));
+    totals.put("total_net_input_bytes", sum(loop -> loop.bytesIn().value()));
+    totals.put("total_net_output_bytes", sum(loop -> loop.bytesOut().value()));
+    totals.put("rejected_connections", sum(loop -> loop.refused().value()));
+    totals.put("expired_keys", nodes.expired());
+    totals.put("evicted_keys", nodes.evicted());
+    totals.put("evicted_clients", sum(loop -> loop.evictedClients().sum()));
+    totals.put("keyspace_hits", nodes.hits());
+    totals.put("keyspace_misses", nodes.misses());
+    totals.put(
+        "total_error_replies", allErrors().values().stream().mapToLong(count -> count).sum());
+    return totals;
+  }
+
+  private Map<String, Long> allErrors() {
+    Map<String, Long> errors = new TreeMap<>();
+    loops.forEach(
+        loop -> loop.errors().forEach((word, count) -> errors.merge(word, count, Long::sum)));
+    return errors;
+  }
+
+  private Map<String, CommandStats> allCommands() {
+    Map<String, CommandStats> commands = new TreeMap<>();
+    for (CommandSpec spec : table.rows()) {
+      for (CommandCounters loop : loops) {
+        loop.stats(spec.id())
+            .ifPresent(stats -> commands.merge(spec.name(), stats, CommandStats::plus));
+      }
+    }
+    return commands;
+  }
+}

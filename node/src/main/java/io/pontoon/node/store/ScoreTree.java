@@ -100,11 +100,7 @@ final class ScoreTree {
   }
 
   private static int entryLength(long at) {
-    int key = KEY + Scores.length(at + KEY);
-    int length = NativeMemory.getByte(at + key);
-    return length == PackedBuffer.LONG
-        ? key + 5 + NativeMemory.getInt(at + key + 1)
-        : key + 1 + length;
+    return KEY + ScoredMembers.length(at + KEY);
   }
 
   private void begin(long set) {
@@ -151,6 +147,7 @@ final class ScoreTree {
     for (int level = 0; level < height; level++) {
       long end = endOf(page);
       long at = keyspace.valueAddress(page) + entries(level);
+      at = strides(at, end, score, member, offset, count);
       long next = at + entryLength(at);
       while (next < end) {
         long behind = members.read(next + KEY, end);
@@ -166,6 +163,28 @@ final class ScoreTree {
     here = members.seek(keyspace.valueAddress(page), endOf(page), score, member, offset, count);
     within = members.passed;
     return here;
+  }
+
+  /** Passes entries of a node in strides, as long as that does not lead behind this member. */
+  private long strides(long from, long end, double score, byte[] member, int offset, int count) {
+    long at = from;
+    while (true) {
+      long ahead = at;
+      long passed = 0;
+      for (int i = 0; i < ScoredMembers.STRIDE && ahead < end; i++) {
+        passed += NativeMemory.getLong(ahead + ELEMENTS);
+        ahead += entryLength(ahead);
+      }
+      if (ahead >= end) {
+        return at;
+      }
+      members.read(ahead + KEY, end);
+      if (members.compare(score, member, offset, count) > 0) {
+        return at;
+      }
+      before += passed;
+      at = ahead;
+    }
   }
 
   /** How many members stand before this one with this score. */

@@ -8,6 +8,11 @@ import java.util.function.BooleanSupplier;
  * fields. Owned by one {@link SortedSets}.
  */
 final class ScoredMembers {
+  /**
+   * A search compares only with each so many until it is near: to step over one is much cheaper.
+   */
+  static final int STRIDE = 8;
+
   double score;
   long memberAt;
   int memberLength;
@@ -58,6 +63,14 @@ final class ScoredMembers {
   long seek(long from, long end, double wanted, byte[] member, int offset, int count) {
     passed = 0;
     long at = from;
+    for (long ahead = stride(at, end); ahead < end; ahead = stride(at, end)) {
+      read(ahead, end);
+      if (compare(wanted, member, offset, count) >= 0) {
+        break;
+      }
+      at = ahead;
+      passed += STRIDE;
+    }
     while (at < end) {
       long next = read(at, end);
       if (compare(wanted, member, offset, count) >= 0) {
@@ -68,6 +81,23 @@ final class ScoredMembers {
       passed++;
     }
     return at;
+  }
+
+  /** Where the member {@link #STRIDE} further on begins; the end when there are not so many. */
+  private static long stride(long from, long end) {
+    long at = from;
+    for (int i = 0; i < STRIDE && at < end; i++) {
+      at += length(at);
+    }
+    return at;
+  }
+
+  /** The bytes of the member at an address, with its score. */
+  static int length(long at) {
+    int score = Scores.length(at);
+    int length = NativeMemory.getByte(at + score);
+    return score
+        + (length == PackedBuffer.LONG ? 5 + NativeMemory.getInt(at + score + 1) : 1 + length);
   }
 
   long skip(long from, long end, long members) {

@@ -51,6 +51,10 @@ enum KnownDifferences {
       "the shortest digits, as in Redis 7.2; before that always 17",
       List.of("Z", "BZ", "EXEC"),
       KnownDifferences::sameNumbers),
+  SCANNED_SCORES(
+      "FIELD_ORDER and SCORES in one reply",
+      List.of("ZSCAN"),
+      (redis, ours) -> sortedValues(redis).equals(sortedValues(ours))),
   RANK_WITH_SCORE(
       "known since Redis 7.2",
       List.of("ZRANK", "ZREVRANK"),
@@ -141,6 +145,15 @@ enum KnownDifferences {
       same = theirs.get(i).equals(mine.get(i)) || number(theirs.get(i)) == number(mine.get(i));
     }
     return same;
+  }
+
+  private static List<String> sortedValues(String reply) {
+    return reply
+        .lines()
+        .filter(line -> !line.startsWith("$"))
+        .map(line -> Double.isNaN(number(line)) ? line : "" + number(line))
+        .sorted()
+        .toList();
   }
 
   private static double number(String line) {

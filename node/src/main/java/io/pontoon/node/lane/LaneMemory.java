@@ -53,7 +53,8 @@ final class LaneMemory {
     eviction = excess > 0 ? limit.eviction(excess) : Eviction.NONE;
     limit.canEvict(excess > 0 && canEvict(), this);
     full = evicts ? excess > 0 && !limit.canEvict() : limit.isOver(0);
-    hopeless = evicts && limit.isOver(HELD_MAX);
+    // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
+    hopeless = evicts && limit.isOver(HELD_MAX) && !eviction.isBehind();
   }
 
   private boolean canEvict() {

@@ -15,7 +15,7 @@ public record Eviction(EvictionPolicy policy, double part, int samples) {
   private static final double BEHIND = 1 / 16.0;
 
   /** Whether data comes so much faster than it is evicted that writes must wait. */
-  boolean isBehind() {
+  public boolean isBehind() {
     return part > BEHIND;
   }
 }

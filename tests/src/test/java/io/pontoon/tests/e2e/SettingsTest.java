@@ -64,6 +64,22 @@ class SettingsTest {
     }
   }
 
+  @Tag("long")
+  @Test
+  void writesWaitForEvictionWhenTheBoundIsLoweredFarBelowTheData(Target target) {
+    try (RespConnection client = target.connect()) {
+      for (String bound : List.of("0", "40mb")) {
+        set(client, "maxmemory-policy allkeys-lru maxmemory " + bound);
+        for (int i = 0; i < 2_000; i++) {
+          client.send("SET", bound + i, "v".repeat(10_000));
+        }
+        for (int i = 0; i < 2_000; i++) {
+          assertEquals("OK", client.read().text());
+        }
+      }
+    }
+  }
+
   @Test
   void ofSeveralClientsThatSetAnOptionAtOnceEachSucceeds(Target target) {
     List<RespConnection> clients = Stream.generate(target::connect).limit(8).toList();

@@ -3,7 +3,6 @@ package io.pontoon.node.message;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.message.ChannelKind;
-import io.pontoon.common.message.EventClass;
 import io.pontoon.common.message.Notice;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,7 +22,7 @@ import java.util.TreeMap;
  */
 public final class Mailboxes {
   private static final int MAILBOXES_MAX = 16_384;
-  private static final int DROPPED_KEPT = 1024;
+  private static final int DROPPED_KEPT = 256;
 
   /** Charged for each notice beside its bytes. */
   private static final int OVERHEAD = 64;
@@ -167,7 +166,7 @@ public final class Mailboxes {
 
   /** Whether nothing was ever done here. Then nothing is written that version 4 could not read. */
   public boolean isUnused() {
-    return posted == 0 &&  open.isEmpty() && dropped.isEmpty();
+    return posted == 0 && open.isEmpty() && dropped.isEmpty();
   }
 
   /**

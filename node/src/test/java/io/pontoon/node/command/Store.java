@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.io.ByteArrayOutputStream;
@@ -38,6 +39,18 @@ final class Store implements AutoCloseable {
     execution =
         new Execution(
             keyspace, reply, limits, new Watches(), new BlockedCommands(), new Transactions());
+  }
+
+  /** From now on all keyspace events are kept in the buffer that is returned. */
+  EventBuffer recordEvents() {
+    execution.events(EventBuffer.recording());
+    return execution.events;
+  }
+
+  /** What a sweep does that names the key. */
+  void sweep(String key) {
+    execution.at(now, seed);
+    execution.removeExpired(key.getBytes(StandardCharsets.ISO_8859_1), 0, key.length(), 100);
   }
 
   BlockedCommands blocked() {

@@ -99,6 +99,15 @@ final class Conversation implements AutoCloseable {
     }
   }
 
+  /** A client sends one command, whose reply is not compared; the listener must hear the same. */
+  void compareEffect(String name, List<String> command, String listener) {
+    for (Side side : List.of(redis, pontoon)) {
+      side.clients.get(name).call(command.toArray(String[]::new));
+    }
+    List<String> expected = redis.hear(listener, 0);
+    assertEquals(expected, pontoon.hear(listener, expected.size()), command::toString);
+  }
+
   /** Leaves no subscription behind for the next test to count. */
   @Override
   public void close() {

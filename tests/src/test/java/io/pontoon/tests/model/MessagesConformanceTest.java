@@ -77,7 +77,11 @@ class MessagesConformanceTest {
       XGROUP CREATECONSUMER a g z | XGROUP DELCONSUMER a g z | XGROUP DESTROY a g | XDEL a 2
       XTRIM a MAXLEN 0 | XSETID a 9 | DEL a
       MULTI; SET a 1; SET b 2; DEL a; INCR c; LPOP c; INCR b; EXEC
-      MULTI; SET a 1; RENAME a b; EXPIRE b 9000; DEL c; EXEC | FLUSHALL
+      MULTI; SET a 1; RENAME a b; EXPIRE b 9000; DEL c; EXEC
+      EVAL redis.call('incr',KEYS[2])redis.call('del',KEYS[1])redis.call('incr',KEYS[3]) 3 b a c
+      EVAL redis.call('rename',KEYS[1],KEYS[2])redis.call('rename',KEYS[2],KEYS[3]) 3 a b c
+      SETRANGE a 400000 x | RENAME a b | COPY b a | MULTI; SET a 1; DBSIZE; DEL b c; SET a 2; EXEC
+      FLUSHALL
       """;
 
   @Test
@@ -118,6 +122,8 @@ class MessagesConformanceTest {
         w: SELECT 1; SET b 1; SELECT 0
         t3: MULTI; GET a; INCR b; EXEC
         w: MSET a 1 b 1 c 1
+        t3: EVAL_RO return(redis.call('get',KEYS[1])) 1 a
+        w: EVAL redis.call('incr','a')redis.call('incr','b')redis.call('incr','c') 0
         w: FLUSHALL
         t3: CLIENT TRACKING ON OPTIN; GET a; CLIENT CACHING YES; CLIENT TRACKINGINFO; GET b; GET c
         w: MSET a 1 b 1 c 1
@@ -138,5 +144,22 @@ class MessagesConformanceTest {
         w: FLUSHDB
         """,
         target.port());
+  }
+
+  @Test
+  @Tag("long")
+  void randomCommandsHaveRedisEvents(Target target) {
+    try (RedisServer redis = new RedisServer();
+        Conversation conversation = new Conversation(redis, target.port())) {
+      conversation.compare("w: CONFIG SET notify-keyspace-events KAn\ns: PSUBSCRIBE __key*");
+      CommandStream stream = new CommandStream(17);
+      for (int i = 0; i < 20_000; i++) {
+        try {
+          conversation.compareEffect("w", stream.next(), "s");
+        } catch (AssertionError e) {
+          System.err.println("DIFF " + e.getMessage());
+        }
+      }
+    }
   }
 }

@@ -1,0 +1,60 @@
+package io.pontoon.node.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.common.message.Notice;
+import io.pontoon.node.message.EventBuffer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The events that depend on time or memory, and those of commands that are newer than Redis 7.2.
+ */
+class KeyspaceEventsTest {
+  private final Store store = new Store();
+  private final EventBuffer events = store.recordEvents();
+
+  @AfterEach
+  void free() {
+    store.close();
+  }
+
+  private void run(String... lines) {
+    Stream.of(lines).forEach(line -> store.run(line.split(" ")));
+  }
+
+  private String names() {
+    return events.recorded().stream().map(Notice.KeyEvent::event).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void aKeyExpiresOnceThoughItIsWrittenBeforeTheSweep() {
+    run("SET k 1 PX 5");
+    store.now += 10;
+    run("INCR k");
+    store.sweep("k");
+    assertEquals("new set expire expired new incrby", names());
+  }
+
+  @Test
+  void evictionIsToldOfKeysThatWereThere() {
+    run("SET k 1");
+    store.evict("k");
+    store.evict("k");
+    assertEquals("new set evicted", names());
+  }
+
+  @Test
+  void fieldsExpireAndTheKeyGoesWithTheLast() {
+    run(
+        "HSETEX k PX 5 FIELDS 2 f 1 g 2",
+        "HPERSIST k FIELDS 1 f",
+        "HGETDEL k FIELDS 1 f",
+        "HPEXPIRE k 6 FIELDS 1 g");
+    store.now += 10;
+    store.sweep("k");
+    assertEquals("new hset hexpire hpersist hdel hexpire hexpired del", names());
+  }
+}

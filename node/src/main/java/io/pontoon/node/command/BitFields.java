@@ -171,6 +171,9 @@ final class BitFields {
       after = side > 0 ? step.max() : step.signed ? -step.max() - 1 : 0;
     }
     x.reply.integer(adds ? after : before);
+    if (isChanged || after != before) {
+      x.event("setbit", 0);
+    }
     if (after == before) {
       return entry;
     }

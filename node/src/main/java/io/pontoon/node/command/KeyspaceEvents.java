@@ -165,7 +165,6 @@ final class KeyspaceEvents {
     return switch (command) {
       case "incr", "decr", "decrby" -> "incrby";
       case "bitop" -> "set";
-      case "bitfield" -> "setbit";
       case "pfmerge" -> "pfadd";
       case "hmset", "hsetnx", "hsetex" -> "hset";
       case "lpushx", "rpushx" -> command.substring(0, command.length() - 1);
@@ -174,7 +173,8 @@ final class KeyspaceEvents {
       case "zmpop", "bzmpop" -> x.args.is(keys.lastKey() + 1, "MIN") ? "zpopmin" : "zpopmax";
       case "sort" -> "sortstore";
       case "georadius", "georadiusbymember" -> "georadiusstore";
-      case "zadd",
+      case "bitfield",
+          "zadd",
           "zincrby",
           "geoadd",
           "xgroup|create",
@@ -237,7 +237,8 @@ final class KeyspaceEvents {
   }
 
   private void moved(String verb, Key to) {
-    add(EventClass.NEW, "new", to);
+    // The source of a RENAME has the place before, perhaps in another group.
+    x.event(EventClass.NEW, "new", to.name, to == destination ? to.place : to.place - 1);
     add(EventClass.GENERIC, verb + "_from", key(0));
     add(EventClass.GENERIC, verb + "_to", to);
   }

@@ -147,7 +147,9 @@ public final class EventBuffer {
       pending.add(notice);
     } else {
       long next = part.events().isEmpty() ? 0 : part.events().lastKey() + 1;
-      part.events().put(Math.max((long) place << Integer.SIZE, next), notice);
+      // Of the events of one place, that of a new key is the first.
+      long rank = ((long) place << Integer.SIZE) + (of == EventClass.NEW ? 0 : 1 << 16);
+      part.events().put(Math.max(rank, next), notice);
     }
   }
 

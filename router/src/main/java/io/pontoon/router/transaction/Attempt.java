@@ -188,7 +188,7 @@ final class Attempt implements Endings.Listener {
     } else {
       over = true;
       if (parts.needsAllKeys() && parts.areAnswered()) {
-        endings.commit(number, asked, this);
+        endings.commit(number, asked, parts.eventOrder(), this);
         return;
       }
       endings.commitSoon(number, asked, parts.eventOrder(), this::answer);

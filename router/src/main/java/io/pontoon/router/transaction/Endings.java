@@ -76,8 +76,10 @@ public final class Endings {
   }
 
   /** All groups have granted their parts, and the replies are yet to come. */
-  void commit(long number, List<Integer> groups, Listener listener) {
-    new Ending(commit, number, groups, listener).send();
+  void commit(long number, List<Integer> groups, EventOrder order, Listener listener) {
+    Ending ending = new Ending(commit, number, groups, listener);
+    ending.order = order == null ? null : order.encode();
+    ending.send();
   }
 
   /**

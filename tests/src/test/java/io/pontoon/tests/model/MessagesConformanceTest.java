@@ -154,11 +154,7 @@ class MessagesConformanceTest {
       conversation.compare("w: CONFIG SET notify-keyspace-events KAn\ns: PSUBSCRIBE __key*");
       CommandStream stream = new CommandStream(17);
       for (int i = 0; i < 20_000; i++) {
-        try {
-          conversation.compareEffect("w", stream.next(), "s");
-        } catch (AssertionError e) {
-          System.err.println("DIFF " + e.getMessage());
-        }
+        conversation.compareEffect("w", stream.next(), "s");
       }
     }
   }

@@ -80,7 +80,7 @@ final class TransactionVariants {
                   ROUTER + "transaction/Attempt.java",
                   "      asked.remove((Integer) part.group);\n",
                   "      asked.remove((Integer) part.group);\n"
-                      + "      endings.commit(number, asked, null);\n",
+                      + "      endings.commit(number, asked, null, null);\n",
                   30,
                   TORN)
               .under("none", 3),

@@ -611,6 +611,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   }
 
   private void linger() {
+    endPushes();
     input.close();
     gracefulClose.linger(context);
   }

@@ -119,6 +119,9 @@ final class PubSubCommands {
     Pushes pushes = client.pushes();
     Runnable send =
         () -> {
+          if (pendingReply.parts() != null && client.replied() + 1 == client.state().commands) {
+            pushes.awaitReply(); // as in Redis 7.2, its own message comes behind the reply to EXEC
+          }
           ReplySink sink =
               publishing > PUBLISHING_MAX ? client.blocked().until(pendingReply) : pendingReply;
           bus.send(

@@ -186,4 +186,17 @@ class SubscribersTest {
       assertEquals("invalidate", client.read().texts().getFirst());
     }
   }
+
+  @Test
+  void itsOwnMessagesComeBehindTheReplyToExec(Target target) {
+    try (RespConnection client = target.connect()) {
+      for (String line :
+          List.of("HELLO 3", "SUBSCRIBE news", "MULTI", "PUBLISH news 1", "PUBLISH news 2")) {
+        client.call(line.split(" "));
+      }
+      assertEquals(List.of("1", "1"), client.call("EXEC").texts());
+      assertEquals("1", client.read().texts().getLast());
+      assertEquals("2", client.read().texts().getLast());
+    }
+  }
 }

@@ -13,9 +13,11 @@ import io.pontoon.common.message.Notice;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.ValueType;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -154,7 +156,7 @@ final class ValueCommands {
       on.begin(spec, x.now, x.seed);
       on.unixAhead(x.unixAhead());
       commands.run(on);
-      byte[] reply = java.util.Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
+      byte[] reply = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
       x.reply.truncate(begin);
       if (!fetched.missing().isEmpty()) {
         x.reply.array(1);
@@ -175,6 +177,9 @@ final class ValueCommands {
     Args args = x.args;
     int changed = 0;
     for (int i = 1; i + 1 < args.count(); i += 2) {
+      if (isChangedStream(on, args, i)) {
+        watches.changed(args.array(), args.offset(i), args.length(i));
+      }
       changed += watches.keys(i).isEmpty() ? 1 : 0;
     }
     x.reply.array(2 * changed);
@@ -193,6 +198,19 @@ final class ValueCommands {
     if (wantsEvents(args)) {
       writeEvents(x, on.events.recorded());
     }
+  }
+
+  /** What consumer groups know is a part of the value, though no watch sees it change. */
+  private static boolean isChangedStream(Execution on, Args args, int key) {
+    long entry = on.keyspace.find(args.array(), args.offset(key), args.length(key), on.now);
+    if (entry == ABSENT || on.keyspace.type(entry) != ValueType.STREAM) {
+      return false;
+    }
+    byte[] before = args.bytes(key + 1);
+    ByteWriter after = new ByteWriter(256);
+    return before.length == 0
+        || !on.keyspace.writeWhole(entry, GatheredCommand.BYTES_MAX, after)
+        || !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
   }
 
   private static boolean wantsEvents(Args args) {

@@ -75,6 +75,7 @@ class MessagesConformanceTest {
       XGROUP CREATE a g 0 MKSTREAM | XADD a 1 f v | XADD a MAXLEN 1 2 f v | XADD a 3 f v
       XREADGROUP GROUP g x STREAMS a > | XCLAIM a g y 0 2 | XACK a g 2 | XGROUP SETID a g 0
       XGROUP CREATECONSUMER a g z | XGROUP DELCONSUMER a g z | XGROUP DESTROY a g | XDEL a 2
+      MULTI; SET b 1; RENAME b c; DEL c; XGROUP CREATE a h 0; EXEC | XPENDING a h
       XTRIM a MAXLEN 0 | XSETID a 9 | DEL a
       MULTI; SET a 1; SET b 2; DEL a; INCR c; LPOP c; INCR b; EXEC
       MULTI; SET a 1; RENAME a b; EXPIRE b 9000; DEL c; EXEC

@@ -33,6 +33,12 @@ final class AppliedScript {
   /** For a script that the router cannot run again, since later commands have followed it. */
   private static final long STEPS_PIPELINED = 5 * STEPS;
 
+  /** Each script of a batch that exceeds its budget halves that of the next, down to this. */
+  private static final long STEPS_LEAST = 50_000;
+
+  /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
+  private static final int TOUCHED_OF_STEP = 128;
+
   private static final long STEPS_OF_CALL = 100;
   private static final long STEPS_OF_ELEMENT = 10;
   private static final int BYTES_OF_STEP = 16;
@@ -54,6 +60,11 @@ final class AppliedScript {
   private int calls;
   private long bytes;
   private long elements;
+  private long touched;
+
+  /** The most that one call has touched. That one is free: it would cost as much anywhere. */
+  private long touchedMost;
+
   private boolean mayGrow;
 
   AppliedScript(Execution x, Commands commands, Invocation invocation) {
@@ -75,6 +86,9 @@ final class AppliedScript {
     int events = x.events.mark();
     x.keyspace.begin();
     ScriptRefusal refusal = finish(run);
+    if (refusal == ScriptRefusal.OVER_BUDGET) {
+      x.overrun();
+    }
     x.reply.protocol(resp3);
     if (refusal == null) {
       publications.write(x.reply);
@@ -93,7 +107,8 @@ final class AppliedScript {
 
   /** Runs the script to its end; returns null, or why that cannot be here. */
   private ScriptRefusal finish(ScriptRun run) {
-    long budget = ScriptRequest.has(x.args, ScriptRequest.PIPELINED) ? STEPS_PIPELINED : STEPS;
+    long whole = ScriptRequest.has(x.args, ScriptRequest.PIPELINED) ? STEPS_PIPELINED : STEPS;
+    long budget = Math.max(STEPS_LEAST, whole >> Math.min(x.overruns(), Integer.SIZE));
     int begin = x.reply.length();
     while (true) {
       long left =
@@ -105,6 +120,9 @@ final class AppliedScript {
       ScriptRun.State state = left > 0 ? run.run(left) : ScriptRun.State.PAUSED;
       if (state != ScriptRun.State.CALL) {
         return state == ScriptRun.State.DONE ? null : ScriptRefusal.OVER_BUDGET;
+      }
+      if (touched - touchedMost > budget * TOUCHED_OF_STEP) {
+        return ScriptRefusal.OVER_BUDGET;
       }
       calls++;
       bytes += CommandCodec.sizeBound(run.args());
@@ -169,7 +187,11 @@ final class AppliedScript {
     }
     each.database(x.database());
     each.beginCall(x, spec, x.now, random.nextLong());
+    long before = x.keyspace.traffic().touched();
     commands.run(each);
+    long its = x.keyspace.traffic().touched() - before;
+    touched += its;
+    touchedMost = Math.max(touchedMost, its);
     elements = x.endCall(each);
     mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end
     return each.isAlike() ? null : ScriptRefusal.NOT_LOCAL;

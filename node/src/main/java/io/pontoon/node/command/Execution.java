@@ -107,6 +107,12 @@ public final class Execution {
   private ScriptSources sources = new ScriptSources();
   private boolean overMemory;
   private boolean calledByScript;
+
+  /** See {@link #overruns}. Those that only read count apart, since not all replicas run them. */
+  private int readOverruns;
+
+  private int writeOverruns;
+
   private byte[] scratch = new byte[1024];
   private long[] found = new long[64];
   private int foundCount;
@@ -163,6 +169,7 @@ public final class Execution {
 
   /** Sets time and chance, for {@link #removeExpired} and {@link Commands#wake}. */
   public void at(long time, long chance) {
+    beginBatch();
     now = time;
     seed = chance;
     trial = false;
@@ -259,6 +266,26 @@ public final class Execution {
    */
   public void overMemory(boolean isOver) {
     overMemory = isOver;
+  }
+
+  /** The commands of one batch follow. */
+  public void beginBatch() {
+    readOverruns = 0;
+    writeOverruns = 0;
+  }
+
+  /** How many scripts before the current one have exceeded their budgets in this batch. */
+  int overruns() {
+    return reads ? readOverruns : writeOverruns;
+  }
+
+  /** The current script has exceeded its budget. */
+  void overrun() {
+    if (reads) {
+      readOverruns++;
+    } else {
+      writeOverruns++;
+    }
   }
 
   boolean isCalledByScript() {

@@ -10,6 +10,9 @@ import io.pontoon.node.store.ValueType;
  * Redis does, so that ties fall alike.
  */
 final class LcsCommand {
+  /** For the budget of a script: so many cells of the table take as long as one element. */
+  private static final int CELLS_AN_ELEMENT = 64;
+
   private static final byte[] EMPTY = {};
 
   private LcsCommand() {}
@@ -38,6 +41,9 @@ final class LcsCommand {
           "ERR Insufficient memory, transient memory for LCS exceeds "
               + x.limits.transientMax()
               + " bytes");
+      return;
+    }
+    if (x.isCalledByScript() && !x.mayLookAt(cells / CELLS_AN_ELEMENT)) {
       return;
     }
     byte[] a = value(x, first);

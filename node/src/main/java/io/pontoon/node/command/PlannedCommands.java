@@ -22,6 +22,9 @@ final class PlannedCommands {
   /** The undo journal of a flush holds a copy of all keys on the heap. */
   private static final long FLUSHED_BYTES_MAX = 32 << 20;
 
+  /** Memory is checked between entries, and one that exhausts it would do so at every restart. */
+  private static final long GROWTH_MAX = 1 << 30;
+
   private final Commands commands;
   private final CompoundCommand compound;
 
@@ -122,12 +125,18 @@ final class PlannedCommands {
     int first = compound.firstCommand(x.args) + 1;
     int at = x.reply.length();
     boolean hold = true;
+    long grown = 0;
     x.keyspace.begin();
     x.tries();
     for (int i = first; hold && i < x.args.count(); i++) {
       x.reply.truncate(at);
+      long before = x.keyspace.traffic().grown();
       run(x, conditions, i, i - first);
-      if (x.nested().isAlike()
+      grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
+      if (grown > GROWTH_MAX) {
+        x.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
+        hold = false;
+      } else if (x.nested().isAlike()
           && !conditions.allows(i - first, x.reply.array(), at, x.reply.length() - at)) {
         x.reply.truncate(begin);
         x.reply.integer(i - first);

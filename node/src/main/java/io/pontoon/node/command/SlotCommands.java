@@ -55,6 +55,7 @@ final class SlotCommands {
       looked += PAGE;
     } while (cursor != 0 && left[0] > 0 && looked < LOOKED_AT_MAX);
     x.replyFoundKeys();
+    x.repliedByChance();
   }
 
   /** The slot is in {@code x.number} then; else the error is the reply. */

@@ -465,6 +465,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       boolean locks) {
     replies.clear();
     alike = true;
+    execution.beginBatch();
     boolean looks = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();

@@ -46,6 +46,12 @@ final class Cell {
     return valueAt(cell) - cell + valueLength(cell);
   }
 
+  /** The capacity of a new cell with this content. The cell's own depends on its history. */
+  static long leastCapacity(long cell) {
+    return CellArena.capacityFor(
+        size(keyLength(cell), valueLength(cell), expireAt(cell) != Keyspace.NO_EXPIRY));
+  }
+
   /** Writes all that stands before the key. */
   static void begin(
       long cell, int type, int keyLength, int valueLength, long expireAt, int access, int epoch) {

@@ -29,6 +29,7 @@ final class EntryWriter {
 
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
+  private final Traffic traffic = new Traffic();
 
   EntryWriter(CellArena arena, KeyIndex index, long seed, KeyUse use) {
     this.arena = arena;
@@ -72,6 +73,10 @@ final class EntryWriter {
     return pages;
   }
 
+  Traffic traffic() {
+    return traffic;
+  }
+
   DatabaseSizes databases() {
     return databases;
   }
@@ -98,8 +103,10 @@ final class EntryWriter {
     long entry = before;
     int used = use.first();
     if (before == Keyspace.ABSENT) {
+      traffic.grow(valueLength);
       entry = arena.allocate(size);
     } else {
+      traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
       leaving(before, slot, hash);
       databases.expires(arena.address(before), expireAt != Keyspace.NO_EXPIRY);
@@ -165,6 +172,7 @@ final class EntryWriter {
     }
     cell = arena.address(grown);
     Cell.valueLength(cell, newLength);
+    traffic.grow(newLength - length);
     NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
     made(grown, slot, hash);
     return grown;

@@ -246,6 +246,7 @@ public final class Keyspace implements AutoCloseable {
   public void readValue(long entry, int from, byte[] to, int at, int count) {
     long cell = cell(entry);
     checkWithin(cell, from, count);
+    writer.traffic().touch(count);
     NativeMemory.copyOut(Cell.valueAt(cell) + from, to, at, count);
   }
 
@@ -410,6 +411,11 @@ public final class Keyspace implements AutoCloseable {
     writer.keepsIn(journal);
   }
 
+  /** Begins at zero again after {@link #clear}. */
+  public Traffic traffic() {
+    return writer.traffic();
+  }
+
   /** Whether {@link #undo} may follow. */
   public boolean isUndoable() {
     return journal != null;
@@ -417,13 +423,14 @@ public final class Keyspace implements AutoCloseable {
 
   /** Undoes everything since {@link #begin}. */
   public void undo() {
-    UndoJournal changes = journal;
+    writer.keepsIn(null);
+    journal.undo(this);
     keep();
-    changes.undo(this);
   }
 
   /** What has changed since {@link #begin} stays. */
   public void keep() {
+    journal.close();
     journal = null;
     writer.keepsIn(null);
   }
@@ -814,14 +821,15 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * Bytes that a key takes with its value, without its place in the index.
+   * Bytes that a key takes with its value, without its place in the index and without spare room.
+   * The same on all replicas, since a script may act on it.
    *
    * @param samples so many pages of a large value are looked at, and the others taken to be alike;
    *     0 for all
    */
   public long usedBytes(long entry, long samples) {
     long pages = Pages.isPaged(this, entry) ? writer.pages().bytes(this, entry, samples) : 0;
-    return arena.capacity(entry) + pages;
+    return Cell.leastCapacity(cell(entry)) + pages;
   }
 
   /** Bytes of cells alone: 0 when nothing is held. */

@@ -97,6 +97,7 @@ final class Pages {
     long entry = index.find(part(slot), hash, name, 0, NAME);
     if (entry != Keyspace.ABSENT) {
       writer.place(entry, part(slot), hash);
+      writer.traffic().touch(Cell.valueLength(arena.address(entry)));
     }
     return entry;
   }
@@ -225,7 +226,7 @@ final class Pages {
     long found = 0;
     for (int page = 0; page < bound; page++) {
       long its = find(slot, id, page);
-      bytes += its == Keyspace.ABSENT ? 0 : arena.capacity(its);
+      bytes += its == Keyspace.ABSENT ? 0 : Cell.leastCapacity(arena.address(its));
       found += its == Keyspace.ABSENT ? 0 : 1;
       if (found == samples && samples > 0) {
         return (long) ((double) bytes / (page + 1) * bound);

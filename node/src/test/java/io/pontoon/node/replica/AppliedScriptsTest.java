@@ -1,0 +1,84 @@
+package io.pontoon.node.replica;
+
+import static io.pontoon.node.replica.PartCommand.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.script.Script;
+import io.pontoon.node.store.Digest;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Scripts at apply: all replicas come to the same end, and soon. */
+class AppliedScriptsTest {
+  private static final CommandTable TABLE = CommandTable.standard();
+  private static final String OVER_BUDGET =
+      new String(ScriptRefusal.OVER_BUDGET.reply(), StandardCharsets.ISO_8859_1);
+
+  private final TwoReplicas group = new TwoReplicas();
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  /** With the one declared key {@code k}. */
+  private static byte[] script(String source) {
+    return PartCommand.encode(
+        TABLE.internal("run_script"),
+        ScriptRequest.header(0, Script.sha1(bytes(source))),
+        bytes(""),
+        bytes(source),
+        bytes("1"),
+        bytes("k"));
+  }
+
+  @Test
+  void memoryUsageDoesNotDependOnHowAReplicaGotTheValue() {
+    group.write("set k x");
+    group.write("setrange k 1000000 x");
+    group.restore();
+    assertEquals(
+        "+OK",
+        group.write(
+            script("return redis.call('set', '{k}size', redis.call('memory', 'usage', 'k'))")));
+  }
+
+  @Test
+  void theDataThatCallsGoThroughCountsThoughTheirRepliesAreShort() {
+    group.write("setrange k 1000000 x");
+    String loop = "for i = 1, %d do redis.call('bitcount', 'k') end return 1";
+    assertEquals(":1", group.write(script(loop.formatted(10))));
+    assertEquals(OVER_BUDGET, group.write(script(loop.formatted(1000))));
+  }
+
+  @Test
+  void valuesBeyondWhatTheJournalKeepsOnTheHeapAreRestored() {
+    for (String key : List.of("k", "{k}2", "{k}3")) {
+      group.write("setrange " + key + " 3000000 " + key);
+    }
+    Digest before = group.machine.keyspace().digest();
+    assertEquals(
+        OVER_BUDGET,
+        group.write(script("redis.call('del', 'k', '{k}2', '{k}3') while true do end")));
+    assertEquals(before, group.machine.keyspace().digest());
+  }
+
+  @Test
+  void endlessScriptsThatRunTogetherGetLessAndLess() {
+    byte[] lengthy = script("for i = 1, 300000 do end return 1");
+    group.write(PartCommand.prepare(1, 0, "set k x"));
+    for (int i = 0; i < 6; i++) {
+      group.write(script("while true do end"));
+    }
+    group.write(lengthy);
+    group.write(script("return 2"));
+    group.write(PartCommand.commit(1));
+    assertEquals(List.of(OVER_BUDGET, ":2"), group.late().subList(6, 8));
+    assertEquals(":1", group.write(lengthy));
+  }
+}

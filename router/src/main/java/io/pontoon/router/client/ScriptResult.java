@@ -7,13 +7,13 @@ import io.pontoon.common.command.Publications;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.script.ScriptCaller;
+import io.pontoon.router.transaction.Countdown;
 import io.pontoon.router.transaction.PlannedTransaction;
 import io.pontoon.router.transaction.Procedure;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -24,6 +24,9 @@ import java.util.function.LongConsumer;
  * publishes the script's messages, and then passes on the reply.
  */
 final class ScriptResult implements ScriptCaller, ReplySink {
+  /** So many messages leave together, so that those of a later script do not come between them. */
+  private static final int MESSAGES_AT_ONCE = 256;
+
   private final CommandTable table;
   private final ClientConnection client;
   private final PendingReply pendingReply;
@@ -103,19 +106,22 @@ final class ScriptResult implements ScriptCaller, ReplySink {
         Arrays.copyOfRange(from, offset + Publications.prefixLength(from, offset), offset + length);
     List<Map.Entry<CommandSpec, Args>> commands = new ArrayList<>();
     publications.forEach(table, (spec, args) -> commands.add(Map.entry(spec, args)));
-    publish(commands.iterator(), reply);
+    publish(commands, reply);
   }
 
-  private void publish(Iterator<Map.Entry<CommandSpec, Args>> left, byte[] reply) {
-    if (!left.hasNext()) {
+  private void publish(List<Map.Entry<CommandSpec, Args>> left, byte[] reply) {
+    if (left.isEmpty()) {
       sink.onReply(reply, 0, reply.length);
       return;
     }
-    Map.Entry<CommandSpec, Args> next = left.next();
-    runAtRouter(
-        next.getKey(),
-        next.getValue(),
-        count -> client.loop().later(0, () -> publish(left, reply)));
+    int count = Math.min(left.size(), MESSAGES_AT_ONCE);
+    Runnable published =
+        new Countdown(
+            count,
+            () -> client.loop().later(0, () -> publish(left.subList(count, left.size()), reply)));
+    for (Map.Entry<CommandSpec, Args> next : left.subList(0, count)) {
+      runAtRouter(next.getKey(), next.getValue(), receivers -> published.run());
+    }
   }
 
   @Override

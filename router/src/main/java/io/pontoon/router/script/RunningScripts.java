@@ -33,7 +33,7 @@ public final class RunningScripts {
   final class Run {
     private final Invocation invocation;
     private final long since;
-    private final Semaphore permit;
+    private Semaphore permit;
     private volatile boolean killed;
 
     private Run(Invocation invocation, long since, Semaphore permit) {
@@ -58,6 +58,15 @@ public final class RunningScripts {
     /** Counts it among the long ones; returns false when there are too many. */
     boolean becomeLong() {
       return longRuns.size() < LONG_MAX && longRuns.add(this);
+    }
+
+    /** Counts it among the large ones; returns false when there are too many. */
+    boolean becomeLarge() {
+      if (permit == small && large.tryAcquire()) {
+        small.release();
+        permit = large;
+      }
+      return permit == large;
     }
 
     boolean isKilled() {

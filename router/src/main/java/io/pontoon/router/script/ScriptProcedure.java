@@ -36,7 +36,13 @@ public final class ScriptProcedure implements Procedure {
   private static final long STEPS_OF_CALL = 200;
   private static final long STEPS_OF_ROUND_TRIP = 5_000;
 
+  private static final int BYTES_OF_STEP = 4;
+
+  /** With more heap for its planned commands and its messages, a script counts as a large one. */
+  private static final long SMALL_PLAN_BYTES = 2 << 20;
+
   private static final long RETRY_NANOS = 10_000_000;
+  private static final String NOT_ALLOWED = "-ERR This Redis command is not allowed from script";
   private static final String TOO_MANY =
       "BUSY too many scripts run in this router; wait, or call SCRIPT KILL; not executed";
 
@@ -64,6 +70,9 @@ public final class ScriptProcedure implements Procedure {
   private final long seed;
 
   private boolean isLarge;
+
+  /** Whether it has found no room among the long ones: it does not begin again until there is. */
+  private boolean awaitsLong;
 
   public ScriptProcedure(
       Invocation invocation, int database, ScriptCaller caller, RunningScripts running, long seed) {
@@ -95,9 +104,17 @@ public final class ScriptProcedure implements Procedure {
     private final RunningScripts.Run permit;
     private final Consumer<byte[]> result;
     private final ScriptRun script;
+
+    /** Whether Lua has the memory of a large script. */
+    private final boolean beganLarge = isLarge;
+
+    /** Heap of the plan for what has run before this script. */
+    private final long plannedBefore;
+
     private final KeyNames keyNames = new KeyNames();
     private int database = firstDatabase;
     private long stepsOfCalls;
+    private long messageBytes;
     private boolean isLong;
     private boolean mayGrow = invocation.allowsOom();
 
@@ -113,6 +130,7 @@ public final class ScriptProcedure implements Procedure {
       this.planner = planner;
       this.permit = permit;
       this.result = result;
+      this.plannedBefore = planner.heapBytes();
       this.script = invocation.start(permit.memoryMax(), seed);
     }
 
@@ -147,17 +165,25 @@ public final class ScriptProcedure implements Procedure {
         planner.exceeded(
             "ERR the script was stopped at its limit of " + STEPS_MAX + " steps; not executed");
         return false;
-      } else if (!isLong && steps() > STEPS_LONG && planner.detach()) {
+      } else if (!isLong && (awaitsLong || steps() > STEPS_LONG) && planner.detach()) {
         isLong = true;
-        if (!permit.becomeLong()) {
+        awaitsLong = !permit.becomeLong();
+        if (awaitsLong) {
           planner.retry(10 * RETRY_NANOS, TOO_MANY);
+        }
+      }
+      if (!planner.isOver()
+          && planner.heapBytes() - plannedBefore + messageBytes > SMALL_PLAN_BYTES) {
+        isLarge = true;
+        if (!permit.becomeLarge()) {
+          planner.retry(RETRY_NANOS, TOO_MANY);
         }
       }
       return !planner.isOver();
     }
 
     private void outOfMemory() {
-      if (isLarge) {
+      if (beganLarge) {
         planner.exceeded(
             "ERR the script was stopped at its limit of "
                 + (permit.memoryMax() >> 20)
@@ -180,12 +206,14 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void call(CommandSpec spec, Args args) {
-      stepsOfCalls += STEPS_OF_CALL;
+      stepsOfCalls += STEPS_OF_CALL + CommandCodec.sizeBound(args) / BYTES_OF_STEP;
       String refusal = invocation.refusal(spec, args);
       if (refusal != null) {
         replyLine("-" + refusal);
       } else if (spec.denyOom() && !mayGrow && planner.isOverMemory()) {
         replyLine("-" + CommandErrors.OUT_OF_MEMORY);
+      } else if (spec.name().endsWith("keysinslot")) {
+        replyLine(NOT_ALLOWED); // no lock covers a slot
       } else if (spec.route() != CommandSpec.Route.ROUTER) {
         callOnKeys(spec, args);
       } else if (spec.name().equals("select")) {
@@ -197,7 +225,7 @@ public final class ScriptProcedure implements Procedure {
         caller.runAtRouter(
             spec, args, reply -> reply(script.resp3() ? reply : withoutFormat(reply)));
       } else {
-        replyLine("-ERR This Redis command is not allowed from script");
+        replyLine(NOT_ALLOWED);
       }
     }
 
@@ -229,6 +257,7 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void publish(CommandSpec spec, Args args) {
+      messageBytes += CommandCodec.sizeBound(args);
       if (!caller.publishLater(spec, args)) {
         planner.cancel("ERR the script's messages are larger than 16 MiB together; not executed");
       } else if (script.isResultUsed()) {
@@ -243,6 +272,7 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void reply(byte[] reply) {
+      stepsOfCalls += reply.length / BYTES_OF_STEP;
       script.reply(reply, 0, reply.length);
       if (proceeds) {
         waits = false;

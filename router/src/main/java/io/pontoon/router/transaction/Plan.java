@@ -27,7 +27,10 @@ import java.util.stream.Collectors;
  * Nothing of it is done yet. A value without any way to the groups; owned by one loop.
  */
 final class Plan {
-  /** Heap for a call beside its arguments, about. */
+  /** Heap for a call and its key beside their bytes, about. */
+  private static final int CALL_HEAP = 512;
+
+  /** Bytes in a part for a call beside its arguments, about. */
   private static final int CALL_OVERHEAD = 48;
 
   private static final int CACHED_REPLY_MAX = 4096;
@@ -222,6 +225,10 @@ final class Plan {
   /** Whether it may not fit one command of the log. */
   boolean isTooLarge() {
     return bytes > ClientBatch.COMMAND_MAX - (64 << 10);
+  }
+
+  long heapBytes() {
+    return bytes + (long) calls * CALL_HEAP;
   }
 
   boolean needsAllKeys() {

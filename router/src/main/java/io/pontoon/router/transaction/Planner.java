@@ -107,6 +107,11 @@ public final class Planner {
     return attempt.isOverMemory();
   }
 
+  /** What the commands planned so far take on the heap, about. */
+  public long heapBytes() {
+    return plan.heapBytes();
+  }
+
   /** Whether the run has been given up. */
   public boolean isOver() {
     return attempt.isOver();

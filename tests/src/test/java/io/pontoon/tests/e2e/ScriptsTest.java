@@ -226,4 +226,38 @@ class ScriptsTest {
       client.call("CONFIG", "SET", "notify-keyspace-events", "");
     }
   }
+
+  @Test
+  void theMessagesOfOneScriptAreNotPartedByThoseOfAnother(Target target) {
+    String script = "for i = 1, 50 do redis.call('publish', 'news', ARGV[1]) end";
+    try (RespConnection subscriber = target.connect();
+        RespConnection other = target.connect()) {
+      subscriber.call("SUBSCRIBE", "news");
+      client.send("EVAL", script, "0", "one");
+      other.send("EVAL", script, "0", "other");
+      List<String> heard =
+          Stream.generate(() -> subscriber.read().texts().getLast()).limit(100).toList();
+      assertEquals(1, heard.stream().limit(50).distinct().count(), heard.toString());
+    }
+  }
+
+  @Test
+  void scriptsWithLargePlansTakeTurns(Target target) {
+    String script =
+        "local s = string.rep('x', 1e5) for i = 1, 30 do redis.call('append', ARGV[1], s) end for i"
+            + " = 1, 2e5 do end return 1";
+    List<RespConnection> clients = Stream.generate(target::connect).limit(3).toList();
+    clients.forEach(each -> each.send("EVAL", script, "0", "k" + clients.indexOf(each)));
+    for (RespConnection each : clients) {
+      try (each) {
+        assertEquals(1, each.read().number());
+        assertEquals(3_000_000, each.call("STRLEN", "k" + clients.indexOf(each)).number());
+      }
+    }
+  }
+
+  @Test
+  void aScriptCannotListASlot() {
+    assertTrue(eval("return redis.call('cluster', 'getkeysinslot', 1, 9)").isError());
+  }
 }

@@ -288,7 +288,7 @@ public final class CommandReplies {
     KeyCursor keys = new KeyCursor();
     int count = 0;
     for (keys.reset(spec, args); keys.next(); count++) {}
-    if (count == 0) {
+    if (count == 0 && !spec.has(CommandSpec.Flag.NO_MANDATORY_KEYS)) {
       to.error("ERR Invalid arguments specified for command");
       return;
     }

@@ -54,6 +54,7 @@ final class ClientPause {
     on = false;
     Map<ClientConnection, Runnable> released = new LinkedHashMap<>(held);
     held.clear();
+    loop.counters().pausedClients(held.size());
     released.forEach(
         (client, command) -> {
           if (!client.isClosing()) {
@@ -77,9 +78,11 @@ final class ClientPause {
   void hold(ClientConnection client, Runnable command) {
     client.blocked().block(true);
     held.put(client, command);
+    loop.counters().pausedClients(held.size());
   }
 
   void left(ClientConnection client) {
     held.remove(client);
+    loop.counters().pausedClients(held.size());
   }
 }

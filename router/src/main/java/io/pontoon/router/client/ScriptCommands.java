@@ -66,6 +66,7 @@ final class ScriptCommands {
     this.planned = new PlannedQueue(coordinator);
     this.catalog = new ScriptCatalog(table, loop, planned);
     this.routing = new ScriptRouting(table);
+    loop.counters().cachedScripts(catalog::cachedScripts);
   }
 
   /** Whether {@link #run} is for this row. */

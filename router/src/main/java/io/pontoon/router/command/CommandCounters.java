@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * One loop's counters of clients and commands; written by the loop's thread, read by any. A
@@ -52,6 +53,7 @@ public final class CommandCounters {
   private final Instruments[] commands;
   private final SingleWriterCounter[] failures =
       new SingleWriterCounter[ClusterFailure.values().length];
+  private volatile LongSupplier cachedScripts = () -> 0;
   private final SingleWriterCounter scriptsInGroup;
   private final SingleWriterCounter scriptsPlanned;
   private final SingleWriterCounter scriptsReplanned;
@@ -63,6 +65,8 @@ public final class CommandCounters {
 
   /** Written by the loop's thread only. */
   private volatile int blockedClients;
+
+  private volatile int pausedClients;
 
   private final Map<String, Long> errors = new ConcurrentHashMap<>();
   private final LongAdder evictedClients = new LongAdder();
@@ -87,9 +91,13 @@ public final class CommandCounters {
     }
   }
 
-  /** Clients of this loop that wait for a key. Any thread. */
+  /** Clients of this loop that wait for a key, or for the end of CLIENT PAUSE. Any thread. */
   public int blockedClients() {
-    return blockedClients;
+    return blockedClients + pausedClients;
+  }
+
+  public void pausedClients(int count) {
+    pausedClients = count;
   }
 
   public void blockedClients(int count) {
@@ -146,6 +154,15 @@ public final class CommandCounters {
             row != null && row.has(CommandSpec.Flag.BLOCKING) ? Long.MAX_VALUE : SLOW_NANOS,
             metrics.histogram(MetricName.COMMAND, name));
     return commands[id];
+  }
+
+  /** Sets who knows how many scripts the loop has compiled; asked by any thread. */
+  public void cachedScripts(LongSupplier count) {
+    cachedScripts = count;
+  }
+
+  long cachedScripts() {
+    return cachedScripts.getAsLong();
   }
 
   public void scriptSent() {

@@ -205,6 +205,10 @@ final class InfoReply {
     }
     size(to, "maxmemory", set > 0 ? set : report.data.maxBytes());
     line(to, "maxmemory_policy", policy().word());
+    line(
+        to,
+        "number_of_cached_scripts",
+        facts.counters().stream().mapToLong(CommandCounters::cachedScripts).max().orElse(0));
   }
 
   /** Two lines: the bytes, and the same for people. */

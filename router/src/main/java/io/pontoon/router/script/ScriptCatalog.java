@@ -210,8 +210,14 @@ public final class ScriptCatalog {
         });
   }
 
+  /** How many scripts this loop has compiled. Any thread. */
+  public long cachedScripts() {
+    return cache.size();
+  }
+
   /** SCRIPT FLUSH. */
   void flush(Submitter session, Runnable then, Consumer<String> failed) {
+    cache.clear();
     ask(
         home(),
         table.internal("flush_scripts"),

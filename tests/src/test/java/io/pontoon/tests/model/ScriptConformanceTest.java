@@ -147,6 +147,7 @@ class ScriptConformanceTest {
       EVAL | return redis.call('sort', KEYS[1], 'by', 'w*', 'get', 'w*') | 1 | l
       EVAL | return {redis.call('msetnx', 'x', 1, 'w1', 1, 'y', 1), redis.call('dbsize')} | 0
       EVAL | redis.call('sadd', 's', 9, 10, 8) return redis.call('sort', 's', 'by', '_') | 0
+      COMMAND | GETKEYS | EVAL | return 1 | 0
       SELECT | 3
       EVAL | redis.call('set', KEYS[1], 3) return KEYS[1] | 1 | a
       EVAL | redis.call('move', 'a', 4) redis.call('select', 4) return redis.call('get', 'a') | 0

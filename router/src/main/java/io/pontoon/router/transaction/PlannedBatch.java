@@ -23,6 +23,7 @@ final class PlannedBatch {
       "BUSY others change its keys for longer than the deadline; not executed";
 
   private final TransactionCoordinator coordinator;
+  private final PlannedQueue queue;
   private final TransactionContext context;
   private final List<PlannedTransaction> members;
 
@@ -38,11 +39,16 @@ final class PlannedBatch {
   private final BitSet failing = new BitSet();
 
   PlannedBatch(
-      TransactionCoordinator coordinator, List<PlannedTransaction> members, Runnable release) {
+      TransactionCoordinator coordinator,
+      PlannedQueue queue,
+      List<PlannedTransaction> members,
+      Runnable release) {
+    this.queue = queue;
     this.coordinator = coordinator;
     this.context = coordinator.context();
     this.members = new ArrayList<>(members);
     this.release = release;
+    members.forEach(each -> locks.addAll(each.contended));
   }
 
   List<PlannedTransaction> members() {
@@ -80,8 +86,16 @@ final class PlannedBatch {
     context.loop.later(nanos, () -> begin(error));
   }
 
-  /** Others have changed or locked some of these keys. */
+  /**
+   * Others have changed or locked some of these keys. A procedure that has not declared them all
+   * queues again by them, so that those with one hot key take the locks once together.
+   */
   void conflict(Set<ByteBuffer> keys, long pauseNanos) {
+    if (release != null && !locksAll && members.size() == 1 && members.getFirst().learn(keys)) {
+      queue.add(members.getFirst());
+      release();
+      return;
+    }
     if (locks.addAll(keys) && ++conflicts > CONFLICTS_MAX) {
       locksAll = true;
     }
@@ -115,7 +129,8 @@ final class PlannedBatch {
     if (members.size() == 1) {
       members.getFirst().sink.onError(error);
     } else {
-      members.forEach(each -> new PlannedBatch(coordinator, List.of(each), null).retry(0, error));
+      members.forEach(
+          each -> new PlannedBatch(coordinator, queue, List.of(each), null).retry(0, error));
     }
     release();
   }

@@ -34,6 +34,11 @@ public final class PlannedQueue {
   /** The caller sees to it that no other command of the same client is under way. */
   public void run(PlannedTransaction transaction) {
     transaction.deadline = loop.now() + loop.clusterClient().deadline();
+    add(transaction);
+  }
+
+  /** Queues one whose deadline is set. */
+  void add(PlannedTransaction transaction) {
     Batch<PlannedTransaction> batch = queue.add(transaction);
     if (batch != null) {
       begin(batch);
@@ -43,7 +48,7 @@ public final class PlannedQueue {
   }
 
   private void begin(Batch<PlannedTransaction> batch) {
-    PlannedBatch planned = new PlannedBatch(coordinator, batch.members(), () -> end(batch));
+    PlannedBatch planned = new PlannedBatch(coordinator, this, batch.members(), () -> end(batch));
     turns.put(batch, new Turn(planned, loop.now() + TURN_NANOS));
     planned.begin(HELD);
   }

@@ -8,8 +8,10 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.Submitter;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** One client's {@link Procedure}, through all its attempts. Owned by one loop. */
 public final class PlannedTransaction implements TransactionQueue.Member<PlannedTransaction> {
@@ -35,7 +37,10 @@ public final class PlannedTransaction implements TransactionQueue.Member<Planned
   byte[] reply;
 
   private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
-  private final int bytes;
+  private int bytes;
+
+  /** The keys with which it has {@linkplain #learn queued again}; they are locked first. */
+  Set<ByteBuffer> contended = Set.of();
 
   /**
    * @param command of the client, by whose keys it queues behind others of this loop
@@ -57,6 +62,20 @@ public final class PlannedTransaction implements TransactionQueue.Member<Planned
   public void watch(long id, List<byte[]> names) {
     watch = id;
     watched = names;
+  }
+
+  /**
+   * From now on it queues by these keys too; returns false when it did so already, or has learned
+   * before.
+   */
+  boolean learn(Set<ByteBuffer> used) {
+    if (!contended.isEmpty() || keys.keySet().containsAll(used)) {
+      return false;
+    }
+    contended = new LinkedHashSet<>(used);
+    used.forEach(key -> keys.put(key, true));
+    bytes = Math.max(bytes, used.stream().mapToInt(ByteBuffer::remaining).sum());
+    return true;
   }
 
   /** The client's session keeps its reply. */

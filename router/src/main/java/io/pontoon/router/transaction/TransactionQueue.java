@@ -25,7 +25,7 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
 
   /** One client's transaction. */
   interface Member<T> {
-    /** Its keys, and whether it may change them; always the same. */
+    /** Its keys, and whether it may change them; the same while it waits. */
     Map<ByteBuffer, Boolean> keys();
 
     int bytes();

@@ -260,4 +260,18 @@ class ScriptsTest {
   void aScriptCannotListASlot() {
     assertTrue(eval("return redis.call('cluster', 'getkeysinslot', 1, 9)").isError());
   }
+
+  @Test
+  void manyScriptsWithTheSameUndeclaredKeysAllGetTheirTurn(Target target) {
+    String script =
+        "redis.call('set', 'b', redis.call('incr', 'a')) return redis.call('incr', 'c')";
+    List<RespConnection> clients = Stream.generate(target::connect).limit(40).toList();
+    try {
+      clients.forEach(each -> each.send("EVAL", script, "0"));
+      assertEquals(40, clients.stream().map(each -> each.read().number()).distinct().count());
+    } finally {
+      clients.forEach(RespConnection::close);
+    }
+    assertEquals(List.of("40", "40", "40"), client.call("MGET", "a", "b", "c").texts());
+  }
 }

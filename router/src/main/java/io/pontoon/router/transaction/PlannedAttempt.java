@@ -184,7 +184,9 @@ final class PlannedAttempt {
       return;
     }
     prepares = true;
-    if (asked.isEmpty() && first.watch == 0 && plan.isSingleRead()) {
+    // A later member begins to track the key only after the trial, and could miss a change.
+    boolean sharesTrial = batch.members().size() > 1 && !plan.groups().isEmpty();
+    if (asked.isEmpty() && first.watch == 0 && plan.isSingleRead() && !sharesTrial) {
       committed();
       return;
     }

@@ -50,7 +50,9 @@ final class PendingCommand {
     if (!spec.accepts(args.count())) {
       return "Wrong number of args calling Redis command from script";
     }
-    return spec.has(CommandSpec.Flag.NOSCRIPT)
+    // Since Redis 7.2 a script may call BLPOP and its like; as within MULTI, they do not wait.
+    boolean pops = spec.has(CommandSpec.Flag.BLOCKING) && spec.hasKeys();
+    return spec.has(CommandSpec.Flag.NOSCRIPT) && !pops
         ? "This Redis command is not allowed from script"
         : null;
   }

@@ -274,4 +274,13 @@ class ScriptsTest {
     }
     assertEquals(List.of("40", "40", "40"), client.call("MGET", "a", "b", "c").texts());
   }
+
+  @Test
+  void blockingCommandsDoNotWait(TestCluster unused) {
+    client.call("RPUSH", "a", "x", "y");
+    assertEquals(List.of("a", "x"), eval("return redis.call('blpop', KEYS[1], 0)", "a").texts());
+    assertEquals("y", eval("return redis.call('brpoplpush', 'a', 'b', 0)").text());
+    assertTrue(eval("return redis.call('blpop', KEYS[1], 0)", "a").isNil());
+    assertTrue(eval("return redis.call('bzpopmin', 'a', 'c', 0)").isNil());
+  }
 }

@@ -8,6 +8,11 @@ import java.util.function.BiPredicate;
 /**
  * Where our answer is not Redis's byte for byte, and why. Whatever is not in this table must be
  * equal.
+ *
+ * <p>Three more cannot be told from the replies alone, and are too rare for the seeds of a build:
+ * SORT turns a sorted set into a skiplist in Redis, and changes nothing here; Redis 7.2 cuts the
+ * index of LSET to 32 bits; SORT with STORE takes subnormal numbers here, since old logs may hold
+ * it.
  */
 enum KnownDifferences {
   UNBALANCED_STREAMS(

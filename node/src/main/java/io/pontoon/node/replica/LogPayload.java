@@ -166,7 +166,7 @@ final class LogPayload {
 
     void addSettings(ClusterSettings settings) {
       addBytes(SETTINGS, MessageCodec.encode(settings));
-}
+    }
 
     /** Adds the mailbox of a router loop that is gone. */
     void addDroppedMailbox(long id) {

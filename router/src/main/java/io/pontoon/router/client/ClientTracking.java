@@ -176,7 +176,7 @@ final class ClientTracking implements TrackingTable.Tracker {
 
   /** On the loop of the target. */
   private void redirect(ClientConnection to, List<String> keys) {
-    if (to.isClosed()) {
+    if (to.isClosing()) {
       client.loop().scheduler().execute(() -> foundBroken(to));
     } else {
       push(to, keys);

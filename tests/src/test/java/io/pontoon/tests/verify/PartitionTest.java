@@ -1,6 +1,5 @@
 package io.pontoon.tests.verify;
 
-
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.LocalProcess;
 import io.pontoon.tests.harness.Await;

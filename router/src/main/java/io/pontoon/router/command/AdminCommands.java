@@ -113,7 +113,7 @@ public final class AdminCommands {
               });
       case "config|get" -> Writing.handler((args, client, to) -> config.get(args, to));
       case "config|set" -> config::set;
-      case "info" -> Handler.inOrder(this::info);
+      case "info" -> this::info;
       case "debug" -> new DebugCommand(config);
       case "memory|stats" -> memory(MemoryReport::stats);
       case "memory|doctor" -> memory((report, to) -> to.verbatim("txt", report.doctor()));
@@ -301,6 +301,13 @@ public final class AdminCommands {
       words.add(args.text(i));
     }
     Set<String> sections = InfoReply.sections(words);
+    Handler report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
+    return (InfoReply.countsCommands(sections) ? Handler.inOrder(report) : report)
+        .run(args, commandCaller, to, sink);
+  }
+
+  private boolean report(
+      Set<String> sections, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
     boolean resp3 = commandCaller.state().resp3;
     boolean status = InfoReply.needsStatus(sections);
     if (!sections.contains("keyspace")) {

@@ -121,6 +121,11 @@ final class InfoReply {
     return text.toString();
   }
 
+  /** Whether they show what commands have done, so that those pipelined before must have ended. */
+  static boolean countsCommands(Set<String> sections) {
+    return sections.stream().anyMatch(name -> name.matches(".*stats|memory|keyspace|reads"));
+  }
+
   private interface Section {
     void write(StringBuilder to);
   }

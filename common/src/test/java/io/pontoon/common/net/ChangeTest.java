@@ -14,7 +14,8 @@ class ChangeTest {
   void whatIsTooMuchIsNotARequest() {
     assertThrows(IllegalArgumentException.class, () -> new AdminRequest(1, List.of()));
     assertThrows(
-        IllegalArgumentException.class, () -> new AdminRequest(1, Collections.nCopies(AdminRequest.WORDS_MAX + 1, "x")));
+        IllegalArgumentException.class,
+        () -> new AdminRequest(1, Collections.nCopies(AdminRequest.WORDS_MAX + 1, "x")));
     assertThrows(
         IllegalArgumentException.class, () -> new AdminRequest(1, List.of("ü".repeat(129))));
   }

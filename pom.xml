@@ -22,7 +22,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Every version of the build stands here and nowhere else. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protostuff.version>1.8.0</protostuff.version>
     <caffeine.version>3.3.1</caffeine.version>
     <atomix.version>8.1.8</atomix.version>
@@ -35,7 +35,7 @@
     <gson.version>2.13.2</gson.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.5.38</logback.version>
     <junit.version>5.14.1</junit.version>
     <archunit.version>1.4.1</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>

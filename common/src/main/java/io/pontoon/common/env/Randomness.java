@@ -5,8 +5,8 @@ package io.pontoon.common.env;
 public interface Randomness {
   long nextLong();
 
-  /** Seeded by the operating system. Not for secrets. */
+  /** From the operating system, and not to be predicted. */
   static Randomness system() {
-    return () -> java.util.concurrent.ThreadLocalRandom.current().nextLong();
+    return new SystemRandomness();
   }
 }

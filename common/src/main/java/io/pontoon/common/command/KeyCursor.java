@@ -57,9 +57,12 @@ public final class KeyCursor {
       last = at < 0 ? at - 1 : at;
       return;
     }
-    if (!keys.keyword().isEmpty()) {
-      while (at < end && !args.is(at, keys.keyword())) {
-        at++;
+    if (keys.keyword().startsWith("STORE")) {
+      at = behindLast(keys.keyword());
+    } else if (!keys.keyword().isEmpty()) {
+      // XREADGROUP's group and consumer may have any name, and stand anywhere before the keys.
+      for (at = 0; at < end && !args.is(at, keys.keyword()); ) {
+        at += args.is(at, "GROUP") ? 3 : 1;
       }
       at++;
     }
@@ -72,6 +75,21 @@ public final class KeyCursor {
       last = at + (end - at) / keys.share() + keys.last();
     }
     last = Math.min(last, end - 1);
+  }
+
+  /**
+   * Where the key of GEORADIUS's option STORE or STOREDIST stands; the end when it has none. The
+   * command takes the last, so with any other it would write a key that nobody has routed or
+   * checked.
+   */
+  private int behindLast(String option) {
+    int found = args.count();
+    for (int i = at; i < args.count(); i++) {
+      if (args.is(i, "STORE") || args.is(i, "STOREDIST")) {
+        found = args.is(i++, option) ? i : found;
+      }
+    }
+    return found;
   }
 
   /** 0 when the argument is no such number, or there are fewer arguments behind it. */

@@ -1,9 +1,12 @@
 package io.pontoon.ops;
 
+import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.Switch;
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -11,6 +14,9 @@ import io.pontoon.common.metrics.MetricsServer;
 import io.pontoon.common.metrics.ProcessMeters;
 import io.pontoon.node.server.Node;
 import io.pontoon.router.Router;
+import io.pontoon.router.auth.Account;
+import io.pontoon.router.auth.BasicAuth;
+import io.pontoon.router.auth.StartValues;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -19,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The things that this command line runs, each behind the same small face. */
 final class Components {
@@ -44,14 +51,17 @@ final class Components {
     /** What is missing before it can serve as it should; null when nothing is. Any thread. */
     String unready();
 
+    /** Who may read what it measures. */
+    MetricsServer.Readers readers();
+
     /** The port for clients that know the slots; 0 when it takes none. */
     default int clientPort() {
       return 0;
     }
   }
 
-  /** {@code door}: null when the node takes no clients. */
-  record RunningNode(Node node, Router door) implements Part {
+  /** {@code door}: null when the node takes no clients and has no start values of users. */
+  record RunningNode(Node node, Router door, MetricsServer.Readers readers) implements Part {
     @Override
     public int port() {
       return node.peerPort();
@@ -84,7 +94,7 @@ final class Components {
   }
 
   /** {@code router}: in a process of its own. */
-  record RunningRouter(Router router) implements Part {
+  record RunningRouter(Router router, MetricsServer.Readers readers) implements Part {
     @Override
     public int port() {
       return router.port();
@@ -156,14 +166,24 @@ final class Components {
   /** {@code onFailure} is told, on any thread, why a node that ran cannot go on. */
   static RunningNode node(NodeConfig config, Consumer<StartupException> onFailure)
       throws StartupException {
+    Router.checkStartValues(config.auth(RouterConfig.defaults()));
     Node node = Node.start(config);
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
-      return new RunningNode(node, door(config, node));
+      Router door = door(config, node);
+      Function<String, Account> accounts =
+          door != null ? door.access()::account : name -> Account.find(node.map().users(), name);
+      return new RunningNode(node, door, readers(config.get(AuthConfig.METRICS_AUTH), accounts));
     } catch (StartupException refused) {
       node.close();
       throw refused;
     }
+  }
+
+  private static MetricsServer.Readers readers(Switch auth, Function<String, Account> accounts) {
+    return auth == Switch.ON
+        ? new BasicAuth(accounts, Clock.system())
+        : MetricsServer.Readers.ANYBODY;
   }
 
   private static StartupException stopped(int node, Exception failure) {
@@ -180,7 +200,8 @@ final class Components {
    */
   private static Router door(NodeConfig config, Node node) throws StartupException {
     int port = config.get(NodeConfig.CLIENT_PORT);
-    if (port == 0) {
+    RouterConfig shared = config.auth(RouterConfig.defaults());
+    if (port == 0 && !StartValues.areGiven(shared)) {
       return null;
     }
     int id = config.get(NodeConfig.NODE_ID);
@@ -193,9 +214,9 @@ final class Components {
     Router door =
         Router.onNode(
             OpenFiles.fit(
-                RouterConfig.defaults()
+                shared
                     .with(RouterConfig.BIND, config.get(NodeConfig.NODE_BIND))
-                    .with(RouterConfig.PORT, port)
+                    .with(RouterConfig.PORT, port == 0 ? Router.NO_PORT : port)
                     .with(RouterConfig.LOOPS, config.lanes())
                     .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
                     .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
@@ -204,8 +225,7 @@ final class Components {
             node.loops(),
             node.within());
     door.backupFiles(
-        SavedBackups.in(
-            config.get(NodeConfig.BACKUP_DIR), config.get(NodeConfig.NODE_BIND), door::port));
+        SavedBackups.in(config.get(NodeConfig.BACKUP_DIR), config.get(NodeConfig.NODE_BIND), door));
     return door;
   }
 
@@ -213,8 +233,9 @@ final class Components {
     Router router = Router.start(OpenFiles.fit(config));
     router.backupFiles(
         SavedBackups.in(
-            config.get(RouterConfig.BACKUP_DIR), config.get(RouterConfig.BIND), router::port));
-    return new RunningRouter(router);
+            config.get(RouterConfig.BACKUP_DIR), config.get(RouterConfig.BIND), router));
+    return new RunningRouter(
+        router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account));
   }
 
   /**
@@ -235,6 +256,7 @@ final class Components {
     ProcessMeters.measure(own, Member.About.ownVersion());
     sources.add(own);
     return new RunningMetrics(
-        MetricsServer.start(bind, port, sources, () -> unready(parts, stops)));
+        MetricsServer.start(
+            bind, port, sources, () -> unready(parts, stops), parts.getLast().readers()));
   }
 }

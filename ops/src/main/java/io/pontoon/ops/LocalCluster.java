@@ -145,9 +145,11 @@ public final class LocalCluster {
 
   private static String at(ProcessLocation processLocation, Path home, String... settings) {
     String host = processLocation.host(home.getFileName().toString());
+    // Other addresses are those of network namespaces, which only this machine reaches.
+    String unprotected = processLocation == ProcessLocation.LOOPBACK ? "" : "\nprotected-mode: off";
     return Stream.of(settings)
         .map(setting -> "\n" + setting + ": " + host)
-        .collect(Collectors.joining());
+        .collect(Collectors.joining("", unprotected, ""));
   }
 
   /**
@@ -177,6 +179,9 @@ public final class LocalCluster {
   }
 
   static String quoted(String text) {
+    if (text.contains("\n")) { // between single quotes YAML would make a space of it
+      return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+    }
     return "'" + text.replace("'", "''") + "'";
   }
 

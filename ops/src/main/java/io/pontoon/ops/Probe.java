@@ -51,7 +51,7 @@ final class Probe {
    */
   static boolean isReady(InetSocketAddress router) {
     String answer = ask(router, "DBSIZE");
-    return answer != null && answer.startsWith(":");
+    return answer != null && (answer.startsWith(":") || answer.startsWith("-NOAUTH"));
   }
 
   /**

@@ -3,6 +3,8 @@ package io.pontoon.ops;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Endpoint;
+import io.pontoon.router.Router;
+import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,22 +12,22 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Backups that clients ask a process for ({@code BACKUP PATH}), one at a time. Clients must not
  * write wherever the process may: only below one directory, which its operator names.
  *
- * @param port of this process, which is asked for the keys as any other would be
+ * @param router of this process, which is asked for the keys as any other would be
  */
-record SavedBackups(Path directory, String host, IntSupplier port, AtomicBoolean busy)
+record SavedBackups(Path directory, String host, Router router, AtomicBoolean busy)
     implements BackupFiles {
   /** Null when the operator names no directory. */
-  static SavedBackups in(Path directory, String bind, IntSupplier port) {
+  static SavedBackups in(Path directory, String bind, Router router) {
     String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
     return directory.toString().isEmpty()
         ? null
-        : new SavedBackups(directory.toAbsolutePath().normalize(), host, port, new AtomicBoolean());
+        : new SavedBackups(
+            directory.toAbsolutePath().normalize(), host, router, new AtomicBoolean());
   }
 
   @Override
@@ -49,7 +51,11 @@ record SavedBackups(Path directory, String host, IntSupplier port, AtomicBoolean
   private String saved(Path file) {
     try {
       Files.createDirectories(file.getParent());
-      Endpoint self = new Endpoint(new HostPort(host, port.getAsInt()), null, null);
+      Endpoint self =
+          new Endpoint(
+              new HostPort(host, router.port()),
+              AccessControl.OWN_USER,
+              router.access().ownPassword());
       return file + ": " + new BackupFile(self, file).save();
     } catch (IllegalStateException refused) {
       return "-ERR " + refused.getMessage();

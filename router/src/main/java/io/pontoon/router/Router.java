@@ -1,6 +1,7 @@
 package io.pontoon.router;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.pontoon.common.acl.AclException;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
@@ -12,18 +13,38 @@ import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.router.auth.AccessControl;
+import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.client.BackupFiles;
 import io.pontoon.router.client.ClientServer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** A router that runs. Start and close it from any thread but its own. */
 public final class Router implements AutoCloseable {
+  /** In place of a node's client port. */
+  public static final int NO_PORT = -1;
+
   private static final int DRAIN_MILLIS = 1_000;
 
   private final NettyLoops loops;
   private final boolean ownsLoops;
+
+  /** Its one thread is started by the first task. */
+  private final ExecutorService background =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().name("passwords").daemon().factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+
   private final RouterCore core;
   private final ClientServer server;
 
@@ -39,7 +60,8 @@ public final class Router implements AutoCloseable {
             id -> id == node ? own : null,
             ByteBufAllocator.DEFAULT,
             loops.all(),
-            AtomixMembership::join);
+            AtomixMembership::join,
+            background);
     core = new RouterCore(config, ports, this::port, node);
     server = new ClientServer(loops, core.clientGateway(), core.limits().outputPause());
   }
@@ -50,13 +72,14 @@ public final class Router implements AutoCloseable {
    * @throws StartupException when the port is taken; the message names it
    */
   public static Router start(RouterConfig config) throws StartupException {
+    checkStartValues(config);
     return start(new Router(config, 0, new NettyLoops(config.loops(), "router"), null), config);
   }
 
   /**
    * Starts a node's own client port: it takes clients that know the slots, serves those that this
    * node leads, and tells the others where to go. Each loop has a port of its own, one behind the
-   * other.
+   * other. With {@link #NO_PORT} it takes no clients, and only puts its start values in force.
    *
    * @param loops the node's, whose threads then serve its clients, too; they stay when this closes
    * @param own how it reaches the node from there
@@ -64,7 +87,21 @@ public final class Router implements AutoCloseable {
    */
   public static Router onNode(RouterConfig config, int node, NettyLoops loops, PeerNetwork own)
       throws StartupException {
+    checkStartValues(config);
     return start(new Router(config, node, loops, own), config);
+  }
+
+  /**
+   * Reads {@code aclfile}, {@code user} and {@code requirepass}.
+   *
+   * @throws StartupException when a line is wrong; the message names it
+   */
+  public static void checkStartValues(RouterConfig config) throws StartupException {
+    try {
+      StartValues.read(config);
+    } catch (AclException wrong) {
+      throw StartupException.configuration(wrong.getMessage());
+    }
   }
 
   private static Router start(Router router, RouterConfig config) throws StartupException {
@@ -73,8 +110,11 @@ public final class Router implements AutoCloseable {
       int port = config.get(RouterConfig.PORT);
       if (router.ownsLoops) {
         router.server.listen(host, port);
+        if (config.get(RouterConfig.TEXT_PORT) != 0) {
+          router.server.listenForText(host, config.get(RouterConfig.TEXT_PORT));
+        }
         router.core.join();
-      } else { // a part of its node, which is a member itself
+      } else if (port != NO_PORT) { // a part of its node, which is a member itself
         router.server.listenForEach(host, port);
       }
     } catch (StartupException e) {
@@ -100,6 +140,11 @@ public final class Router implements AutoCloseable {
         && members().stream()
             .anyMatch(
                 member -> member.role() == Hello.Role.NODE && member.state() == Member.State.ALIVE);
+  }
+
+  /** Its users. */
+  public AccessControl access() {
+    return core.access();
   }
 
   /** Sets who saves backups for clients; until then they are refused. */
@@ -139,6 +184,8 @@ public final class Router implements AutoCloseable {
   @Override
   public void close() {
     drain(DRAIN_MILLIS);
+    core.access().close();
+    background.shutdownNow();
     core.leave();
     core.clientGateway().close();
     awaitNoClients(DRAIN_MILLIS);

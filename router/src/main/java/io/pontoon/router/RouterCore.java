@@ -13,6 +13,7 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.ClientGateway;
 import io.pontoon.router.client.ClientLimits;
 import io.pontoon.router.cluster.ClientSettings;
@@ -43,7 +44,10 @@ public final class RouterCore {
   private final IntSupplier port;
   private final int node;
   private final RouterMembership membership;
-  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final AccessControl access;
+  private final CompletableFuture<Void> mapped = new CompletableFuture<>();
+  private final CompletableFuture<Void> usersKnown = new CompletableFuture<>();
+  private final CompletableFuture<Void> ready = CompletableFuture.allOf(mapped, usersKnown);
   private volatile ClusterClient anyClusterClient;
 
   /** {@code port}: where clients reach it, once they do. */
@@ -59,6 +63,7 @@ public final class RouterCore {
     this.config = config;
     this.node = node;
     this.port = port;
+    this.access = access(config, ports, usersKnown);
     this.limits = limits(config);
     this.metrics =
         new Metrics(MetricName.Of.ROUTER, () -> Integer.toString(port.getAsInt()))
@@ -104,7 +109,7 @@ public final class RouterCore {
           anyClusterClient = clusterClient;
           membership.mapChanged(clusterClient.table().map());
           if (missing.decrementAndGet() == 0) {
-            ready.complete(null);
+            mapped.complete(null);
           }
         });
   }
@@ -134,7 +139,27 @@ public final class RouterCore {
         metrics,
         clientGateway.messageMeters(),
         clientGateway::settings,
-        new Statistics(CommandTable.standard(), clientGateway.counters()));
+        new Statistics(CommandTable.standard(), clientGateway.counters()),
+        access);
+  }
+
+  private static AccessControl access(
+      RouterConfig config, RouterPorts ports, CompletableFuture<Void> usersKnown) {
+    AccessControl access = new AccessControl(config, ports.clock(), ports.background());
+    access
+        .users()
+        .onChange(
+            () -> {
+              if (access.users().current().isKnown()) {
+                usersKnown.complete(null);
+              }
+            });
+    return access;
+  }
+
+  /** Its users. */
+  public AccessControl access() {
+    return access;
   }
 
   private String clusterLines() {
@@ -174,7 +199,7 @@ public final class RouterCore {
         config.get(RouterConfig.CONNECTION_AGE_MAX) * 1_000_000L);
   }
 
-  /** Completed when every loop has the cluster's map. */
+  /** Completed when every loop has the cluster's map, and the users are known. */
   public CompletableFuture<Void> ready() {
     return ready;
   }

@@ -7,6 +7,7 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.net.PeerNetwork;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
 /**
@@ -16,6 +17,8 @@ import java.util.function.IntFunction;
  *     it is not, and is reached by {@code network}
  * @param loops those that its clients live on
  * @param membership how it becomes a member of the cluster
+ * @param background for what must not hold up a loop, such as hashing a password; one task at a
+ *     time
  */
 public record RouterPorts(
     Clock clock,
@@ -24,7 +27,8 @@ public record RouterPorts(
     IntFunction<PeerNetwork> within,
     ByteBufAllocator allocator,
     List<Scheduler> loops,
-    Membership.Factory membership) {
+    Membership.Factory membership,
+    Executor background) {
   public RouterPorts {
     loops = List.copyOf(loops);
   }

@@ -1,5 +1,7 @@
 package io.pontoon.common.command;
 
+import java.util.List;
+
 /**
  * The arguments of one command as slices of one array: nothing is copied. The command's name is not
  * among them; argument 0 of {@code GET k} is {@code k}. One instance is filled again and again by
@@ -12,6 +14,24 @@ public final class Args {
   private int[] offsets = new int[16];
   private int[] lengths = new int[16];
   private int count;
+
+  /** These words, copied into one array. */
+  public static Args of(List<byte[]> words) {
+    int length = 0;
+    for (byte[] word : words) {
+      length += word.length;
+    }
+    byte[] all = new byte[length];
+    Args args = new Args();
+    args.reset(all);
+    int at = 0;
+    for (byte[] word : words) {
+      System.arraycopy(word, 0, all, at, word.length);
+      args.add(at, word.length);
+      at += word.length;
+    }
+    return args;
+  }
 
   /** Forgets all arguments; those added from now on are slices of {@code array}. */
   public void reset(byte[] array) {

@@ -299,29 +299,9 @@ public final class CommandReplies {
       }
       to.bulk(args.array(), args.offset(keys.index()), args.length(keys.index()));
       if (withFlags) {
-        words(flags(keys.spec(), args, spec.group().equals("bitmap")), to);
+        words(keys.spec().flags(spec, args), to);
       }
     }
-  }
-
-  private static List<String> flags(KeySpec keys, Args args, boolean isBitField) {
-    if (!keys.flags().contains("variable_flags")) {
-      return keys.flags();
-    }
-    // There are two rows of that kind. SET also reads, with GET among its options.
-    for (int i = 2; !isBitField && i < args.count(); i++) {
-      if (args.is(i, "GET")) {
-        return List.of("RW", "access", "update");
-      }
-    }
-    // BITFIELD only reads when nothing but GET follows.
-    int at = 1;
-    while (isBitField && at + 2 < args.count() && args.is(at, "GET")) {
-      at += 3;
-    }
-    return !isBitField
-        ? List.of("OW", "update")
-        : at == args.count() ? List.of("RO", "access") : List.of("RW", "access", "update");
   }
 
   private void help(CommandSpec help, RespWriter to) {

@@ -66,29 +66,7 @@ final class CommandRows {
           "pure-token",
           "oneof",
           "block");
-  private static final Set<String> CATEGORIES =
-      Set.of(
-          "keyspace",
-          "read",
-          "write",
-          "set",
-          "sortedset",
-          "list",
-          "hash",
-          "string",
-          "bitmap",
-          "hyperloglog",
-          "geo",
-          "stream",
-          "pubsub",
-          "admin",
-          "fast",
-          "slow",
-          "blocking",
-          "dangerous",
-          "connection",
-          "transaction",
-          "scripting");
+  private static final Set<String> CATEGORIES = Set.copyOf(CommandTable.ACL_CATEGORIES);
 
   private CommandRows() {}
 

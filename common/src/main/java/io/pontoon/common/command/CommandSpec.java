@@ -136,6 +136,28 @@ public record CommandSpec(
       return first == 0;
     }
 
+    /** What this call of the command does to the keys. */
+    public List<String> flags(CommandSpec command, Args args) {
+      if (!flags.contains("variable_flags")) {
+        return flags;
+      }
+      boolean isBitField = command.group().equals("bitmap");
+      // There are two rows of that kind. SET also reads, with GET among its options.
+      for (int i = 2; !isBitField && i < args.count(); i++) {
+        if (args.is(i, "GET")) {
+          return List.of("RW", "access", "update");
+        }
+      }
+      // BITFIELD only reads when nothing but GET follows.
+      int at = 1;
+      while (isBitField && at + 2 < args.count() && args.is(at, "GET")) {
+        at += 3;
+      }
+      return !isBitField
+          ? List.of("OW", "update")
+          : at == args.count() ? List.of("RO", "access") : List.of("RW", "access", "update");
+    }
+
     /** Whether the command may change the keys. */
     public boolean isWritten() {
       return !flags.contains("RO");

@@ -12,6 +12,31 @@ import java.util.stream.Collectors;
 
 /** All commands, read once from {@code commands.json}; immutable, so any thread may read it. */
 public final class CommandTable {
+  /** The categories of commands that ACL rules may name, in the order of {@code ACL CAT}. */
+  public static final List<String> ACL_CATEGORIES =
+      List.of(
+          "keyspace",
+          "read",
+          "write",
+          "set",
+          "sortedset",
+          "list",
+          "hash",
+          "string",
+          "bitmap",
+          "hyperloglog",
+          "geo",
+          "stream",
+          "pubsub",
+          "admin",
+          "fast",
+          "slow",
+          "blocking",
+          "dangerous",
+          "connection",
+          "transaction",
+          "scripting");
+
   private static final int ID_MAX = 0xffff; // two bytes in CommandCodec
 
   private final List<CommandSpec> all;

@@ -34,7 +34,7 @@ public record ConfigOption(
     ROUTER,
     /** Nobody: it is remembered, and without effect. */
     NONE,
-    /** Refused, since it would pretend a protection that is not there. */
+    /** Secrets and TLS: not kept among the settings, and never shown in a log. */
     SECURITY,
     /** Refused, as by Redis. */
     PROTECTED,

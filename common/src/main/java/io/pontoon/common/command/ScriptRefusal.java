@@ -12,7 +12,9 @@ public enum ScriptRefusal {
   /** It needs keys of other slots, or something that only a router or a single replica knows. */
   NOT_LOCAL,
   /** It needs more steps or memory than a script gets at apply. */
-  OVER_BUDGET;
+  OVER_BUDGET,
+  /** It calls what its user may not. The router runs it, and so has the denial in its log. */
+  DENIED;
 
   private static final byte MARK = 16;
   private static final ScriptRefusal[] ALL = values();

@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The arguments of the internal rows {@code run_script} and {@code run_script_ro}: a header (one
- * byte of flags, then the SHA1 in 40 hexadecimal digits), the function's name, the source, and from
- * the number of keys on what the client gave to EVAL.
+ * byte of flags, then the SHA1 in 40 hexadecimal digits, then the encoded permissions of a
+ * restricted user), the function's name, the source, and from the number of keys on what the client
+ * gave to EVAL.
  */
 public final class ScriptRequest {
   /** The index of the function's name; empty for EVAL. */
@@ -33,14 +34,14 @@ public final class ScriptRequest {
 
   private ScriptRequest() {}
 
-  /** Argument 0. */
-  public static byte[] header(int flags, String sha1) {
-    return ((char) flags + sha1).getBytes(StandardCharsets.ISO_8859_1);
+  /** Argument 0. {@code permissions}: empty when the script may call anything. */
+  public static byte[] header(int flags, String sha1, String permissions) {
+    return ((char) flags + sha1 + permissions).getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Whether argument 0 can be a header. */
   public static boolean hasHeader(Args args) {
-    return args.length(0) == HEADER;
+    return args.length(0) >= HEADER;
   }
 
   public static boolean has(Args args, int flag) {
@@ -49,6 +50,11 @@ public final class ScriptRequest {
 
   public static String sha1(Args args) {
     return new String(args.array(), args.offset(0) + 1, HEADER - 1, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Empty when the script may call anything. */
+  public static String permissions(Args args) {
+    return args.length(0) == HEADER ? "" : args.text(0).substring(HEADER);
   }
 
   /** Whether the row is one of the two. */

@@ -159,7 +159,7 @@ final class ConfigReader {
         setting.parse(scalar.getValue(), place(file, element));
         elements.add(scalar.getValue());
       }
-      return String.join(",", elements);
+      return String.join("\n", elements);
     }
     throw StartupException.configuration(
         place(file, node) + ": " + setting.name() + " must be " + setting.kind().allowed());

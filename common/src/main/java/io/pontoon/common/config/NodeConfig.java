@@ -343,6 +343,7 @@ public final class NodeConfig {
                   METRICS_PORT,
                   METRICS_GROUPS_MAX,
                   FAULT_FILE))
+          .and(AuthConfig.ALL)
           .and(MembershipConfig.ALL)
           .and(PlacementConfig.ALL);
 
@@ -373,6 +374,18 @@ public final class NodeConfig {
 
   public <T> T get(Setting<T> setting) {
     return values.get(setting);
+  }
+
+  /** The settings of the node's own client port, with this node's {@link AuthConfig}. */
+  public RouterConfig auth(RouterConfig port) {
+    for (Setting<?> setting : AuthConfig.ALL) {
+      port = copy(setting, port);
+    }
+    return port;
+  }
+
+  private <T> RouterConfig copy(Setting<T> setting, RouterConfig to) {
+    return to.with(setting, get(setting));
   }
 
   /** The same with one value changed; the value is not checked against its range. */

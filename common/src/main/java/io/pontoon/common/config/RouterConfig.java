@@ -25,6 +25,13 @@ public final class RouterConfig {
       Setting.of(
               "router.port", integer(0, 65_535), "6379", "the port for clients; 0 picks a free one")
           .alsoKnownAs("port");
+  public static final Setting<Integer> TEXT_PORT =
+      Setting.of(
+          "text.port",
+          integer(0, 65_535),
+          "0",
+          "a port for telnet, with a login dialogue and replies in plain text, as a rule 6000; 0:"
+              + " none");
   public static final Setting<Integer> LOOPS =
       Setting.of(
           "router.loops",
@@ -181,6 +188,7 @@ public final class RouterConfig {
               List.of(
                   BIND,
                   PORT,
+                  TEXT_PORT,
                   LOOPS,
                   CLUSTER_NAME,
                   CLUSTER_NODES,
@@ -205,6 +213,7 @@ public final class RouterConfig {
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT))
+          .and(AuthConfig.ALL)
           .and(MembershipConfig.ALL);
 
   private final Values values;

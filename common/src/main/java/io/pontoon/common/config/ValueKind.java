@@ -17,7 +17,7 @@ import java.util.function.Function;
  * @param allowed for help and errors, for example {@code a whole number from 1 to 64}
  * @param reader throws {@link IllegalArgumentException}; a message of its own replaces the usual
  *     one
- * @param isList whether a YAML sequence is accepted, its elements joined by commas
+ * @param isList whether a YAML sequence is accepted, its elements joined by line ends
  */
 public record ValueKind<T>(
     String unit, String allowed, Function<String, T> reader, boolean isList) {
@@ -110,6 +110,20 @@ public record ValueKind<T>(
         false);
   }
 
+  /** Anything; so no error repeats it, and it may be a secret. */
+  static ValueKind<String> text() {
+    return new ValueKind<>("", "any text", text -> text, false);
+  }
+
+  /** As {@link #text}, without empty lines. */
+  static ValueKind<List<String>> lines() {
+    return new ValueKind<>(
+        "",
+        "a list, or lines of text",
+        text -> text.lines().filter(line -> !line.isBlank()).toList(),
+        true);
+  }
+
   static ValueKind<Path> path() {
     return new ValueKind<>("", "a path", ValueKind::readPath, false);
   }
@@ -132,7 +146,7 @@ public record ValueKind<T>(
 
   private static List<HostPort> readAddresses(String text) {
     List<HostPort> addresses = new ArrayList<>();
-    for (String part : text.split(",")) {
+    for (String part : text.split("[,\n]")) {
       if (!part.isBlank()) {
         try {
           addresses.add(HostPort.parse(part.strip()));
@@ -157,7 +171,7 @@ public record ValueKind<T>(
 
   private static List<NodeAddress> readNodes(String text) {
     List<NodeAddress> nodes = new ArrayList<>();
-    for (String part : text.split(",")) {
+    for (String part : text.split("[,\n]")) {
       if (!part.isBlank()) {
         nodes.add(node(part.strip(), nodes));
       }

@@ -340,6 +340,12 @@ public enum MetricName {
   CLIENTS_ACCEPTED(Of.ROUTER, "pontoon_clients_accepted_total", Kind.COUNT, "", "Clients accepted"),
   CLIENTS_REFUSED(
       Of.ROUTER, "pontoon_clients_refused_total", Kind.COUNT, "", "Clients refused at the limit"),
+  ACL_DENIALS(
+      Of.ROUTER,
+      "pontoon_acl_denials_total",
+      Kind.COUNT,
+      "reason",
+      "Commands that a user had no permission for: the command itself, a key or a channel"),
   CLIENT_BYTES_IN(
       Of.ROUTER, "pontoon_clients_received_bytes_total", Kind.COUNT, "", "Bytes that clients sent"),
   CLIENT_BYTES_OUT(
@@ -446,6 +452,12 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Backups that the cluster could not begin, or that were given up"),
+  AUTH_FAILURES(
+      Of.ROUTER,
+      "pontoon_auth_failures_total",
+      Kind.COUNT,
+      "",
+      "Logins that were refused: a wrong password, or a user who is unknown or disabled"),
   RETRIES(
       Of.ROUTER,
       "pontoon_router_retries_total",

@@ -14,18 +14,31 @@ import java.util.function.Supplier;
 
 /**
  * {@code GET /metrics} over HTTP, and beside it {@code /health}, which answers as long as the
- * process does, and {@code /ready}, which tells whether it should get work. Has one thread of its
- * own, which also reads the gauges.
+ * process does, and {@code /ready}, which tells whether it should get work. These two answer
+ * anybody, since probes have no password, and tell a stranger no more than yes or no. Has one
+ * thread of its own, which also reads the gauges.
  */
 public final class MetricsServer implements AutoCloseable {
   private static final int BACKLOG = 16;
   private static final Set<String> PATHS = Set.of("/metrics", "/health", "/ready");
 
+  /** Who may read the metrics, and why a process is not ready. Asked on the server's thread. */
+  @FunctionalInterface
+  public interface Readers {
+    Readers ANYBODY = (host, authorization) -> true;
+
+    /** {@code authorization}: that header of the request; null when it has none. */
+    boolean admits(String host, String authorization);
+  }
+
   private final HttpServer server;
   private final List<Metrics> sources;
   private final Supplier<String> unready;
+  private final Readers readers;
 
-  private MetricsServer(HttpServer server, List<Metrics> sources, Supplier<String> unready) {
+  private MetricsServer(
+      HttpServer server, List<Metrics> sources, Supplier<String> unready, Readers readers) {
+    this.readers = readers;
     this.server = server;
     this.sources = sources;
     this.unready = unready;
@@ -37,12 +50,12 @@ public final class MetricsServer implements AutoCloseable {
    */
   public static MetricsServer start(String bind, int port, List<Metrics> sources)
       throws StartupException {
-    return start(bind, port, sources, () -> null);
+    return start(bind, port, sources, () -> null, Readers.ANYBODY);
   }
 
   /** {@code unready}: why the process should get no work now; null when it should. */
   public static MetricsServer start(
-      String bind, int port, List<Metrics> sources, Supplier<String> unready)
+      String bind, int port, List<Metrics> sources, Supplier<String> unready, Readers readers)
       throws StartupException {
     try {
       InetSocketAddress address = new InetSocketAddress(bind, port);
@@ -50,7 +63,8 @@ public final class MetricsServer implements AutoCloseable {
         throw new StartupException("metrics.bind: there is no host '" + bind + "'");
       }
       MetricsServer server =
-          new MetricsServer(HttpServer.create(address, BACKLOG), List.copyOf(sources), unready);
+          new MetricsServer(
+              HttpServer.create(address, BACKLOG), List.copyOf(sources), unready, readers);
       server.server.createContext("/", server::answer);
       server.server.start();
       return server;
@@ -75,9 +89,12 @@ public final class MetricsServer implements AutoCloseable {
       } else if (!exchange.getRequestMethod().equals("GET")) {
         exchange.sendResponseHeaders(405, -1);
       } else if (missing != null) {
-        say(exchange, 503, "not ready: " + missing);
+        say(exchange, 503, admits(exchange) ? "not ready: " + missing : "not ready");
       } else if (!path.equals("/metrics")) {
         say(exchange, 200, "ok");
+      } else if (!admits(exchange)) {
+        exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"pontoon\"");
+        say(exchange, 401, "NOAUTH a user who may call INFO, and its password, are required");
       } else {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         Exposition.write(sources, text);
@@ -86,6 +103,12 @@ public final class MetricsServer implements AutoCloseable {
         text.writeTo(exchange.getResponseBody());
       }
     }
+  }
+
+  private boolean admits(HttpExchange exchange) {
+    return readers.admits(
+        exchange.getRemoteAddress().getAddress().getHostAddress(),
+        exchange.getRequestHeaders().getFirst("Authorization"));
   }
 
   private static void say(HttpExchange exchange, int status, String line) throws IOException {

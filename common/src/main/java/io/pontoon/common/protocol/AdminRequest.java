@@ -1,5 +1,6 @@
 package io.pontoon.common.protocol;
 
+import io.pontoon.common.acl.UserChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -9,8 +10,12 @@ import java.util.List;
  *
  * @param id comes back in the {@link AdminReply}
  * @param words as the user wrote them, the fixed ones in capitals: {@code NODE DECOMMISSION 3}
+ * @param users what the words {@link #CHANGE_USERS} ask for
  */
-public record AdminRequest(long id, List<String> words) {
+public record AdminRequest(long id, List<String> words, UserChange users) {
+  /** The words of a request that changes users. */
+  public static final List<String> CHANGE_USERS = List.of("ACL", "CHANGE");
+
   /** Room for {@code CONFIG SET} of all options at once. */
   public static final int WORDS_MAX = 512;
 
@@ -29,5 +34,10 @@ public record AdminRequest(long id, List<String> words) {
         throw new IllegalArgumentException("not a change: a word of " + word.length() + " letters");
       }
     }
+  }
+
+  /** A request that its words say all of. */
+  public AdminRequest(long id, List<String> words) {
+    this(id, words, UserChange.NONE);
   }
 }

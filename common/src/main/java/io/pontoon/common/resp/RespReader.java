@@ -17,6 +17,9 @@ import io.pontoon.common.command.Args;
  * owned by the loop of its connection.
  */
 public final class RespReader {
+  private static final int UNAUTHENTICATED_WORDS_MAX = 10;
+  private static final int UNAUTHENTICATED_BULK_MAX = 16 << 10;
+
   private static final byte[] EMPTY = new byte[0];
 
   /** What {@link #next} found. */
@@ -66,6 +69,7 @@ public final class RespReader {
   }
 
   private Limits limits;
+  private boolean unauthenticated;
 
   private byte[] input = EMPTY;
   private int start;
@@ -234,6 +238,9 @@ public final class RespReader {
     } else if (value > limits.wordsMax) {
       return fail("Protocol error: invalid multibulk length");
     }
+    if (unauthenticated && value > UNAUTHENTICATED_WORDS_MAX) {
+      return fail("Protocol error: unauthenticated multibulk length");
+    }
     wordsLeft = value > 0 ? (int) value : 0;
     return true;
   }
@@ -271,6 +278,9 @@ public final class RespReader {
       at = line + 2;
     } else if (value > limits.bulkMax) {
       return fail("Protocol error: invalid bulk length");
+    }
+    if (unauthenticated && value > UNAUTHENTICATED_BULK_MAX) {
+      return fail("Protocol error: unauthenticated bulk length");
     }
     bulkLength = (int) value;
     return true;
@@ -405,6 +415,11 @@ public final class RespReader {
     end = rest;
     input = kept.array();
     return true;
+  }
+
+  /** Whether commands are held to the little that a login needs, as by Redis. */
+  public void unauthenticated(boolean is) {
+    unauthenticated = is;
   }
 
   /** Other limits, for what is read from now on. */

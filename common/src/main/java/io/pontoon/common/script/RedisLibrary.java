@@ -111,13 +111,16 @@ final class RedisLibrary {
     return Values.NONE;
   }
 
-  /** Whoever may run a script may run every command. */
   private static Object isPermitted(Arguments args) {
     PendingCommand command = RunContext.of(args).command;
     String malformed = command.read(args);
     require(args, malformed == null, malformed);
     require(args, command.spec != null, "Invalid command passed to redis.acl_check_cmd()");
-    return true;
+    require(
+        args,
+        command.spec.accepts(command.args.count()),
+        "Wrong number of args for redis.acl_check_cmd()");
+    return RunContext.of(args).isPermitted();
   }
 
   private static Object log(Arguments args) {

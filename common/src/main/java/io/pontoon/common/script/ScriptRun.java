@@ -1,5 +1,6 @@
 package io.pontoon.common.script;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.lua.library.Library;
@@ -109,6 +110,16 @@ public final class ScriptRun {
    */
   public void seed(long seed) {
     Rand48.of(machine).setState(seed * 0x9e3779b97f4a7c15L >>> 16);
+  }
+
+  /** Sets what its user may do; without this, anything. Its owner enforces it. */
+  public void permit(Permissions permissions) {
+    context.permissions = permissions;
+  }
+
+  /** Whether its user may run {@link #command}. */
+  public boolean isPermitted() {
+    return context.isPermitted();
   }
 
   /**

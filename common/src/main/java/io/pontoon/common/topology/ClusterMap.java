@@ -1,5 +1,6 @@
 package io.pontoon.common.topology;
 
+import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.HashRing;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.List;
  * @param nextGroup the id of the next group to be added; never falls
  * @param version what its members may say and write, see {@link ClusterVersion}
  * @param settings what {@code CONFIG SET} has set for all members
+ * @param users who may log in, and do what
  */
 public record ClusterMap(
     long epoch,
@@ -37,7 +39,8 @@ public record ClusterMap(
     long slotsEpoch,
     int nextGroup,
     int version,
-    ClusterSettings settings) {
+    ClusterSettings settings,
+    Users users) {
   /**
    * What holds for all groups.
    *
@@ -116,7 +119,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         ClusterVersion.CURRENT,
-        ClusterSettings.DEFAULTS);
+        ClusterSettings.DEFAULTS,
+        Users.NONE);
   }
 
   /** The next map, whose members may say and write more. */
@@ -133,7 +137,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         to,
-        settings);
+        settings,
+        users);
   }
 
   /** The same as the first map of a cluster that an earlier build could have founded. */
@@ -150,7 +155,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         at,
-        settings);
+        settings,
+        users);
   }
 
   /** The next map, in which slots set out to where the ring wants them, or do not. */
@@ -174,7 +180,8 @@ public record ClusterMap(
         slotsEpoch,
         next,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** The next map, with other settings. */
@@ -191,6 +198,25 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         version,
+        changed,
+        users);
+  }
+
+  /** The next map, with other users. */
+  public ClusterMap withUsers(Users changed) {
+    return new ClusterMap(
+        epoch + 1,
+        cluster,
+        clusterId,
+        ring,
+        nodes,
+        groups,
+        slots,
+        moves,
+        slotsEpoch,
+        nextGroup,
+        version,
+        settings,
         changed);
   }
 
@@ -208,7 +234,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** The next map, of the cluster that has this id. */
@@ -225,7 +252,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** The next map, in which other slots are under way. */
@@ -242,7 +270,8 @@ public record ClusterMap(
         slotsEpoch,
         nextGroup,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** The next map, in which a slot has arrived at a group, and is not under way any more. */
@@ -261,7 +290,8 @@ public record ClusterMap(
         epoch + 1,
         nextGroup,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** The same map as the one that follows {@code before}: several changes make one epoch. */
@@ -283,7 +313,8 @@ public record ClusterMap(
         slotsEpoch == before.slotsEpoch ? slotsEpoch : before.epoch + 1,
         nextGroup,
         version,
-        settings);
+        settings,
+        users);
   }
 
   /** Whether nodes and replicas are the same as in another map: only slots have moved. */

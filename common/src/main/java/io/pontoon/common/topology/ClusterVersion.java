@@ -13,7 +13,7 @@ package io.pontoon.common.topology;
  * 3  streams, bits, HyperLogLogs, SORT, DUMP, fields that expire, databases beside number 0,
  *    eviction
  * 4  transactions over several groups
- * 5  scripts, messages, settings of the whole cluster
+ * 5  scripts, messages, settings of the whole cluster, users
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -39,6 +39,9 @@ public final class ClusterVersion {
 
   /** From here on the map and the groups' logs may hold settings. */
   public static final int SETTINGS = 5;
+
+  /** From here on the map may hold users. */
+  public static final int USERS = 5;
 
   /** From here on commands that wait have tickets, and a part may ask for all its keys alone. */
   public static final int QUEUES = 5;

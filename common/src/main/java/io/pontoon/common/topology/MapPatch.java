@@ -44,6 +44,7 @@ public record MapPatch(
             && after.nextGroup() == before.nextGroup()
             && after.version() == before.version()
             && after.settings().equals(before.settings())
+            && after.users().equals(before.users())
             && after.hasSamePlaces(before);
     if (!onlySlots) {
       return null;
@@ -81,6 +82,7 @@ public record MapPatch(
         slotsEpoch,
         map.nextGroup(),
         map.version(),
-        map.settings());
+        map.settings(),
+        map.users());
   }
 }

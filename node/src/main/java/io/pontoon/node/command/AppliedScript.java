@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
@@ -75,7 +76,7 @@ final class AppliedScript {
     this.mayGrow = !x.isOverMemory() || invocation.allowsOom();
   }
 
-  void run() {
+  void run(Permissions permissions) {
     if (x.isOverMemory() && invocation.needsMemory()) {
       x.reply.error(CommandErrors.OUT_OF_MEMORY);
       return;
@@ -83,6 +84,7 @@ final class AppliedScript {
     int begin = x.reply.length();
     boolean resp3 = x.reply.resp3();
     ScriptRun run = invocation.start(MEMORY, random.nextLong());
+    run.permit(permissions);
     int events = x.events.mark();
     x.keyspace.begin();
     ScriptRefusal refusal = finish(run);
@@ -123,6 +125,9 @@ final class AppliedScript {
       }
       if (touched - touchedMost > budget * TOUCHED_OF_STEP) {
         return ScriptRefusal.OVER_BUDGET;
+      }
+      if (!run.isPermitted()) {
+        return ScriptRefusal.DENIED;
       }
       calls++;
       bytes += CommandCodec.sizeBound(run.args());

@@ -12,11 +12,22 @@ final class KeyCommands {
     binder.bind("del", KeyCommands::del);
     binder.bind("unlink", KeyCommands::del);
     binder.bind("exists", KeyCommands::exists);
+    binder.bind("has", KeyCommands::exists);
+    binder.bind("delete", KeyCommands::delete);
     binder.bind("touch", KeyCommands::touch);
     binder.bind("type", KeyCommands::type);
   }
 
   private static void del(Execution x) {
+    x.reply.integer(remove(x));
+  }
+
+  private static void delete(Execution x) {
+    remove(x);
+    x.reply.ok();
+  }
+
+  private static int remove(Execution x) {
     int removed = 0;
     for (int i = 0; i < x.args.count(); i++) {
       long entry = x.find(i);
@@ -27,7 +38,7 @@ final class KeyCommands {
         removed++;
       }
     }
-    x.reply.integer(removed);
+    return removed;
   }
 
   private static void exists(Execution x) {

@@ -145,6 +145,7 @@ final class KeyspaceEvents {
             changed.forEach(argument -> set(key(argument)));
         case "del",
             "unlink",
+            "delete",
             "getdel",
             "getex",
             "persist",

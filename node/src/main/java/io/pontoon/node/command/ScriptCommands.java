@@ -1,5 +1,8 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.acl.AclException;
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.acl.User;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRefusal;
@@ -73,7 +76,8 @@ final class ScriptCommands {
     Script script = compile(sha1, source, ScriptRequest.has(args, ScriptRequest.LIBRARY));
     ScriptFunction function =
         script == null ? null : script.function(args.text(ScriptRequest.FUNCTION));
-    if (function == null) {
+    Permissions permissions = permissions(ScriptRequest.permissions(args));
+    if (function == null || permissions == null) {
       x.reply.error(DAMAGED);
       return;
     }
@@ -83,7 +87,16 @@ final class ScriptCommands {
     }
     new AppliedScript(
             x, commands, Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !writes))
-        .run();
+        .run(permissions);
+  }
+
+  /** Null when they are damaged. */
+  private static Permissions permissions(String encoded) {
+    try {
+      return encoded.isEmpty() ? User.OPEN_DEFAULT.permissions() : Permissions.decode(encoded);
+    } catch (AclException damaged) {
+      return null;
+    }
   }
 
   /**

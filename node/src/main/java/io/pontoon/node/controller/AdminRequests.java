@@ -1,5 +1,7 @@
 package io.pontoon.node.controller;
 
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -226,6 +228,27 @@ final class AdminRequests {
         ? AdminOutcome.refused(UNKNOWN)
         : new AdminOutcome(
             null, List.of(change), change::isOver, Long.toString(map.settings().revision()));
+  }
+
+  /** The router has checked the rules. It is told the revision that was found here. */
+  AdminOutcome judge(UserChange change) {
+    Users before = map.users();
+    Users after = before.with(change);
+    if (change.equals(UserChange.NONE) || map.version() < ClusterVersion.USERS) {
+      return AdminOutcome.refused(UNKNOWN);
+    }
+    boolean tooMany = after.entries().size() > Math.max(Users.COUNT_MAX, before.entries().size());
+    if (tooMany || after.bytes() > Math.max(Users.BYTES_MAX, before.bytes())) {
+      return AdminOutcome.refused(
+          "a cluster has room for "
+              + Users.COUNT_MAX
+              + " users with 1 MiB of rules together; delete some with ACL DELUSER");
+    }
+    return new AdminOutcome(
+        null,
+        List.of(new MapChange.UsersChanged(change)),
+        shown -> change.isOver(shown.users()),
+        Long.toString(before.revision()));
   }
 
   private AdminOutcome finishUpgrade() {

@@ -311,10 +311,12 @@ public final class Controller {
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are under way; try again");
     } else {
-      adminOutcome = new AdminRequests(map, this::deadMillis, upgrade).judge(words);
+      AdminRequests requests = new AdminRequests(map, this::deadMillis, upgrade);
+      boolean ofUsers = words.equals(AdminRequest.CHANGE_USERS);
+      adminOutcome = ofUsers ? requests.judge(request.users()) : requests.judge(words);
       log.info(
           "asked for {}: {}",
-          String.join(" ", words),
+          String.join(" ", words) + (ofUsers ? " " + request.users().names() : ""),
           adminOutcome.refusal() == null ? "granted" : adminOutcome.refusal());
     }
     if (adminOutcome.refusal() != null) {

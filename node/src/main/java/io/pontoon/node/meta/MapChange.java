@@ -1,5 +1,6 @@
 package io.pontoon.node.meta;
 
+import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
@@ -117,6 +118,9 @@ public sealed interface MapChange {
     }
   }
 
+  /** Users are added, replaced or removed, unless any of them has changed meanwhile. */
+  record UsersChanged(UserChange change) implements MapChange {}
+
   /** The map after this change and, if anything has changed, an epoch later; else the same. */
   static ClusterMap apply(ClusterMap map, MapChange change) {
     return switch (change) {
@@ -141,6 +145,8 @@ public sealed interface MapChange {
       case Upgraded(int version) -> version > map.version() ? map.upgraded(version) : map;
       case Configured set ->
           set.isOver(map) ? map : map.configured(map.settings().with(set.values));
+      case UsersChanged(UserChange wanted) ->
+          wanted.isOver(map.users()) ? map : map.withUsers(map.users().with(wanted));
       case Rebalance(boolean on) -> on == map.ring().rebalancing() ? map : map.rebalancing(on);
     };
   }

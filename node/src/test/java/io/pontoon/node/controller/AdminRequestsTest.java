@@ -224,6 +224,7 @@ class AdminRequestsTest {
         now.slotsEpoch(),
         now.nextGroup(),
         ClusterVersion.FIRST,
-        now.settings());
+        now.settings(),
+        now.users());
   }
 }

@@ -30,7 +30,7 @@ class AppliedScriptsTest {
   private static byte[] script(String source) {
     return PartCommand.encode(
         TABLE.internal("run_script"),
-        ScriptRequest.header(0, Script.sha1(bytes(source))),
+        ScriptRequest.header(0, Script.sha1(bytes(source)), ""),
         bytes(""),
         bytes(source),
         bytes("1"),

@@ -346,7 +346,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       List<byte[]> words = new ArrayList<>(its);
       words.addFirst(type);
       words.add(timeout);
-      questions.add(ElementPlan.args(words));
+      questions.add(Args.of(words));
     }
     return questions;
   }

@@ -1,5 +1,7 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +33,11 @@ final class BlockedClient {
 
   /** The command that waits for its keys; null for none. */
   private Waiting waiting;
+
+  /** The latest command that may wait, as it was sent: its user may lose the right to it. */
+  private CommandSpec command;
+
+  private Args args;
 
   /** Its place among others, as a group has told it when its slot left; else 0. */
   private long ticket;
@@ -69,6 +76,19 @@ final class BlockedClient {
   void awaitNothing() {
     waiting = null;
     ticket = 0;
+  }
+
+  void command(CommandSpec spec, Args own) {
+    command = spec;
+    args = own;
+  }
+
+  CommandSpec command() {
+    return command;
+  }
+
+  Args args() {
+    return args;
   }
 
   long ticket() {

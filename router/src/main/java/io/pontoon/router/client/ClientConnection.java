@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.net.Transport;
 import io.pontoon.common.resp.RespReader;
@@ -14,9 +16,12 @@ import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCaller;
 import io.pontoon.router.command.Submitter;
 import io.pontoon.router.read.Consistency;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -28,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientConnection extends ChannelInboundHandlerAdapter implements CommandCaller {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
+  private static final int ANONYMOUS_UNREAD_MAX = 64 << 10;
 
   private final RouterLoop loop;
   private final ClientInput input;
@@ -70,8 +76,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   /** Null until it uses messages or tracking. */
   private Pushes pushes;
 
-  ClientConnection(RouterLoop loop) {
+  /** Null unless it came by the text port. */
+  private final TextDialogue dialogue;
+
+  ClientConnection(RouterLoop loop, boolean speaksText) {
     this.loop = loop;
+    this.dialogue = speaksText ? new TextDialogue(this) : null;
     this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
     this.blocked = new BlockedClient(loop, this);
     this.input = new ClientInput(loop, this);
@@ -88,6 +98,42 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     state = loop.joined(this, context.channel());
     session = new ClientSession(loop, state, pipelineLimit);
     sessionOnce = session.at(Consistency.STRONG);
+    loop.dispatcher().logins().admit(this);
+    if (dialogue != null && !closing) {
+      dialogue.greet();
+    }
+  }
+
+  /** Whether it comes from this machine by loopback, or by no network at all. */
+  boolean isLocal() {
+    return !(context.channel().remoteAddress() instanceof InetSocketAddress from)
+        || from.getAddress().isLoopbackAddress();
+  }
+
+  /** Who has yet to log in cannot make the router hold large commands. */
+  void limitInput() {
+    input.command().unauthenticated(state.standing() == ClientState.Standing.ANONYMOUS);
+  }
+
+  /** Its user has lost the right to it: nothing more is executed, and nothing sent unasked. */
+  void dismiss() {
+    endPushes();
+    loop.clients().monitors().remove(this);
+    if (replies.size() == 0 || blocked.waiting() != null) {
+      closeNow();
+    } else {
+      closeWhenWritten();
+    }
+  }
+
+  @Override
+  public void logIn(String user, byte[] password, Consumer<String> then) {
+    loop.dispatcher().logins().logIn(this, user, password, then);
+  }
+
+  @Override
+  public void changeUsers(Function<Users, UserChange> plan, Consumer<String> then) {
+    loop.dispatcher().logins().changeUsers(this, plan, then);
   }
 
   @Override
@@ -150,8 +196,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     Outcome outcome = input.next(args);
     while (outcome == Outcome.COMMAND) {
       RespReader command = input.command();
-      loop.dispatcher()
-          .dispatch(this, command.array(), command.nameOffset(), command.nameLength(), args);
+      int name = command.nameOffset();
+      if (dialogue == null) {
+        loop.dispatcher().dispatch(this, command.array(), name, command.nameLength(), args);
+      } else {
+        dialogue.take(Arrays.copyOfRange(command.array(), name, name + command.nameLength()), args);
+      }
       args = loop.trimmedArgs();
       if (closing
           || blocked.isHeld()
@@ -434,6 +484,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     pendingReply.since = loop.now();
     pendingReply.writes = -1;
     pendingReply.level = null;
+    pendingReply.rendering = dialogue == null ? null : dialogue.rendering();
     pendingReply.silent = state.replies != ClientState.ReplyMode.ON;
     if (state.replies == ClientState.ReplyMode.SKIP_NEXT) {
       state.replies = ClientState.ReplyMode.ON;
@@ -468,7 +519,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     if (failed) {
       loop.counters().countFailure(from, offset, length);
     }
-    if (pendingReply.level != null && !failed) {
+    if (pendingReply.rendering != null) {
+      byte[] shown =
+          pendingReply.rendering.apply(Arrays.copyOfRange(from, offset, offset + length));
+      deliver(pendingReply, shown, 0, shown.length, failed ? -1 : took);
+    } else {
+      deliver(pendingReply, from, offset, length, failed ? -1 : took);
+    }
+  }
+
+  /** {@code took}: nanoseconds; negative for a command that has failed. */
+  private void deliver(PendingReply pendingReply, byte[] from, int offset, int length, long took) {
+    if (pendingReply.level != null && took >= 0) {
       loop.cachedReads().note(state, pendingReply.level, loop.clusterClient().replySource(), took);
       if (state.trace && state.resp3) {
         byte[] traced = loop.cachedReads().traced(state, from, offset, length);
@@ -647,6 +709,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     long ready = replies.readyBytes();
     if (ready + output.unsent() > loop.limits().outputMax()) {
       disconnect("the replies that it has not read are more than client-output-limit");
+      return;
+    }
+    if (state.standing() == ClientState.Standing.ANONYMOUS
+        && output.unsent() > ANONYMOUS_UNREAD_MAX) {
+      disconnect("it has not logged in, and does not read its replies");
       return;
     }
     if (!closing && mayEnd(loop.now()) && replies.isComplete() && isBetweenCommands()) {

@@ -157,33 +157,45 @@ public final class ClientGateway {
                         RouteMeters.of(metrics),
                         loop.cachedReads().meters(),
                         loop::wake);
-                loop.start(
-                    clusterClient,
-                    new SlowCommands(facts),
-                    new Dispatcher(
-                        table,
-                        loop,
-                        new AdminCommands(facts.onLane(lane)),
-                        new FanOut(table, randomness),
-                        new MessageBus(
-                            table,
-                            clusterClient,
-                            loop,
-                            randomness,
-                            clients.messageMeters(),
-                            limits.waitingBytes()),
-                        facts.isNodePort()
-                            ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
-                            : null,
-                        randomness));
+                start(loop, lane, clusterClient, facts, randomness);
                 clusterClient.start(
                     bootstrap,
                     () -> {
                       loop.configure(clusterClient.table().map().settings());
+                      facts.access().follow(clusterClient, loop.waking());
                       onMap.accept(clusterClient);
                     });
               });
     }
+  }
+
+  private void start(
+      RouterLoop loop,
+      int lane,
+      ClusterClient clusterClient,
+      RouterFacts facts,
+      Randomness randomness) {
+    loop.start(
+        clusterClient,
+        new SlowCommands(facts),
+        new Dispatcher(
+            table,
+            loop,
+            new AdminCommands(facts.onLane(lane)),
+            new FanOut(table, randomness),
+            new MessageBus(
+                table,
+                clusterClient,
+                loop,
+                randomness,
+                clients.messageMeters(),
+                limits.waitingBytes()),
+            facts.isNodePort()
+                ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
+                : null,
+            facts.access(),
+            randomness));
+    facts.access().users().onChange(() -> loop.scheduler().execute(loop::followUsers));
   }
 
   /**
@@ -199,9 +211,14 @@ public final class ClientGateway {
    * Adds a client whose channel runs on the loop {@code on}, or replies that there are too many.
    */
   public void accept(Channel channel, Scheduler on) {
+    accept(channel, on, false);
+  }
+
+  /** {@code speaksText}: whether it has come by the text port. */
+  void accept(Channel channel, Scheduler on, boolean speaksText) {
     RouterLoop loop = loop(on);
     if (clients.enter()) {
-      channel.pipeline().addLast(new ClientConnection(loop));
+      channel.pipeline().addLast(new ClientConnection(loop, speaksText));
     } else {
       loop.counters().refused().increment();
       channel.writeAndFlush(TOO_MANY.duplicate()).addListener(ChannelFutureListener.CLOSE);

@@ -41,7 +41,12 @@ public final class ClientServer {
    * @throws StartupException when the address is taken or not this machine's
    */
   public void listen(String host, int port) throws StartupException {
-    listen(host, port, loops.group());
+    listen(host, port, loops.group(), false);
+  }
+
+  /** The same for clients of the {@link TextDialogue}; after {@link #listen}. */
+  public void listenForText(String host, int port) throws StartupException {
+    listen(host, port, loops.group(), true);
   }
 
   /**
@@ -52,11 +57,12 @@ public final class ClientServer {
   public void listenForEach(String host, int port) throws StartupException {
     int next = port;
     for (EventExecutor loop : loops.group()) {
-      listen(host, next++, (EventLoop) loop);
+      listen(host, next++, (EventLoop) loop, false);
     }
   }
 
-  private void listen(String host, int port, EventLoopGroup on) throws StartupException {
+  private void listen(String host, int port, EventLoopGroup on, boolean text)
+      throws StartupException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(on)
@@ -73,7 +79,7 @@ public final class ClientServer {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    clientGateway.accept(channel, loops.of(channel.eventLoop()));
+                    clientGateway.accept(channel, loops.of(channel.eventLoop()), text);
                   }
                 })
             .bind(host, port)

@@ -10,6 +10,7 @@ import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Rerouter;
@@ -18,22 +19,22 @@ import io.pontoon.router.cluster.SlotBarrier;
 import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.FanOut;
+import io.pontoon.router.command.PrivateKeyspace;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs each command: finds its row in the command table, checks whether it may run now, and calls
  * the handler that was bound to the row at the start. One for each loop.
  */
 final class Dispatcher {
-  private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
   private static final byte[] PONG = {'+', 'P', 'O', 'N', 'G', '\r', '\n'};
   static final String NO_MAP =
       "CLUSTERDOWN The cluster is down: none of cluster.nodes has told this router the"
@@ -59,6 +60,8 @@ final class Dispatcher {
   private final AdminCommands admin;
   private final FanOut fanOut;
   private final Redirects redirects;
+  private final Authorization authorization;
+  private final Logins logins;
   private final KeyGroups keyGroups = new KeyGroups();
   private final ReadingForms readingForms;
   private final KeyNames keyNames = new KeyNames();
@@ -91,12 +94,15 @@ final class Dispatcher {
       FanOut fanOut,
       MessageBus bus,
       Redirects redirects,
+      AccessControl access,
       Randomness randomness) {
     this.table = table;
     this.loop = loop;
     this.admin = admin;
     this.fanOut = fanOut;
     this.redirects = redirects;
+    this.authorization = new Authorization(loop, access, table, redirects != null);
+    this.logins = new Logins(loop, access, authorization);
     this.readingForms = new ReadingForms(table);
     this.get = table.find("get");
     this.block = table.internal("block");
@@ -189,12 +195,7 @@ final class Dispatcher {
       Args args) {
     CommandSpec spec = table.find(name, offset, length);
     if (spec == null) {
-      if (isOfHttp(name, offset, length)) {
-        log.warn(
-            "client {} speaks HTTP and is disconnected: somebody may want to trick a browser into"
-                + " sending commands",
-            client.state().id());
-        client.closeNow();
+      if (closesAtHttp(client, name, offset, length)) {
         return;
       }
       client.transaction().abort();
@@ -226,7 +227,8 @@ final class Dispatcher {
     PendingReply pendingReply = client.pendingReply(named.id());
     client.state().lastCommand = named.name();
     CommandSpec spec = readingForms.of(named, args);
-    String refusal = refusal(client, session, spec, args);
+    String denied = named.accepts(args.count()) ? authorization.refusal(client, named, args) : null;
+    String refusal = denied != null ? denied : refusal(client, session, spec, args);
     Transaction transaction = client.transaction();
     WriteSession numbers = client.numbers();
     boolean counts = numbers != null && WriteSession.counts(named, transaction.isOpen());
@@ -240,7 +242,9 @@ final class Dispatcher {
       loop.clients().monitors().show(client, named, upperCase, args);
     }
     int database = transaction.database(client.state().database);
-    Args own = keyNames.of(database, spec, args);
+    Args stored =
+        client.state().isUnrestricted() ? args : restricted(client, named, args, pendingReply);
+    Args own = keyNames.of(database, spec, stored);
     if (client.tracking() != null) {
       client.tracking().before(spec, own);
     }
@@ -253,6 +257,31 @@ final class Dispatcher {
       transaction.number(number);
       start(client, session, spec, own, pendingReply);
     }
+  }
+
+  /**
+   * For a user who may not do everything: keeps what MULTI queues, for EXEC to check again. Returns
+   * the arguments with the keys as they are stored.
+   */
+  private Args restricted(
+      ClientConnection client, CommandSpec spec, Args args, PendingReply pendingReply) {
+    Transaction transaction = client.transaction();
+    boolean queues = transaction.isOpen() && !Transactions.isImmediate(spec);
+    if (queues) {
+      transaction.asSent().add(spec, 0, args); // without room here, there is none in the queue
+    }
+    PrivateKeyspace keyspace = client.state().keyspace();
+    if (keyspace == null) {
+      return args;
+    }
+    if (spec.name().equals("exec")) {
+      List<CommandSpec> queued = new ArrayList<>();
+      transactions.forEachAsSent(client, (row, sent) -> queued.add(row));
+      pendingReply.rendering = reply -> keyspace.shown(queued, reply);
+    } else if (!queues && PrivateKeyspace.namesKeys(spec)) {
+      pendingReply.rendering = reply -> keyspace.shown(spec, reply);
+    }
+    return keyspace.stored(spec, args);
   }
 
   /** Runs another command in the place of the one that the client has sent. */
@@ -521,14 +550,16 @@ final class Dispatcher {
   }
 
   /**
-   * Whether it is {@code POST} or {@code Host:}, as in Redis's check for cross-protocol scripting.
+   * Disconnects a client at {@code POST} or {@code Host:}, as Redis does against cross-protocol
+   * scripting; returns whether it has.
    */
-  private static boolean isOfHttp(byte[] name, int offset, int length) {
-    if (length != 4 && length != 5) {
+  static boolean closesAtHttp(ClientConnection client, byte[] name, int offset, int length) {
+    String word = length > 5 ? "" : new String(name, offset, length, StandardCharsets.ISO_8859_1);
+    if (!word.equalsIgnoreCase("post") && !word.equalsIgnoreCase("host:")) {
       return false;
     }
-    String word = new String(name, offset, length, StandardCharsets.ISO_8859_1);
-    return word.equalsIgnoreCase("post") || word.equalsIgnoreCase("host:");
+    client.disconnect("it speaks HTTP: somebody may want to trick a browser into sending commands");
+    return true;
   }
 
   /** Sends a command to the group that has all its keys. */
@@ -579,6 +610,14 @@ final class Dispatcher {
         withArgument.run(client, session, spec, args, pendingReply);
       }
     };
+  }
+
+  Authorization authorization() {
+    return authorization;
+  }
+
+  Logins logins() {
+    return logins;
   }
 
   PubSubCommands messages() {
@@ -642,6 +681,7 @@ final class Dispatcher {
       numberedWrites.left(client);
       client.endPushes();
       handler.run(client, session, spec, args, pendingReply);
+      logins.admit(client);
     };
   }
 

@@ -12,7 +12,6 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.ReplyScan;
-import io.pontoon.router.transaction.ElementPlan;
 import io.pontoon.router.transaction.NumberedWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -66,7 +65,9 @@ final class NumberedWrites {
       client.fail(pendingReply, wrong);
       return;
     }
-    byte[] key = Database.named(Database.SESSIONS, command.bytes(1));
+    // A session keeps replies, so no other user may take it. A user's name has no space.
+    String name = client.state().account().identity() + " " + command.text(1);
+    byte[] key = Database.named(Database.SESSIONS, name.getBytes(StandardCharsets.ISO_8859_1));
     long first = command.count() == 4 ? Long.parseLong(command.text(3)) : 0;
     client.afterAll(pendingReply, () -> open(client, key, first, pendingReply));
   }
@@ -98,7 +99,7 @@ final class NumberedWrites {
     PendingReply part = new PendingReply();
     part.partOf(client, pendingReply, client.blocked().until(opened));
     dispatcher.runInstead(
-        client, client.session(), openSession, ElementPlan.args(List.of(key, header)), part);
+        client, client.session(), openSession, Args.of(List.of(key, header)), part);
   }
 
   /** What the session's group answers: the last number, then what it has kept of some writes. */
@@ -235,7 +236,7 @@ final class NumberedWrites {
         byte[] key = numbers.key();
         int group = client.clusterClient().table().groupOf(Slots.of(key));
         ClientSession session = client.session();
-        Args kept = ElementPlan.args(List.of(key, KEPT_SECONDS));
+        Args kept = Args.of(List.of(key, KEPT_SECONDS));
         session.submit(group, expire, kept, new Transactions.Unheard(session, group), 0);
       }
     }

@@ -3,6 +3,7 @@ package io.pontoon.router.client;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.CommandExcerpt;
 import io.pontoon.router.read.Level;
+import java.util.function.UnaryOperator;
 
 /**
  * A command's entry in its client's {@link ReplyQueue}. Pooled: reused when its reply has been
@@ -19,6 +20,9 @@ final class PendingReply implements ReplySink {
 
   /** No reply is written: {@code CLIENT REPLY OFF} or {@code SKIP}. */
   boolean silent;
+
+  /** Makes of the reply what the client is to see; null when that is the reply itself. */
+  UnaryOperator<byte[]> rendering;
 
   /** The command's id, for the counters. */
   int command;

@@ -307,6 +307,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
 
   void recycle(PendingReply pendingReply) {
     pendingReply.reply = null;
+    pendingReply.rendering = null;
     pendingReply.excerpt.clear();
     pendingReply.owner = null;
     pendingReply.next = null;
@@ -328,6 +329,26 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
           work.run();
         },
         nanos);
+  }
+
+  /** This loop, for work that may answer a client or ask a node: a tick follows it. */
+  Scheduler waking() {
+    return new Scheduler() {
+      @Override
+      public void execute(Runnable work) {
+        later(0, work);
+      }
+
+      @Override
+      public void schedule(Runnable work, long delayNanos) {
+        later(delayNanos, work);
+      }
+    };
+  }
+
+  /** The router's users have changed. */
+  void followUsers() {
+    List.copyOf(connections).forEach(dispatcher.logins()::follow);
   }
 
   @Override

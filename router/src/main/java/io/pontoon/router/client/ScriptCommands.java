@@ -41,6 +41,9 @@ final class ScriptCommands {
       "TRYAGAIN the script could not be finished in its shard group, and commands pipelined behind"
           + " it have run; not executed";
 
+  private static final String DENIED =
+      "ERR ACL failure in script: the user has no permissions for one of its calls; not executed";
+
   private final CommandTable table;
   private final RouterLoop loop;
   private final Dispatcher dispatcher;
@@ -98,7 +101,9 @@ final class ScriptCommands {
     }
     Invocation known = catalog.cached(spec, own);
     Call call = new Call(client, session, spec, own, pendingReply);
-    if (known != null && routing.mayPipeline(known)) {
+    if (known != null
+        && routing.mayPipeline(known)
+        && ScriptRouting.mayTravel(client.state().permissions())) {
       call.pipeline(known);
     } else if (known != null) {
       call.alone(() -> call.route(known));
@@ -148,7 +153,7 @@ final class ScriptCommands {
           client,
           session,
           routing.row(found),
-          ScriptRouting.request(found, args, ScriptRequest.PIPELINED),
+          ScriptRouting.request(found, args, ScriptRequest.PIPELINED, client.state().permissions()),
           part());
     }
 
@@ -171,6 +176,7 @@ final class ScriptCommands {
       int group = routing.group(invocation, loop.clusterClient().table(), loop.now());
       // Only the router can track the undeclared keys that a script reads.
       if (group == ScriptRouting.ROUTER
+          || !ScriptRouting.mayTravel(client.state().permissions())
           || client.tracking() != null && !invocation.script().declaresAllKeys()) {
         plan();
         return;
@@ -181,7 +187,7 @@ final class ScriptCommands {
           session,
           group,
           routing.row(invocation),
-          ScriptRouting.request(invocation, args, flags),
+          ScriptRouting.request(invocation, args, flags, client.state().permissions()),
           part());
     }
 
@@ -214,7 +220,7 @@ final class ScriptCommands {
     }
 
     private void refused(ScriptRefusal refusal) {
-      if (refusal != ScriptRefusal.LOCKED) {
+      if (refusal != ScriptRefusal.LOCKED && refusal != ScriptRefusal.DENIED) {
         routing.refused(invocation, loop.now());
       }
       if (result != null) {
@@ -222,7 +228,7 @@ final class ScriptCommands {
       } else if (pendingReply.next == null) {
         alone(this::plan);
       } else {
-        onError(OVERTAKEN);
+        onError(refusal == ScriptRefusal.DENIED ? DENIED : OVERTAKEN);
       }
     }
 

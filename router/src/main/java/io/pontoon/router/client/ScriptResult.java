@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -67,6 +68,16 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public long now() {
     return client.now();
+  }
+
+  @Override
+  public Permissions permissions() {
+    return client.state().permissions();
+  }
+
+  @Override
+  public String denial(CommandSpec spec, Args args) {
+    return client.loop().dispatcher().authorization().refusalInScript(client, spec, args);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -40,6 +41,12 @@ final class Transaction {
   private final List<Beside> besides = new ArrayList<>();
   private long besideBytes;
 
+  /** Those that came while its user was restricted, with the keys as the client knows them. */
+  private final CommandList asSent = new CommandList();
+
+  /** What its user could do when it was opened. */
+  private Permissions permissions;
+
   private static final byte[] NO_WATCH = {};
 
   /** Null: no key is watched. */
@@ -55,8 +62,17 @@ final class Transaction {
     return open;
   }
 
-  void open() {
+  void open(Permissions ofUser) {
     open = true;
+    permissions = ofUser;
+  }
+
+  Permissions permissions() {
+    return permissions;
+  }
+
+  CommandList asSent() {
+    return asSent;
   }
 
   /** Its EXEC, which has come, has this number among the client's writes. */
@@ -199,6 +215,7 @@ final class Transaction {
     count = 0;
     commands.clear();
     besides.clear();
+    asSent.clear();
     besideBytes = 0;
   }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Commands are queued here and sent to the group of their
@@ -121,11 +122,16 @@ final class Transactions {
     client.answer(pendingReply, QUEUED, 0, QUEUED.length);
   }
 
+  /** Visits the commands of {@link Transaction#asSent}. */
+  void forEachAsSent(ClientConnection client, BiConsumer<CommandSpec, Args> visitor) {
+    client.transaction().asSent().forEach(compound, visitor);
+  }
+
   void multi(ClientConnection client, PendingReply pendingReply) {
     if (client.transaction().isOpen()) {
       client.fail(pendingReply, "ERR MULTI calls can not be nested");
     } else {
-      client.transaction().open();
+      client.transaction().open(client.state().permissions());
       client.answer(pendingReply, OK, 0, OK.length);
     }
   }
@@ -289,9 +295,11 @@ final class Transactions {
       client.fail(pendingReply, "ERR EXEC without MULTI");
       return;
     }
-    if (transaction.isAborted()) {
+    String denied = dispatcher.authorization().refusalAtExec(client);
+    if (transaction.isAborted() || denied != null) {
+      String error = transaction.isAborted() ? ABORTED : ABORTED_BY + denied;
       end(client);
-      client.fail(pendingReply, ABORTED);
+      client.fail(pendingReply, error);
       return;
     }
     PendingReply whole = pendingReply;

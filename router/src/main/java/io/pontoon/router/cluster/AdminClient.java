@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminRequest;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class AdminClient {
 
   private static final class Change {
     final List<String> words;
+    final UserChange users;
     final boolean harmless;
     final long deadline;
     final Consumer<AdminResult> then;
@@ -40,8 +42,14 @@ final class AdminClient {
     /** The node that has the request and has not replied; 0 for none. */
     int asked;
 
-    Change(List<String> words, boolean harmless, long deadline, Consumer<AdminResult> then) {
+    Change(
+        List<String> words,
+        UserChange users,
+        boolean harmless,
+        long deadline,
+        Consumer<AdminResult> then) {
       this.words = words;
+      this.users = users;
       this.harmless = harmless;
       this.deadline = deadline;
       this.then = then;
@@ -76,11 +84,20 @@ final class AdminClient {
    * @param harmless whether it may be executed twice
    */
   void ask(List<String> words, boolean harmless, long now, Consumer<AdminResult> then) {
+    add(new Change(List.copyOf(words), UserChange.NONE, harmless, now + patience, then), now);
+  }
+
+  /** The same for a change of users, which may be executed twice. */
+  void ask(UserChange users, long now, Consumer<AdminResult> then) {
+    add(new Change(AdminRequest.CHANGE_USERS, users, true, now + patience, then), now);
+  }
+
+  private void add(Change change, long now) {
     if (waiting.size() >= WAITING_MAX) {
-      then.accept(new AdminResult(false, TOO_MANY));
+      change.then.accept(new AdminResult(false, TOO_MANY));
       return;
     }
-    waiting.add(new Change(List.copyOf(words), harmless, now + patience, then));
+    waiting.add(change);
     pump(now);
   }
 
@@ -96,7 +113,7 @@ final class AdminClient {
     boolean known = leaderCache.leader() != 0;
     int node = known ? leaderCache.leader() : leaderCache.nextReplica();
     change.id = ++serial;
-    if (post.send(node, new AdminRequest(change.id, change.words))) {
+    if (post.send(node, new AdminRequest(change.id, change.words, change.users))) {
       change.asked = node;
     } else {
       leaderCache.lost();

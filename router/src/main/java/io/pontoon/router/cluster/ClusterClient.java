@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
@@ -191,6 +192,11 @@ public final class ClusterClient implements NodeSender {
    */
   public void askForChange(List<String> words, boolean harmless, Consumer<AdminResult> then) {
     changes.ask(words, harmless, clock.monotonicNanos(), then);
+  }
+
+  /** The same for a change of users; the result tells the revision that the leader found. */
+  public void askForChange(UserChange users, Consumer<AdminResult> then) {
+    changes.ask(users, clock.monotonicNanos(), then);
   }
 
   /**

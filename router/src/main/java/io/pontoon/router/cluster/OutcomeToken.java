@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -98,7 +99,9 @@ public sealed interface OutcomeToken {
       int length = from.nextLength();
       int at = from.skip(length);
       byte[] recipe = java.util.Arrays.copyOfRange(bytes, at, at + length);
-      return new OfTransaction(resp3, loop, number, groups, known, recipe);
+      return groups.isEmpty() || Set.copyOf(groups).size() < groups.size()
+          ? null
+          : new OfTransaction(resp3, loop, number, groups, known, recipe);
     } catch (IllegalArgumentException | java.nio.BufferUnderflowException damaged) {
       return null;
     }

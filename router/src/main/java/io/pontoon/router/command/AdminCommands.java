@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.User;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
@@ -7,6 +8,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Commands that the router executes itself. One for each loop. */
@@ -22,8 +25,10 @@ public final class AdminCommands {
   private static final String NO_PASSWORD =
       "ERR AUTH <password> called without any password configured for the default user. Are you"
           + " sure your configuration is correct?";
-  private static final String WRONG_PASSWORD =
-      "WRONGPASS invalid username-password pair or user is disabled.";
+  private static final String HELLO_NEEDS_AUTH =
+      "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
+          + " <proto> AUTH <user> <pass> option can be used to authenticate the client and select"
+          + " the RESP protocol version at the same time";
 
   /** How Redis writes an integer, and the only way in which it reads one. */
   private static final Pattern WHOLE_NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
@@ -90,6 +95,9 @@ public final class AdminCommands {
     if (spec.group().equals("cluster")) {
       return cluster.handler(spec);
     }
+    if (spec.name().startsWith("acl") || spec.name().equals("signup")) {
+      return new AclCommands(facts).handler(spec);
+    }
     return switch (spec.name()) {
       case "ping" -> Writing.handler((args, client, to) -> ping(args, to));
       case "echo" ->
@@ -97,8 +105,8 @@ public final class AdminCommands {
               (args, client, to) -> to.bulk(args.array(), args.offset(0), args.length(0)));
       case "time" -> Writing.handler((args, client, to) -> time(to));
       case "select" -> Writing.handler(AdminCommands::select);
-      case "auth" -> Writing.handler((args, client, to) -> auth(args, to));
-      case "hello" -> Writing.handler(this::hello);
+      case "auth" -> Handler.inOrder(this::auth);
+      case "hello" -> this::hello;
       case "quit" ->
           Writing.handler(
               (args, client, to) -> {
@@ -122,7 +130,7 @@ public final class AdminCommands {
       case "memory|purge" -> Writing.handler((args, client, to) -> to.ok());
       default ->
           spec.name().startsWith("client|")
-              ? ClientCommands.handler(spec, facts.isNodePort())
+              ? ClientCommands.handler(spec, facts)
               : new ServerCommands(facts).handler(spec);
     };
   }
@@ -217,80 +225,93 @@ public final class AdminCommands {
     }
   }
 
-  /** There are no users: the default one has no password, as in a new Redis. */
-  private static void auth(Args args, RespWriter to) {
+  private boolean auth(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Account anonymous = facts.access().users().current().find(User.DEFAULT);
     if (args.count() > 2) {
       to.error("ERR syntax error");
-    } else if (args.count() == 1) {
+    } else if (args.count() == 1 && anonymous != null && anonymous.user().noPass()) {
       to.error(NO_PASSWORD);
-    } else if (args.text(0).equals("default")) {
-      to.ok();
     } else {
-      to.error(WRONG_PASSWORD);
+      caller.logIn(
+          args.count() == 1 ? User.DEFAULT : args.text(0),
+          args.bytes(args.count() - 1),
+          error -> answer(error, RespWriter::ok, caller, sink));
+      return false;
     }
+    return true;
   }
 
   /**
    * https://redis.io/docs/latest/commands/hello/: nothing changes unless all arguments are valid.
    */
-  private void hello(Args args, CommandCaller commandCaller, RespWriter to) {
-    int next = 0;
-    Integer version = null;
-    if (args.count() > 0) {
-      version = integer(args.text(0));
-      if (version == null) {
-        to.error("ERR Protocol version is not an integer or out of range");
-        return;
-      }
-      if (version < 2 || version > 3) {
-        to.error("NOPROTO unsupported protocol version");
-        return;
-      }
-      next = 1;
+  private boolean hello(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Integer version = args.count() == 0 ? null : integer(args.text(0));
+    if (args.count() > 0 && (version == null || version < 2 || version > 3)) {
+      to.error(
+          version == null
+              ? "ERR Protocol version is not an integer or out of range"
+              : "NOPROTO unsupported protocol version");
+      return true;
     }
-    int name = -1;
-    while (next < args.count()) {
+    String name = null;
+    int credentials = -1;
+    for (int next = 1; next < args.count(); ) {
       int left = args.count() - next - 1;
       if (args.is(next, "AUTH") && left >= 2) {
-        if (!args.text(next + 1).equals("default")) {
-          to.error(WRONG_PASSWORD);
-          return;
-        }
+        credentials = next + 1;
         next += 3;
       } else if (args.is(next, "SETNAME") && left >= 1) {
-        name = next + 1;
-        if (!ClientCommands.isPlain(args, name)) {
+        if (!ClientCommands.isPlain(args, next + 1)) {
           to.error("ERR Client names cannot contain spaces, newlines or special characters.");
-          return;
+          return true;
         }
+        name = args.text(next + 1);
         next += 2;
       } else {
         to.error("ERR Syntax error in HELLO option '" + args.text(next) + "'");
-        return;
+        return true;
       }
     }
-    ClientState state = commandCaller.state();
-    if (version != null) {
-      state.resp3 = version == 3;
+    Consumer<RespWriter> greeting = greeting(caller.state(), version, name);
+    if (credentials >= 0) {
+      String user = args.text(credentials);
+      byte[] password = args.bytes(credentials + 1);
+      caller.alone(
+          sink,
+          reply -> caller.logIn(user, password, error -> answer(error, greeting, caller, reply)));
+    } else if (caller.state().standing() == ClientState.Standing.ANONYMOUS) {
+      to.error(HELLO_NEEDS_AUTH);
+    } else {
+      greeting.accept(to);
     }
-    if (name >= 0) {
-      state.name = args.text(name);
-    }
-    to.protocol(state.resp3);
-    to.map(7);
-    pair(to, "server", "redis");
-    pair(to, "version", RouterFacts.REDIS_VERSION);
-    to.bulk("proto");
-    to.integer(state.resp3 ? 3 : 2);
-    to.bulk("id");
-    to.integer(state.id());
-    pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
-    pair(to, "role", "master");
-    to.bulk("modules");
-    to.array(0);
+    return credentials < 0;
   }
 
-  private static void pair(RespWriter to, String name, String value) {
+  /** What a HELLO does once it is accepted; {@code version} and {@code name} may be null. */
+  private Consumer<RespWriter> greeting(ClientState state, Integer version, String name) {
+    return to -> {
+      if (version != null) {
+        state.resp3 = version == 3;
+      }
+      if (name != null) {
+        state.name = name;
+      }
+      to.protocol(state.resp3);
+      to.map(7);
+      pair(to, "server", "redis");
+      pair(to, "version", RouterFacts.REDIS_VERSION);
+      to.bulk("proto");
+      to.integer(state.resp3 ? 3 : 2);
+      to.bulk("id");
+      to.integer(state.id());
+      pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
+      pair(to, "role", "master");
+      to.bulk("modules");
+      to.array(0);
+    };
+  }
+
+  static void pair(RespWriter to, String name, String value) {
     to.bulk(name);
     to.bulk(value);
   }
@@ -352,6 +373,18 @@ public final class AdminCommands {
       }
       oneIsHere = true;
     }
+  }
+
+  /** Replies with the error, or else with what {@code done} writes. */
+  static void answer(
+      String error, Consumer<RespWriter> done, CommandCaller caller, ReplySink sink) {
+    RespWriter own = new RespWriter(256).protocol(caller.state().resp3);
+    if (error == null) {
+      done.accept(own);
+    } else {
+      own.error(error);
+    }
+    sink.onReply(own.array(), 0, own.length());
   }
 
   static void answer(String text, boolean resp3, ReplySink sink) {

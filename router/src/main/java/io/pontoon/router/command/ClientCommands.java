@@ -19,7 +19,7 @@ final class ClientCommands {
 
   private ClientCommands() {}
 
-  static AdminCommands.Handler handler(CommandSpec spec, boolean nodePort) {
+  static AdminCommands.Handler handler(CommandSpec spec, RouterFacts facts) {
     return switch (spec.name()) {
       case "client|id" -> Writing.handler((args, client, to) -> to.integer(client.state().id()));
       case "client|getname" -> Writing.handler((args, client, to) -> getName(client.state(), to));
@@ -31,7 +31,9 @@ final class ClientCommands {
           Writing.handler(
               (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
       case "client|list" -> ClientCommands::list;
-      case "client|kill" -> AdminCommands.Handler.inOrder(ClientCommands::kill);
+      case "client|kill" ->
+          AdminCommands.Handler.inOrder(
+              (args, caller, to, sink) -> kill(args, caller, facts, to, sink));
       case "client|pause" -> AdminCommands.Handler.inOrder(ClientCommands::pause);
       case "client|unpause" -> AdminCommands.Handler.inOrder(ClientCommands::unpause);
       case "client|unblock" -> ClientCommands::unblock;
@@ -41,7 +43,8 @@ final class ClientCommands {
           Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noTouch = on));
       case "client|reply" -> Writing.handler((args, client, to) -> reply(args, client.state(), to));
       case "client|maint_notifications" ->
-          Writing.handler((args, client, to) -> moveNotices(args, client.state(), nodePort, to));
+          Writing.handler(
+              (args, client, to) -> moveNotices(args, client.state(), facts.isNodePort(), to));
       default -> throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
     };
   }
@@ -170,8 +173,11 @@ final class ClientCommands {
     return wanted == null;
   }
 
-  private static boolean kill(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
-    Predicate<ClientState> wanted = filter(() -> ClientFilter.ofKill(args, caller.state()), to);
+  private static boolean kill(
+      Args args, CommandCaller caller, RouterFacts facts, RespWriter to, ReplySink sink) {
+    Predicate<String> isUser = name -> facts.access().users().current().find(name) != null;
+    Predicate<ClientState> wanted =
+        filter(() -> ClientFilter.ofKill(args, caller.state(), isUser), to);
     boolean counts = args.count() > 2;
     if (wanted != null) {
       caller.kill(

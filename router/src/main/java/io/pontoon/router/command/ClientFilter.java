@@ -35,22 +35,22 @@ final class ClientFilter {
   }
 
   /** All conditions must hold; of several of one kind the last counts. */
-  static Predicate<ClientState> ofKill(Args args, ClientState caller) {
+  static Predicate<ClientState> ofKill(Args args, ClientState caller, Predicate<String> isUser) {
     if (args.count() == 2) {
-      return condition("addr", args, 1, caller);
+      return condition("addr", args, 1, caller, isUser);
     }
     Map<String, Predicate<ClientState>> conditions = new HashMap<>();
     conditions.put("skipme", client -> client != caller);
     for (int i = 1; i < args.count(); i += 2) {
       require(i + 1 < args.count(), SYNTAX);
       String kind = args.text(i).toLowerCase(Locale.ROOT);
-      conditions.put(kind, condition(kind, args, i + 1, caller));
+      conditions.put(kind, condition(kind, args, i + 1, caller, isUser));
     }
     return conditions.values().stream().reduce(client -> true, Predicate::and);
   }
 
   private static Predicate<ClientState> condition(
-      String kind, Args args, int i, ClientState caller) {
+      String kind, Args args, int i, ClientState caller, Predicate<String> isUser) {
     String value = args.text(i);
     return switch (kind) {
       case "addr" -> client -> client.address().equals(value);
@@ -62,8 +62,8 @@ final class ClientFilter {
         yield client -> client.id() == id;
       }
       case "user" -> {
-        require(value.equals("default"), "ERR No such user '" + value + "'");
-        yield client -> true;
+        require(isUser.test(value), "ERR No such user '" + value + "'");
+        yield client -> client.userName().equals(value);
       }
       case "skipme" -> {
         require(args.is(i, "YES") || args.is(i, "NO"), SYNTAX);

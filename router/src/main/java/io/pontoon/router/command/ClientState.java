@@ -1,5 +1,7 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.router.auth.Account;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.LastRead;
 import io.pontoon.router.read.SessionIndexes;
@@ -13,6 +15,19 @@ public final class ClientState {
     OFF,
     /** The reply to the next command is not written. */
     SKIP_NEXT
+  }
+
+  /** How far it is known who the client is. */
+  public enum Standing {
+    /** The router does not know the users yet. */
+    UNKNOWN,
+    /** It has to log in. */
+    ANONYMOUS,
+    /**
+     * Let in without a password by a map that a new node has made up; the next map decides again.
+     */
+    PROVISIONAL,
+    AUTHENTICATED
   }
 
   /**
@@ -35,6 +50,12 @@ public final class ClientState {
   private final String localAddress;
   private final long connectedNanos;
   private Consistency usual = Consistency.STRONG;
+  private Account account = Account.OPEN_DEFAULT;
+  private Standing standing = Standing.UNKNOWN;
+  private boolean unrestricted;
+  private PrivateKeyspace keyspace;
+
+  public String certificateName;
 
   public String name = "";
   public String libName = "";
@@ -107,6 +128,48 @@ public final class ClientState {
   /** The client's address. */
   public String address() {
     return address;
+  }
+
+  /** The client's address without its port. */
+  public String host() {
+    return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+  }
+
+  /** Makes it the connection of a user. */
+  public void become(Account user, Standing how) {
+    account = user;
+    standing = how;
+    unrestricted = permissions().isUnrestricted();
+    keyspace = PrivateKeyspace.of(permissions());
+  }
+
+  /** The default user's as long as it has not logged in. */
+  public Account account() {
+    return account;
+  }
+
+  public Standing standing() {
+    return standing;
+  }
+
+  public String userName() {
+    return account.user().name();
+  }
+
+  /** None unless it has been let in. */
+  public Permissions permissions() {
+    boolean admitted = standing == Standing.AUTHENTICATED || standing == Standing.PROVISIONAL;
+    return admitted ? account.user().permissions() : Permissions.NONE;
+  }
+
+  /** Whether it is let in and may run every command: the one thing that most commands ask. */
+  public boolean isUnrestricted() {
+    return unrestricted;
+  }
+
+  /** Null when its user sees the common keyspace. */
+  public PrivateKeyspace keyspace() {
+    return keyspace;
   }
 
   String localAddress() {
@@ -184,7 +247,7 @@ public final class ClientState {
         .append(queryBytes + outputBytes)
         .append(" events=r cmd=")
         .append(lastCommand);
-    line.append(" user=default redir=" + listens.redirect + " resp=")
+    line.append(" user=" + userName() + " redir=" + listens.redirect + " resp=")
         .append(resp3 ? 3 : 2)
         .append(" lib-name=")
         .append(libName)

@@ -1,8 +1,11 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.acl.Users;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
@@ -35,6 +38,12 @@ public interface CommandCaller {
    * @param command gets the sink for its reply
    */
   void alone(ReplySink sink, Consumer<ReplySink> command);
+
+  /** Logs the client in; {@code then} gets null, or the error. */
+  void logIn(String user, byte[] password, Consumer<String> then);
+
+  /** Changes the cluster's users, see {@code UsersUpdate}; {@code then} gets null, or the error. */
+  void changeUsers(Function<Users, UserChange> plan, Consumer<String> then);
 
   /** Sends commands to the leaders of groups, whatever level the client has chosen. */
   Submitter leaders();

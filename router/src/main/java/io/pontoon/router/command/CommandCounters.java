@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.Denial;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.metrics.MetricName;
@@ -7,6 +8,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +61,8 @@ public final class CommandCounters {
   private final SingleWriterCounter scriptsReplanned;
   private final SingleWriterCounter accepted;
   private final SingleWriterCounter refused;
+  private final SingleWriterCounter loginsFailed;
+  private final Map<Denial.Reason, SingleWriterCounter> denied = new EnumMap<>(Denial.Reason.class);
   private final SingleWriterCounter protocolErrors;
   private final SingleWriterCounter bytesIn;
   private final SingleWriterCounter bytesOut;
@@ -83,6 +87,10 @@ public final class CommandCounters {
     this.commands = new Instruments[table.rows().getLast().id() + 1];
     this.accepted = metrics.counter(MetricName.CLIENTS_ACCEPTED);
     this.refused = metrics.counter(MetricName.CLIENTS_REFUSED);
+    this.loginsFailed = metrics.counter(MetricName.AUTH_FAILURES);
+    for (Denial.Reason reason : Denial.Reason.values()) {
+      denied.put(reason, metrics.counter(MetricName.ACL_DENIALS, reason.word()));
+    }
     this.protocolErrors = metrics.counter(MetricName.PROTOCOL_ERRORS);
     this.bytesIn = metrics.counter(MetricName.CLIENT_BYTES_IN);
     this.bytesOut = metrics.counter(MetricName.CLIENT_BYTES_OUT);
@@ -175,6 +183,14 @@ public final class CommandCounters {
 
   public SingleWriterCounter accepted() {
     return accepted;
+  }
+
+  public SingleWriterCounter loginsFailed() {
+    return loginsFailed;
+  }
+
+  public SingleWriterCounter denied(Denial.Reason reason) {
+    return denied.get(reason);
   }
 
   public SingleWriterCounter refused() {

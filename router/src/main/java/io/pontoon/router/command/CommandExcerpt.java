@@ -94,7 +94,8 @@ public final class CommandExcerpt {
       String before = words.get(i - 1);
       boolean secret =
           switch (spec.name()) {
-            case "auth" -> true;
+            case "auth", "signup" -> true;
+            case "acl|setuser", "acl|dryrun" -> i > 1;
             case "hello" ->
                 before.equalsIgnoreCase("auth")
                     || i > 1 && words.get(i - 2).equalsIgnoreCase("auth");

@@ -1,11 +1,14 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.User;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
+import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +28,11 @@ final class ConfigParameters {
       "settings of the whole cluster are new, and some of its members may not know them: upgrade"
           + " all, then UPGRADE FINISH";
 
+  private static final String REQUIREPASS = "requirepass";
+
+  /** In place of a password, of which only a hash is kept. Setting it changes nothing. */
+  private static final String REDACTED = "(redacted)";
+
   private final RouterFacts facts;
 
   ConfigParameters(RouterFacts facts) {
@@ -39,6 +47,9 @@ final class ConfigParameters {
   private Object ownValue(ConfigOption option) {
     RouterConfig config = facts.config();
     return switch (option.name()) {
+      case "aclfile" -> config.get(AuthConfig.ACLFILE);
+      case "protected-mode" -> facts.access().isProtected() ? "yes" : "no";
+      case REQUIREPASS -> hasPassword() ? REDACTED : "";
       case "bind" -> config.get(RouterConfig.BIND);
       case "client-query-buffer-limit" -> config.get(RouterConfig.CLIENT_QUERY_BUFFER_LIMIT);
       case "cluster-enabled" -> facts.isNodePort() ? "yes" : "no";
@@ -50,6 +61,11 @@ final class ConfigParameters {
       case "timeout" -> facts.silenceMax().getAsInt();
       default -> option.defaultValue();
     };
+  }
+
+  private boolean hasPassword() {
+    return facts.access().users().current().find(User.DEFAULT) instanceof Account account
+        && !account.user().passwords().isEmpty();
   }
 
   void get(Args args, RespWriter to) {
@@ -76,6 +92,9 @@ final class ConfigParameters {
 
   /** Sets all of the options or none; an {@link AdminCommands.Handler}. */
   boolean set(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    if (args.count() == 3 && args.is(1, "REQUIREPASS") && !args.text(2).equals(REDACTED)) {
+      return new AclCommands(facts).requirePassword(args.text(2), caller, sink);
+    }
     Map<String, String> values = new TreeMap<>();
     String error = args.count() % 2 == 0 ? "ERR syntax error" : read(args, values);
     if (error != null) {
@@ -157,7 +176,9 @@ final class ConfigParameters {
       case SECURITY ->
           wanted.equalsIgnoreCase(value(option))
               ? null
-              : "there are no passwords, users or TLS here: it would protect nothing";
+              : option.name().equals(REQUIREPASS)
+                  ? "it changes a user, and is set by a CONFIG SET of its own"
+                  : "it is not set by a command here; see the settings tls.clients and tls.peers";
       case PROTECTED -> "can't set protected config";
       case IMMUTABLE -> "can't set immutable config";
     };

@@ -7,6 +7,7 @@ import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.message.MessageMeters;
 import java.util.List;
@@ -55,7 +56,8 @@ public record RouterFacts(
     Metrics metrics,
     MessageMeters messages,
     Supplier<ClusterSettings> settings,
-    Statistics statistics) {
+    Statistics statistics,
+    AccessControl access) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
   public static final String REDIS_VERSION = RedisVersion.TEXT;
 
@@ -83,7 +85,8 @@ public record RouterFacts(
             metrics,
             messages,
             settings,
-            statistics);
+            statistics,
+            access);
   }
 
   /**

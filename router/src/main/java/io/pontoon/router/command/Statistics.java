@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.acl.Denial.Reason;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.NodeData;
@@ -88,6 +89,10 @@ public final class Statistics {
     totals.put("keyspace_misses", nodes.misses());
     totals.put(
         "total_error_replies", allErrors().values().stream().mapToLong(count -> count).sum());
+    totals.put("acl_access_denied_auth", sum(loop -> loop.loginsFailed().value()));
+    totals.put("acl_access_denied_cmd", sum(loop -> loop.denied(Reason.COMMAND).value()));
+    totals.put("acl_access_denied_key", sum(loop -> loop.denied(Reason.KEY).value()));
+    totals.put("acl_access_denied_channel", sum(loop -> loop.denied(Reason.CHANNEL).value()));
     return totals;
   }
 

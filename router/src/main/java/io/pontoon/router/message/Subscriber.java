@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** What one client has subscribed to, as of the last command that it has sent. Used on its loop. */
 public final class Subscriber {
@@ -23,6 +24,11 @@ public final class Subscriber {
 
   Set<String> names(ChannelKind kind) {
     return names.get(kind);
+  }
+
+  /** Whether the test holds for the name of each of its subscriptions of one kind. */
+  public boolean all(ChannelKind kind, Predicate<String> test) {
+    return names(kind).stream().allMatch(test);
   }
 
   /** Its subscriptions of one kind. */

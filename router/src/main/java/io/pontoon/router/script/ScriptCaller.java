@@ -1,5 +1,6 @@
 package io.pontoon.router.script;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import java.util.function.Consumer;
@@ -12,6 +13,12 @@ public interface ScriptCaller {
 
   /** Monotonic nanoseconds. */
   long now();
+
+  /** What its user may do. */
+  Permissions permissions();
+
+  /** The error when its user may not run this command; else null. */
+  String denial(CommandSpec spec, Args args);
 
   /** The script is about to call a command that reads, with the keys as the client knows them. */
   void reads(CommandSpec spec, Args args);

@@ -17,7 +17,6 @@ import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ReplyScan;
 import io.pontoon.router.command.Submitter;
-import io.pontoon.router.transaction.ElementPlan;
 import io.pontoon.router.transaction.PlannedQueue;
 import io.pontoon.router.transaction.PlannedTransaction;
 import io.pontoon.router.transaction.Procedure;
@@ -241,7 +240,7 @@ public final class ScriptCatalog {
   void change(
       Submitter session, UnaryOperator<Libraries> change, Runnable then, Consumer<String> failed) {
     CommandSpec get = table.find("get");
-    Args key = ElementPlan.args(List.of(KEY));
+    Args key = Args.of(List.of(KEY));
     Procedure update =
         (planner, result) ->
             planner.call(
@@ -262,11 +261,7 @@ public final class ScriptCatalog {
                           ? 0
                           : CommandCodec.ALLOW_OOM;
                   planner.call(
-                      table.find("set"),
-                      flags,
-                      ElementPlan.args(List.of(KEY, next)),
-                      false,
-                      result);
+                      table.find("set"), flags, Args.of(List.of(KEY, next)), false, result);
                 });
     planned.run(
         new PlannedTransaction(
@@ -374,7 +369,7 @@ public final class ScriptCatalog {
       List<byte[]> words,
       Consumer<byte[]> then,
       Consumer<String> failed) {
-    Args args = ElementPlan.args(words);
+    Args args = Args.of(words);
     GroupLink link = loop.clusterClient().link(group);
     // Only keyless commands come back so, behind another one whose slot has moved.
     Runnable again = () -> ask(home(), spec, words, then, failed);

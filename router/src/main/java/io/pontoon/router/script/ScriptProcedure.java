@@ -10,6 +10,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.router.command.AdminCommands;
+import io.pontoon.router.command.PrivateKeyspace;
 import io.pontoon.router.command.ReplyScan;
 import io.pontoon.router.transaction.Planner;
 import io.pontoon.router.transaction.Procedure;
@@ -132,6 +133,7 @@ public final class ScriptProcedure implements Procedure {
       this.result = result;
       this.plannedBefore = planner.heapBytes();
       this.script = invocation.start(permit.memoryMax(), seed);
+      script.permit(caller.permissions());
     }
 
     private long steps() {
@@ -207,7 +209,8 @@ public final class ScriptProcedure implements Procedure {
 
     private void call(CommandSpec spec, Args args) {
       stepsOfCalls += STEPS_OF_CALL + CommandCodec.sizeBound(args) / BYTES_OF_STEP;
-      String refusal = invocation.refusal(spec, args);
+      String denial = caller.denial(spec, args);
+      String refusal = denial != null ? denial : invocation.refusal(spec, args);
       if (refusal != null) {
         replyLine("-" + refusal);
       } else if (spec.denyOom() && !mayGrow && planner.isOverMemory()) {
@@ -239,8 +242,13 @@ public final class ScriptProcedure implements Procedure {
       } else {
         caller.reads(spec, args);
       }
+      PrivateKeyspace keyspace = PrivateKeyspace.of(caller.permissions());
       planner.call(
-          spec, flags, keyNames.of(database, spec, args), script.isResultUsed(), this::reply);
+          spec,
+          flags,
+          keyNames.of(database, spec, keyspace == null ? args : keyspace.stored(spec, args)),
+          script.isResultUsed(),
+          keyspace == null ? this::reply : reply -> reply(keyspace.shown(spec, reply)));
     }
 
     private void select(Args args) {

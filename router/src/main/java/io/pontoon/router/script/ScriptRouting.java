@@ -1,5 +1,6 @@
 package io.pontoon.router.script;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -8,7 +9,6 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.transaction.ElementPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,6 +112,12 @@ public final class ScriptRouting {
     history.refusedAt = now;
   }
 
+  /** Whether groups can run the scripts of a user: its permissions travel with each call. */
+  public static boolean mayTravel(Permissions permissions) {
+    return permissions.isUnrestricted()
+        || permissions.keyspace().isEmpty() && permissions.encoded().length() <= INLINE_MAX;
+  }
+
   /** The row by which it travels to a group. */
   public CommandSpec row(Invocation invocation) {
     return invocation.readOnly() ? read : write;
@@ -123,7 +129,8 @@ public final class ScriptRouting {
    * @param command those of the client's EVAL or FCALL
    * @param flags {@link ScriptRequest#STORE}, {@link ScriptRequest#PIPELINED} or 0
    */
-  public static Args request(Invocation invocation, Args command, int flags) {
+  public static Args request(
+      Invocation invocation, Args command, int flags, Permissions permissions) {
     Script script = invocation.script();
     boolean isStored = flags == 0 && !invocation.readOnly() && script.source().length > INLINE_MAX;
     int all =
@@ -131,12 +138,13 @@ public final class ScriptRouting {
             | (isStored ? ScriptRequest.STORED : 0)
             | (script.isLibrary() ? ScriptRequest.LIBRARY : 0);
     List<byte[]> words = new ArrayList<>(command.count() + 2);
-    words.add(ScriptRequest.header(all, script.sha1()));
+    String restrictions = permissions.isUnrestricted() ? "" : permissions.encoded();
+    words.add(ScriptRequest.header(all, script.sha1(), restrictions));
     words.add(invocation.function().name().getBytes(StandardCharsets.ISO_8859_1));
     words.add(isStored ? new byte[0] : script.source());
     for (int i = 1; i < command.count(); i++) {
       words.add(command.bytes(i));
     }
-    return ElementPlan.args(words);
+    return Args.of(words);
   }
 }

@@ -26,7 +26,7 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
       return new AllKeysCommand(place, spec, flags, args.copy(), null);
     }
     ScanCursor cursor = ScanCursor.of(args.text(0), groups);
-    Args its = cursor == null ? ElementPlan.args(List.of(NO_CURSOR)) : cursor.argsForGroup(args);
+    Args its = cursor == null ? Args.of(List.of(NO_CURSOR)) : cursor.argsForGroup(args);
     return new AllKeysCommand(place, spec, flags, its, cursor);
   }
 

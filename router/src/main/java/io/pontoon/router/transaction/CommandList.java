@@ -60,7 +60,7 @@ public final class CommandList {
   }
 
   /** Visits them in their order, each with arguments of its own. */
-  void forEach(CompoundCommand compound, BiConsumer<CommandSpec, Args> visitor) {
+  public void forEach(CompoundCommand compound, BiConsumer<CommandSpec, Args> visitor) {
     Args args = new Args();
     for (int i = 0, from = 0; i < count; i++) {
       CommandSpec spec = compound.command(bytes.array(), from);

@@ -35,25 +35,7 @@ public final class ElementPlan {
   }
 
   private static Args args(byte[]... words) {
-    return args(List.of(words));
-  }
-
-  /** Words of a command, one after the other. */
-  public static Args args(List<byte[]> words) {
-    int length = 0;
-    for (byte[] word : words) {
-      length += word.length;
-    }
-    byte[] all = new byte[length];
-    Args args = new Args();
-    args.reset(all);
-    int at = 0;
-    for (byte[] word : words) {
-      System.arraycopy(word, 0, all, at, word.length);
-      args.add(at, word.length);
-      at += word.length;
-    }
-    return args;
+    return Args.of(List.of(words));
   }
 
   /** Whether the command is one of these, and written so that it can be carried out. */
@@ -161,7 +143,7 @@ public final class ElementPlan {
     for (keys.reset(spec, args); keys.next(); ) {
       words.set(keys.index(), key);
     }
-    return args(words);
+    return Args.of(words);
   }
 
   /**

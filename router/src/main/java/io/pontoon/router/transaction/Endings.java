@@ -172,8 +172,7 @@ public final class Endings {
       }
       Heard heard = new Heard(this, group);
       Args name = name(number);
-      Args all =
-          order == null ? name : ElementPlan.args(List.of(name.bytes(0), name.bytes(1), order));
+      Args all = order == null ? name : Args.of(List.of(name.bytes(0), name.bytes(1), order));
       if (!context.send(link, how, false, all, heard)) {
         sendLater(group);
       }

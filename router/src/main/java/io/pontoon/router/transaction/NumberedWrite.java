@@ -58,6 +58,6 @@ public record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec
   /** Of {@code remember}: the reply that is to be kept; empty: to ask whether it would be. */
   Args remember(byte[] reply) {
     byte[] kept = reply.length > REPLY_MAX ? TOO_LONG : reply;
-    return ElementPlan.args(List.of(session, number.encode(), kept));
+    return Args.of(List.of(session, number.encode(), kept));
   }
 }

@@ -199,7 +199,7 @@ final class Plan {
     Conditions conditions = new Conditions(group.time, group.unixAhead, some.size());
     some.forEach(call -> conditions.add(call.seed, checked ? call.expected : Conditions.ANY_REPLY));
     CommandList list = new CommandList();
-    list.add(compound.conditions(), ElementPlan.args(List.of(conditions.encode())));
+    list.add(compound.conditions(), Args.of(List.of(conditions.encode())));
     some.forEach(call -> list.add(call.spec, call.flags, call.args));
     return list;
   }

@@ -309,7 +309,7 @@ public final class Planner {
                 if (fetched[0] == '*') {
                   ByteBuffer value = TransactionParts.strings(fetched, 0).getFirst();
                   Args args =
-                      ElementPlan.args(
+                      Args.of(
                           List.of(
                               key, Arrays.copyOfRange(fetched, value.position(), value.limit())));
                   plan.checkpoint(
@@ -334,7 +334,7 @@ public final class Planner {
       List<Call> writes, CommandSpec read, List<byte[]> words, Consumer<byte[]> then) {
     int group = writes.getFirst().group;
     List<Call> calls = new ArrayList<>(writes);
-    calls.add(new Call(group, read, 0, ElementPlan.args(words), 0));
+    calls.add(new Call(group, read, 0, Args.of(words), 0));
     attempt.trial(group, calls, false, then);
   }
 }

@@ -267,6 +267,6 @@ final class StagingPlan {
   }
 
   private static Args args(byte[]... words) {
-    return ElementPlan.args(List.of(words));
+    return Args.of(List.of(words));
   }
 }

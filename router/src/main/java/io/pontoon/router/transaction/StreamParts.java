@@ -52,7 +52,7 @@ public final class StreamParts {
     for (int i = args.count() - 2 * count - 1; i < args.count(); i++) {
       words.add(i < args.count() - count ? args.bytes(i) : new byte[] {'$'});
     }
-    return ElementPlan.args(words);
+    return Args.of(words);
   }
 
   /** The same command for each group, with its own streams alone. */

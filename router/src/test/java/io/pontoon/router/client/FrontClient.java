@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ final class FrontClient {
   private final RouterWorld world;
   private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>();
   private final StringBuilder got = new StringBuilder();
+  private final SocketAddress from;
   private final Socket socket;
   private boolean reading = true;
   private boolean inputEnded;
@@ -38,6 +40,11 @@ final class FrontClient {
     }
 
     @Override
+    protected SocketAddress remoteAddress0() {
+      return from == null ? super.remoteAddress0() : from;
+    }
+
+    @Override
     protected void doWrite(ChannelOutboundBuffer out) throws Exception {
       if (reading) {
         super.doWrite(out);
@@ -45,7 +52,9 @@ final class FrontClient {
     }
   }
 
-  FrontClient(RouterWorld world, Consumer<Channel> accept) {
+  /** {@code from}: null for no address of a network. */
+  FrontClient(RouterWorld world, SocketAddress from, Consumer<Channel> accept) {
+    this.from = from;
     this.world = world;
     this.socket = new Socket(accept);
   }

@@ -32,6 +32,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.RouterCore;
 import io.pontoon.router.RouterPorts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -137,7 +138,8 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
                 List.of(this),
                 setup -> {
                   throw new AssertionError("this router joins nobody");
-                }),
+                },
+                this),
             () -> 6379);
     run();
   }
@@ -166,7 +168,13 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
 
   /** A client connects. */
   FrontClient client() {
-    return new FrontClient(this, channel -> core.clientGateway().accept(channel, this));
+    return new FrontClient(this, null, channel -> core.clientGateway().accept(channel, this));
+  }
+
+  /** A client connects from this IP address. */
+  FrontClient client(String host) {
+    InetSocketAddress from = new InetSocketAddress(InetAddress.ofLiteral(host), 50_000);
+    return new FrontClient(this, from, channel -> core.clientGateway().accept(channel, this));
   }
 
   int clients() {

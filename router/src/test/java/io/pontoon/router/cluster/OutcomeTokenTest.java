@@ -37,7 +37,7 @@ class OutcomeTokenTest {
   void otherWordsAreNoTokens() {
     String word = new OutcomeToken.OfCommand(false, 4, TRACE).word();
     for (String wrong :
-        List.of("", "the", "AAAA", "é", word.substring(1), word + "A", word + "=")) {
+        List.of("", "the", "AAAA", "é", word.substring(1), word + "A", word + "=", "kasCAQEAAA")) {
       assertNull(OutcomeToken.parse(wrong), wrong);
     }
     assertNull(OutcomeToken.of("INDETERMINATE the leader did not confirm"));

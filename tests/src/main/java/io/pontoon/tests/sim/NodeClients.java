@@ -40,7 +40,8 @@ final class NodeClients {
             id -> id == node.id() ? within : null,
             processRun.buffers(),
             List.copyOf(lanes),
-            setup -> new SimMembership(setup, processRun.gossip()));
+            setup -> new SimMembership(setup, processRun.gossip()),
+            Runnable::run);
     clientGateway =
         new RouterCore(node.world.plan().routerConfig(), ports, () -> SimRouter.PORT)
             .clientGateway();

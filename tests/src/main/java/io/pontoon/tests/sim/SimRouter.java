@@ -41,7 +41,8 @@ final class SimRouter extends SimProcess {
             node -> null,
             processRun.buffers(),
             schedulers,
-            setup -> join(setup, processRun));
+            setup -> join(setup, processRun),
+            Runnable::run);
     loops
         .getFirst()
         .execute(

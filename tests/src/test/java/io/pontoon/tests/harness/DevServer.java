@@ -2,8 +2,9 @@ package io.pontoon.tests.harness;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * {@code pontoon dev}: a router and one node with six groups in one process, which does not wait
@@ -13,30 +14,71 @@ public final class DevServer implements Target {
   private final Launcher launcher = new Launcher("dev");
   private final int port = Places.freePort();
   private final Path log = launcher.dir().resolve("log");
-  private final Process process =
-      launcher.start(
-          log,
-          "dev",
-          "--port=" + port,
-          "--client-port=0",
-          "--data=" + launcher.dir().resolve("data"),
-          "--nodes=1",
-          "--shards=6",
-          "--set=wal.fsync=os",
-          "--set=router.deadline=60s");
+  private final int clientPort;
+  private final List<String> settings;
+  private Process process;
 
   /** Started, and every group answers. */
   public DevServer() {
-    Await.until(() -> "it answers\n" + logs(), Await.PATIENCE, this::answers);
+    this(0, List.of());
   }
 
-  private boolean answers() {
-    try (RespConnection connection = connect()) {
-      return !connection.call("DBSIZE").isError();
-    } catch (UncheckedIOException notYet) {
-      assertTrue(process.isAlive(), this::logs);
-      return false;
+  /** The same with a client port at its node, and these settings, each {@code NAME=VALUE}. */
+  public DevServer(String... settings) {
+    this(Places.freePort(), List.of(settings));
+  }
+
+  private DevServer(int clientPort, List<String> settings) {
+    this.clientPort = clientPort;
+    this.settings = settings;
+    start();
+  }
+
+  private void start() {
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                "dev",
+                "--port=" + port,
+                "--client-port=" + clientPort,
+                "--data=" + data(),
+                "--nodes=1",
+                "--shards=6",
+                "--set=wal.fsync=os",
+                "--set=router.deadline=60s"));
+    if (clientPort != 0) {
+      words.add("--set=lanes=1"); // each has a port
     }
+    settings.forEach(setting -> words.add("--set=" + setting));
+    long before = starts();
+    process = launcher.start(log, words.toArray(String[]::new));
+    Await.until(
+        () -> "it is ready\n" + logs(),
+        Await.PATIENCE,
+        () -> {
+          assertTrue(process.isAlive(), this::logs);
+          return starts() > before;
+        });
+  }
+
+  private long starts() {
+    return logs().lines().filter(line -> line.startsWith("ready: ")).count();
+  }
+
+  /** SIGKILL, and a start on the same files. */
+  public void restart() {
+    process.destroyForcibly().onExit().join();
+    start();
+  }
+
+  /** That of its node. */
+  public int clientPort() {
+    return clientPort;
+  }
+
+  /** Where its files are. */
+  public Path data() {
+    return launcher.dir().resolve("data");
   }
 
   @Override

@@ -64,7 +64,7 @@ class AdministrationTest {
   }
 
   @Test
-  void anOptionThatWouldPretendProtectionIsRefusedAndSetsNoOther() {
+  void aPasswordAmongOtherOptionsIsRefusedAndSetsNone() {
     assertTrue(call("CONFIG SET slowlog-max-len 7 requirepass secret").isError());
     assertEquals("128", call("CONFIG GET slowlog-max-len").texts().get(1));
   }

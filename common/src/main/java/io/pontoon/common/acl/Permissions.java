@@ -1,0 +1,134 @@
+package io.pontoon.common.acl;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pontoon.common.command.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What one user may do. Immutable. */
+public final class Permissions {
+  /** Those of a client that has not logged in. */
+  public static final Permissions NONE = new Permissions(List.of(new Selector(false)), "");
+
+  /** Between rules in {@link #encoded}; no rule holds it. */
+  private static final String SEPARATOR = "\n";
+
+  /** The rule that gives a user a private keyspace begins so, and ends with that one's name. */
+  static final String KEYSPACE = "keyspace=";
+
+  /** They come with each script of a restricted user. Nothing but time depends on this cache. */
+  private static final Cache<String, Permissions> DECODED =
+      Caffeine.newBuilder().maximumSize(1024).executor(Runnable::run).build();
+
+  private final List<Selector> selectors;
+  private final String keyspace;
+  private final boolean unrestricted;
+  private final String encoded;
+
+  /** {@code selectors}: the user's own rules first; nobody changes them any more. */
+  Permissions(List<Selector> selectors, String keyspace) {
+    this.selectors = List.copyOf(selectors);
+    this.keyspace = keyspace;
+    this.unrestricted = keyspace.isEmpty() && selectors.stream().anyMatch(Selector::allowsAll);
+    this.encoded = String.join(SEPARATOR, rules());
+  }
+
+  /** The permissions that {@link #encoded} has told; throws {@link AclException} for other text. */
+  public static Permissions decode(String encoded) {
+    return DECODED.get(
+        encoded, text -> User.stored("", List.of(text.split(SEPARATOR, -1))).permissions());
+  }
+
+  /** As one text, a character for each byte. */
+  public String encoded() {
+    return encoded;
+  }
+
+  /** Whether every command is allowed with any arguments, so that nothing need be checked. */
+  public boolean isUnrestricted() {
+    return unrestricted;
+  }
+
+  /** The name of the user's private keyspace; empty when it sees the common one. */
+  public String keyspace() {
+    return keyspace;
+  }
+
+  /** The user's own rules, then its further selectors. */
+  public List<Selector> selectors() {
+    return selectors;
+  }
+
+  /**
+   * Why the command is not allowed; null when it is. An allowed one on keys allocates nothing.
+   *
+   * @param args fit the command's arity, with the keys as the client knows them
+   * @param cursor any that the calling thread owns
+   */
+  public Denial check(CommandSpec spec, Args args, KeyCursor cursor) {
+    if (!keyspace.isEmpty() && leavesKeyspace(spec)) {
+      return new Denial(Denial.Reason.COMMAND, spec.name(), 0);
+    }
+    Denial furthest = null;
+    for (int i = 0; i < selectors.size(); i++) {
+      Denial denial = selectors.get(i).check(spec, args, cursor);
+      if (denial == null) {
+        return null;
+      }
+      furthest = furthest == null || denial.isFurtherThan(furthest) ? denial : furthest;
+    }
+    return furthest;
+  }
+
+  /** Whether the command shows or changes keys of others, whatever prefix its own get. */
+  private static boolean leavesKeyspace(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "keys", "scan" -> false;
+      case "client|tracking", "client|outcome" -> true;
+      // Others would run its code, with their own permissions.
+      case "function|load", "function|restore", "function|delete", "function|flush" -> true;
+      default ->
+          spec.has(CommandSpec.Flag.ADMIN)
+              || spec.route() != CommandSpec.Route.ROUTER && !spec.hasKeys();
+    };
+  }
+
+  /**
+   * Redis's error for a SORT whose patterns could lead to keys that the user may not read; null for
+   * every other command.
+   */
+  public String sortError(CommandSpec spec, Args args) {
+    if (!spec.name().startsWith("sort")
+        || keyspace.isEmpty() && selectors.stream().anyMatch(s -> s.readsAllKeys(spec, args))) {
+      return null;
+    }
+    for (int i = 1; i + 1 < args.count(); i++) {
+      if (args.is(i, "GET") || args.is(i, "BY") && args.text(i + 1).contains("*")) {
+        String option = args.is(i, "GET") ? "GET" : "BY";
+        return "ERR " + option + " option of SORT denied due to insufficient ACL permissions.";
+      }
+      i += args.is(i, "LIMIT") ? 2 : args.is(i, "BY") || args.is(i, "STORE") ? 1 : 0;
+    }
+    return null;
+  }
+
+  /** Whether the user may stay subscribed to a channel or pattern. */
+  public boolean allowsChannel(String name, boolean isPattern) {
+    return selectors.stream().anyMatch(selector -> selector.allowsChannel(name, isPattern));
+  }
+
+  /** The rules that make them; a selector in parentheses is one. */
+  List<String> rules() {
+    List<String> rules = new ArrayList<>(selectors.getFirst().rules());
+    if (!keyspace.isEmpty()) {
+      rules.addFirst(KEYSPACE + keyspace);
+    }
+    for (Selector selector : selectors.subList(1, selectors.size())) {
+      rules.add("(" + String.join(" ", selector.rules()) + ")");
+    }
+    return rules;
+  }
+}

@@ -1,0 +1,131 @@
+package io.pontoon.router.auth;
+
+import io.pontoon.common.acl.AclException;
+import io.pontoon.common.acl.PasswordHash;
+import io.pontoon.common.acl.User;
+import io.pontoon.common.config.AuthConfig;
+import io.pontoon.common.config.RouterConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The users that a process is configured with: {@code aclfile}, {@code user} and {@code
+ * requirepass}. They hold passwords in plain text. Immutable.
+ *
+ * @param rules by the users' names, a character for each byte
+ */
+public record StartValues(SortedMap<String, List<String>> rules) {
+  /** No process has to put anything in force. */
+  public static final StartValues NONE = new StartValues(new TreeMap<>());
+
+  private static final int FILE_BYTES_MAX = 4 << 20;
+
+  /**
+   * Reads the file, if there is one, and checks all rules. {@code requirepass} counts unless a line
+   * names the default user.
+   *
+   * @throws AclException saying which line is wrong, and how
+   */
+  public static StartValues read(RouterConfig config) {
+    SortedMap<String, List<String>> rules = new TreeMap<>();
+    Path file = config.get(AuthConfig.ACLFILE);
+    List<String> lines = hasFile(config) ? read(file).lines().toList() : List.of();
+    for (int i = 0; i < lines.size(); i++) {
+      List<String> words = words(lines.get(i));
+      String place = file + ":" + (i + 1);
+      if (words.isEmpty() || words.getFirst().startsWith("#")) {
+        continue;
+      }
+      if (!words.getFirst().equals("user") || words.size() < 2) {
+        throw new AclException(place + " should start with user keyword followed by the username.");
+      }
+      add(rules, words.subList(1, words.size()), place);
+    }
+    List<String> users = config.get(AuthConfig.USER);
+    for (int i = 0; i < users.size(); i++) {
+      add(rules, words(bytewise(users.get(i))), "user, line " + (i + 1));
+    }
+    String password = bytewise(config.get(AuthConfig.REQUIREPASS));
+    if (!password.isEmpty()) {
+      rules.putIfAbsent(User.DEFAULT, List.of("on", ">" + password, "~*", "&*", "+@all"));
+    }
+    return new StartValues(rules);
+  }
+
+  /** Whether the configuration names an ACL file. */
+  public static boolean hasFile(RouterConfig config) {
+    return !config.get(AuthConfig.ACLFILE).toString().isEmpty();
+  }
+
+  /** Whether it has any of the three settings. */
+  public static boolean areGiven(RouterConfig config) {
+    return hasFile(config)
+        || !config.get(AuthConfig.USER).isEmpty()
+        || !config.get(AuthConfig.REQUIREPASS).isEmpty();
+  }
+
+  private static String read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        throw new AclException(file + ": larger than 4 MiB, this is no ACL file");
+      }
+      return new String(bytes, StandardCharsets.ISO_8859_1);
+    } catch (NoSuchFileException missing) {
+      throw new AclException(file + ": no such file");
+    } catch (IOException unreadable) {
+      throw new AclException(file + ": cannot be read: " + unreadable);
+    }
+  }
+
+  /** As a client would send it: UTF-8. */
+  private static String bytewise(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+
+  private static List<String> words(String line) {
+    return Arrays.stream(line.split("[ \t]+", -1)).filter(word -> !word.isEmpty()).toList();
+  }
+
+  private static void add(SortedMap<String, List<String>> rules, List<String> words, String place) {
+    String name = words.getFirst();
+    List<String> own = List.copyOf(words.subList(1, words.size()));
+    try {
+      User.named(name, User.Defaults.TRIAL).with(own, User.Defaults.TRIAL);
+    } catch (AclException wrong) {
+      // Without the rule itself: it may be a password that lacks its '>'.
+      String why = wrong.getMessage().replaceFirst("(?s)^Error in ACL SETUSER modifier '.*': ", "");
+      throw new AclException(place + ": " + why);
+    }
+    if (rules.put(name, own) != null) {
+      throw new AclException(place + ": Duplicate user '" + name + "' found.");
+    }
+  }
+
+  /** The users. Slow: their passwords are hashed. */
+  List<User> users(User.Defaults defaults) {
+    return rules.entrySet().stream()
+        .map(user -> User.named(user.getKey(), defaults).with(user.getValue(), defaults))
+        .toList();
+  }
+
+  /** Of all names and rules, as of a password. */
+  byte[] digest() {
+    StringBuilder all = new StringBuilder();
+    rules.forEach((name, own) -> all.append(name + "\0" + String.join("\0", own) + "\0\0"));
+    return PasswordHash.digest(all.toString().getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Override
+  public String toString() {
+    return rules.keySet().toString();
+  }
+}

@@ -12,9 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -29,6 +32,9 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 final class ConfigReader {
   /** A configuration is a page of text; anything larger is the wrong file. */
   private static final long FILE_BYTES_MAX = 1 << 20;
+
+  /** Sections and lists within each other; no setting needs more than three. */
+  private static final int DEPTH_MAX = 16;
 
   private final Schema schema;
   private Values values;
@@ -78,9 +84,7 @@ final class ConfigReader {
         throw StartupException.configuration(
             file + ": larger than " + FILE_BYTES_MAX + " bytes, this is no configuration");
       }
-      root =
-          new Compose(LoadSettings.builder().setLabel(file.toString()).build())
-              .composeString(Files.readString(file));
+      root = compose(file, Files.readString(file));
     } catch (NoSuchFileException e) {
       throw StartupException.configuration(file + ": no such file", e);
     } catch (CharacterCodingException e) {
@@ -90,7 +94,8 @@ final class ConfigReader {
     } catch (MarkedYamlEngineException e) {
       throw StartupException.configuration(
           place(file, e.getProblemMark()) + ": not YAML: " + e.getProblem(), e);
-    } catch (YamlEngineException e) {
+    } catch (RuntimeException e) {
+      // Not only the library's own exception: it lets others through, as for a cut-off escape.
       throw StartupException.configuration(file + ": not YAML: " + e.getMessage(), e);
     }
     if (root.isEmpty()) {
@@ -101,6 +106,21 @@ final class ConfigReader {
           place(file, root.get()) + ": expected lines of the form 'setting: value'");
     }
     readMapping(file, "", mapping, new TreeMap<>());
+  }
+
+  /** The depth is checked first: the library builds the tree by recursion, without a bound. */
+  private static Optional<Node> compose(Path file, String text) throws StartupException {
+    LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
+    int depth = 0;
+    for (Event event : new Parse(settings).parseString(text)) {
+      if (event instanceof CollectionEndEvent) {
+        depth--;
+      } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
+        throw StartupException.configuration(
+            place(file, event.getStartMark()) + ": nested more than " + DEPTH_MAX + " deep");
+      }
+    }
+    return new Compose(settings).composeString(text);
   }
 
   private void readMapping(Path file, String prefix, MappingNode mapping, Map<String, String> seen)

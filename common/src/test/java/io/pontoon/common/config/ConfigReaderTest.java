@@ -143,6 +143,22 @@ class ConfigReaderTest {
     }
   }
 
+  @Test
+  void nestingWithoutEndIsRefusedBeforeItOverflowsTheStack() {
+    for (String level : List.of("[", "{a: ", "- ")) {
+      String said =
+          assertThrows(StartupException.class, () -> read(level.repeat(100_000))).getMessage();
+      assertTrue(said.endsWith("node.yaml:1: nested more than 16 deep"), said);
+    }
+  }
+
+  @Test
+  void anEscapeThatIsCutOffIsNoYaml() {
+    String said =
+        assertThrows(StartupException.class, () -> read("cluster.name: \"a\\x")).getMessage();
+    assertTrue(said.contains("node.yaml: not YAML"), said);
+  }
+
   private NodeConfig read(String text) throws Exception {
     return NodeConfig.read(write(text), Map.of(), Map.of());
   }

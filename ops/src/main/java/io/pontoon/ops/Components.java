@@ -1,5 +1,6 @@
 package io.pontoon.ops;
 
+import io.pontoon.common.config.LimitConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -193,7 +194,7 @@ final class Components {
     Router door =
         Router.onNode(
             OpenFiles.fit(
-                RouterConfig.defaults()
+                LimitConfig.copy(config, RouterConfig.defaults())
                     .with(RouterConfig.BIND, config.get(NodeConfig.NODE_BIND))
                     .with(RouterConfig.PORT, port)
                     .with(RouterConfig.LOOPS, config.lanes())

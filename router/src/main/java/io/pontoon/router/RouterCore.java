@@ -21,6 +21,7 @@ import io.pontoon.router.cluster.ReadSettings;
 import io.pontoon.router.command.GossipHealth;
 import io.pontoon.router.command.RouterFacts;
 import io.pontoon.router.command.Statistics;
+import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.NearCache;
@@ -75,6 +76,7 @@ public final class RouterCore {
                 config.get(RouterConfig.NEAR_CACHE),
                 config.get(RouterConfig.NEAR_CACHE_VALUE_MAX),
                 metrics),
+            new Limiter(config, metrics, ports.clock().monotonicNanos()),
             ports.clock(),
             metrics);
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));

@@ -343,6 +343,7 @@ public final class NodeConfig {
                   METRICS_PORT,
                   METRICS_GROUPS_MAX,
                   FAULT_FILE))
+          .and(LimitConfig.ALL)
           .and(MembershipConfig.ALL)
           .and(PlacementConfig.ALL);
 

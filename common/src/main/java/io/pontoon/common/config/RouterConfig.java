@@ -205,6 +205,7 @@ public final class RouterConfig {
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT))
+          .and(LimitConfig.ALL)
           .and(MembershipConfig.ALL);
 
   private final Values values;

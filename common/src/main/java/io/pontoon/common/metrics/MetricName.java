@@ -340,6 +340,24 @@ public enum MetricName {
   CLIENTS_ACCEPTED(Of.ROUTER, "pontoon_clients_accepted_total", Kind.COUNT, "", "Clients accepted"),
   CLIENTS_REFUSED(
       Of.ROUTER, "pontoon_clients_refused_total", Kind.COUNT, "", "Clients refused at the limit"),
+  LIMITS_REACHED(
+      Of.ROUTER,
+      "pontoon_limits_reached_total",
+      Kind.COUNT,
+      "of,limit",
+      "Commands and connections that a limit of a user or of an address refused, delayed or ended"),
+  COMMANDS_SHED(
+      Of.ROUTER,
+      "pontoon_commands_shed_total",
+      Kind.COUNT,
+      "",
+      "Commands refused because delays had long been above limit.queue-delay"),
+  PIPELINE_YIELDS(
+      Of.ROUTER,
+      "pontoon_pipeline_yields_total",
+      Kind.COUNT,
+      "",
+      "Times a long pipeline was stopped at its share, for the sake of other clients"),
   CLIENT_BYTES_IN(
       Of.ROUTER, "pontoon_clients_received_bytes_total", Kind.COUNT, "", "Bytes that clients sent"),
   CLIENT_BYTES_OUT(

@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCaller;
 import io.pontoon.router.command.Submitter;
+import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,6 +62,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   private ClientSession sessionOnce;
 
   private final PipelineLimit pipelineLimit;
+  private final ClientAdmission admission;
   private final BlockedClient blocked;
   private final Transaction transaction = new Transaction();
 
@@ -70,8 +72,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   /** Null until it uses messages or tracking. */
   private Pushes pushes;
 
-  ClientConnection(RouterLoop loop) {
+  ClientConnection(RouterLoop loop, ClientQuota quota) {
     this.loop = loop;
+    this.admission = new ClientAdmission(loop, this, quota);
     this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
     this.blocked = new BlockedClient(loop, this);
     this.input = new ClientInput(loop, this);
@@ -114,6 +117,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       }
       input.close();
       output.count();
+      admission.quota().close();
       loop.left(this);
     }
   }
@@ -154,6 +158,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
           .dispatch(this, command.array(), command.nameOffset(), command.nameLength(), args);
       args = loop.trimmedArgs();
       if (closing
+          || admission.mustPause(replies.size())
           || blocked.isHeld()
           || replies.size() >= pipelineLimit.commands()
           || loop.isFull()) {
@@ -237,6 +242,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return output;
   }
 
+  ReplyQueue replies() {
+    return replies;
+  }
+
+  ClientAdmission admission() {
+    return admission;
+  }
+
   /** Received commands that were not executed yet. */
   ClientInput input() {
     return input;
@@ -247,7 +260,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     if (!paused || closed || closing || blocked.isHeld()) {
       return;
     }
-    if (replies.size() <= pipelineLimit.commands() / 2 && !loop.isFull() && takesReplies()) {
+    if (admission.mayResume(replies.size())
+        && replies.size() <= pipelineLimit.commands() / 2
+        && !loop.isFull()
+        && takesReplies()) {
       paused = false;
       loop.wake();
       input.resume();
@@ -467,6 +483,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
         .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
     if (failed) {
       loop.counters().countFailure(from, offset, length);
+    } else {
+      admission.succeeded(pendingReply, length, took);
     }
     if (pendingReply.level != null && !failed) {
       loop.cachedReads().note(state, pendingReply.level, loop.clusterClient().replySource(), took);
@@ -479,6 +497,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       replies.answer(pendingReply, from, offset, length);
     }
     blocked.answered(replies);
+    if (replies.isComplete()) {
+      admission.caughtUp();
+    }
     if (!dirty && replies.isReady()) {
       loop.dirty(this);
     }

@@ -25,11 +25,14 @@ import io.pontoon.router.command.CommandCounters;
 import io.pontoon.router.command.FanOut;
 import io.pontoon.router.command.RouterFacts;
 import io.pontoon.router.command.SlowCommands;
+import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.NearCache;
 import io.pontoon.router.read.ReadMeters;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +66,7 @@ public final class ClientGateway {
       CommandTable table,
       Consistency usual,
       NearCache near,
+      Limiter limiter,
       Clock clock,
       Metrics metrics) {
     this.limits = limits;
@@ -77,7 +81,8 @@ public final class ClientGateway {
     for (Scheduler loop : loops) {
       ReadMeters meters = new ReadMeters(metrics);
       CachedReads cachedReads = new CachedReads(usual, meters, near.forLoop(meters));
-      loopList.add(new RouterLoop(loop, clock, limits, table, clients, cachedReads, metrics));
+      loopList.add(
+          new RouterLoop(loop, clock, limits, table, clients, cachedReads, limiter, metrics));
     }
   }
 
@@ -200,12 +205,30 @@ public final class ClientGateway {
    */
   public void accept(Channel channel, Scheduler on) {
     RouterLoop loop = loop(on);
-    if (clients.enter()) {
-      channel.pipeline().addLast(new ClientConnection(loop));
+    ClientQuota quota =
+        loop.admission()
+            .limiter()
+            .newQuota(
+                channel.remoteAddress() instanceof InetSocketAddress from
+                    ? from.getAddress()
+                    : null);
+    String ofAddress = quota.connect(clock.monotonicNanos());
+    if (ofAddress != null) {
+      refuse(
+          loop,
+          channel,
+          Unpooled.copiedBuffer("-" + ofAddress + "\r\n", StandardCharsets.US_ASCII));
+    } else if (clients.enter()) {
+      channel.pipeline().addLast(new ClientConnection(loop, quota));
     } else {
-      loop.counters().refused().increment();
-      channel.writeAndFlush(TOO_MANY.duplicate()).addListener(ChannelFutureListener.CLOSE);
+      quota.close();
+      refuse(loop, channel, TOO_MANY.duplicate());
     }
+  }
+
+  private static void refuse(RouterLoop loop, Channel channel, ByteBuf error) {
+    loop.counters().refused().increment();
+    channel.writeAndFlush(error).addListener(ChannelFutureListener.CLOSE);
   }
 
   private RouterLoop loop(Scheduler on) {

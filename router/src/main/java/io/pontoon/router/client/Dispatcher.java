@@ -142,6 +142,8 @@ final class Dispatcher {
                 (client, at, row, args, reply) -> tracking.run(client, row, args, reply);
             case "monitor" ->
                 (client, at, row, args, reply) -> loop.clients().monitors().add(client, reply);
+            case "ratelimit" ->
+                (client, at, row, args, reply) -> loop.admission().report(client, reply);
             case "debug" -> debug(byRouter(spec));
             case "client|session" -> this::openSession;
             case "client|outcome" ->
@@ -227,6 +229,9 @@ final class Dispatcher {
     client.state().lastCommand = named.name();
     CommandSpec spec = readingForms.of(named, args);
     String refusal = refusal(client, session, spec, args);
+    if (refusal == null) {
+      refusal = client.admission().refusal(spec, args);
+    }
     Transaction transaction = client.transaction();
     WriteSession numbers = client.numbers();
     boolean counts = numbers != null && WriteSession.counts(named, transaction.isOpen());

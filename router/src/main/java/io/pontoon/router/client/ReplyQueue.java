@@ -69,6 +69,16 @@ final class ReplyQueue {
     return pendingReply == frontier;
   }
 
+  /** Null when all have their replies. */
+  PendingReply firstUnanswered() {
+    return frontier;
+  }
+
+  /** That of the newest command; null when there is none. */
+  PendingReply last() {
+    return tail;
+  }
+
   /** Bytes of the replies that can be written now. */
   long readyBytes() {
     return readyBytes;

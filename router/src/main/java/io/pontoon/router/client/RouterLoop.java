@@ -11,6 +11,7 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
 import io.pontoon.router.command.SlowCommands;
+import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private final Clients clients;
   private final CachedReads cachedReads;
   private final CommandCounters counters;
+  private final Admission admission;
   private ClusterClient clusterClient;
   private Dispatcher dispatcher;
   private SlowCommands slowCommands;
@@ -73,6 +75,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       CommandTable table,
       Clients clients,
       CachedReads cachedReads,
+      Limiter limiter,
       Metrics metrics) {
     this.loop = loop;
     this.clock = clock;
@@ -82,6 +85,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     this.cachedReads = cachedReads;
     this.counters = new CommandCounters(metrics, table);
     this.now = clock.monotonicNanos();
+    this.admission = new Admission(limiter.forLoop(now), table, connections);
   }
 
   /** Called once, on the loop, before the first client. */
@@ -168,6 +172,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       dispatcher.numberedWrites().onTimer(now);
       clusterClient.onTimer(now);
       drain.onTimer(connections, now);
+      admission.onTimer(now);
       counters.sample(now);
       leaving.removeIf(ClientConnection::hasLeft);
       if (clients.unsentBytes() > limits.unsentBytes()) {
@@ -413,6 +418,10 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       limits = ownLimits.loweredBy(settings);
       connections.forEach(connection -> connection.input().command().limits(limits.reader()));
     }
+  }
+
+  Admission admission() {
+    return admission;
   }
 
   ClientPause pause() {

@@ -32,6 +32,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final PendingReply pendingReply;
   private final ReplySink sink;
   private final boolean isExec;
+  private final long since;
   private final Publications publications = new Publications();
   private int attempts;
 
@@ -42,6 +43,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     this.pendingReply = pendingReply;
     this.sink = client.blocked().until(pendingReply);
     this.isExec = isExec;
+    this.since = pendingReply.since;
   }
 
   /** The transaction that runs the procedure for this client. */
@@ -67,6 +69,11 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public long now() {
     return client.now();
+  }
+
+  @Override
+  public String timeUp() {
+    return client.admission().quota().checkTime(client.loop().clockNow() - since);
   }
 
   @Override

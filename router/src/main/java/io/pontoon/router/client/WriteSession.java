@@ -57,6 +57,11 @@ final class WriteSession {
     done.put(number, kept);
   }
 
+  /** Whether the next write, or one behind it, was carried out on an earlier connection. */
+  boolean isCatchingUp() {
+    return done.ceilingKey(next) != null;
+  }
+
   /** Whether a command that has arrived is a write with a number of its own. */
   static boolean counts(CommandSpec spec, boolean queued) {
     return spec.name().equals("exec") || isWrite(spec) && !queued;

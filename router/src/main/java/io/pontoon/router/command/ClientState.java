@@ -109,6 +109,11 @@ public final class ClientState {
     return address;
   }
 
+  /** The user as whom it is logged in. */
+  public String userName() {
+    return "default";
+  }
+
   String localAddress() {
     return localAddress;
   }

@@ -13,6 +13,9 @@ public interface ScriptCaller {
   /** Monotonic nanoseconds. */
   long now();
 
+  /** The error with which the script ends when its client's time is up; null until then. */
+  String timeUp();
+
   /** The script is about to call a command that reads, with the keys as the client knows them. */
   void reads(CommandSpec spec, Args args);
 

@@ -159,7 +159,10 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private boolean mayProceed() {
-      if (permit.isKilled()) {
+      String timeUp = planner.isOver() ? null : caller.timeUp();
+      if (timeUp != null) {
+        planner.cancel(timeUp);
+      } else if (permit.isKilled()) {
         planner.cancel("ERR Script killed by user with SCRIPT KILL...");
       } else if (steps() > STEPS_MAX) {
         planner.exceeded(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.config.LimitConfig;
 import io.pontoon.common.config.RouterConfig;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,19 @@ class NumberedWritesTest {
     FrontClient client = world.client().send("CLIENT SESSION a FROM 2\r\nINCR k\r\nINCR k\r\n");
     assertEquals(":2|:200|:300|", client.replies());
     assertEquals(List.of(1L, 2L, 3L), arrived);
+  }
+
+  @Test
+  void noRateLimitSaysOfAWriteThatWasCarriedOutThatItWasNot() {
+    RouterWorld limited =
+        new RouterWorld(RouterConfig.defaults().with(LimitConfig.USER.commands(), 3));
+    limited.internal(this::answer);
+    limited.client().send("CLIENT SESSION a\r\nINCR k\r\nINCR k\r\n").close();
+    FrontClient client = limited.client();
+    client.send("CLIENT SESSION a FROM 1\r\n" + "INCR k\r\n".repeat(3));
+    limited.pass(2);
+    assertEquals(":2|:100|:200|-RATELIMITED Rate limited - try again later|", client.replies());
+    assertEquals(":400|", client.send("INCR k\r\n").replies());
   }
 
   @Test

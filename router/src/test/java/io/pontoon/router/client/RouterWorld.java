@@ -13,6 +13,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
@@ -108,6 +109,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   private boolean sizesAreInternal;
   private long index = 1;
   private long now = 1;
+  private long creepNanos;
   private Internal internal =
       (group, name, args) -> {
         throw new AssertionError(name);
@@ -169,6 +171,10 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
     return new FrontClient(this, channel -> core.clientGateway().accept(channel, this));
   }
 
+  Metrics metrics() {
+    return core.metrics();
+  }
+
   int clients() {
     return core.clientGateway().clients();
   }
@@ -218,6 +224,11 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
     return timers.size();
   }
 
+  /** From now on so much time passes whenever the clock is read, as if computing took some. */
+  void creep(long nanos) {
+    creepNanos = nanos;
+  }
+
   void pass(long seconds) {
     passMillis(1_000 * seconds);
   }
@@ -231,11 +242,12 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       next.work.run();
       run();
     }
-    now = until;
+    now = Math.max(now, until);
   }
 
   @Override
   public long monotonicNanos() {
+    now += creepNanos;
     return now;
   }
 
@@ -412,6 +424,9 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       case "get" -> {
         String value = keys.get(key);
         return value == null ? "$-1\r\n" : "$" + value.length() + "\r\n" + value + "\r\n";
+      }
+      case "getrange" -> {
+        return "$0\r\n\r\n"; // of the catalog of scripts, which is empty
       }
       case "dbsize" -> {
         return ":" + keys.size() + "\r\n";

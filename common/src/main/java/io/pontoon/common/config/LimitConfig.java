@@ -1,0 +1,125 @@
+package io.pontoon.common.config;
+
+import static io.pontoon.common.config.ValueKind.duration;
+import static io.pontoon.common.config.ValueKind.integer;
+import static io.pontoon.common.config.ValueKind.size;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The settings that limit users and client addresses, which routers and the client ports of nodes
+ * have alike. Each process counts for itself. Durations are milliseconds, sizes bytes.
+ */
+public final class LimitConfig {
+  /** The settings that make up a {@link Quota}. */
+  public record Rows(
+      Setting<Integer> commands,
+      Setting<Long> bytes,
+      Setting<Integer> connections,
+      Setting<Long> output,
+      Setting<Integer> time) {
+    /** Their values in {@code config}. */
+    public Quota in(RouterConfig config) {
+      return new Quota(
+          config.get(commands),
+          config.get(bytes),
+          config.get(connections),
+          config.get(output),
+          config.get(time));
+    }
+
+    private List<Setting<? extends Number>> all() {
+      return List.of(commands, bytes, connections, output, time);
+    }
+
+    /** The one whose name ends in this word; null when there is none. */
+    Setting<? extends Number> find(String word) {
+      return all().stream()
+          .filter(row -> row.name().substring(row.name().lastIndexOf('.') + 1).equals(word))
+          .findAny()
+          .orElse(null);
+    }
+  }
+
+  public static final Rows USER = rows("user");
+  public static final Rows ADDRESS = rows("address");
+
+  public static final Setting<Integer> BURST =
+      Setting.of(
+          "limit.burst",
+          duration("1ms", "1h"),
+          "1s",
+          "for how long commands and bytes that were not used are saved up, to be used at once");
+  public static final Setting<List<QuotaOverride>> OVERRIDES =
+      Setting.of(
+          "limit.overrides",
+          QuotaOverride.LIST,
+          "",
+          "other figures for some users and addresses; the first that fits holds");
+  public static final Setting<Integer> QUEUE_DELAY =
+      Setting.of(
+          "limit.queue-delay",
+          duration("0", "5m"),
+          "1s",
+          "lasting delay of commands above which those who have the most connections waiting get"
+              + " BUSY; 0: never");
+  public static final Setting<Switch> FAIR_PIPELINES =
+      Setting.of(
+          "limit.fair-pipelines",
+          ValueKind.choice(Switch.class, Switch.SYNONYMS),
+          "on",
+          "whether long pipelines are slowed down while other clients send commands");
+
+  /** All of them. */
+  public static final List<Setting<?>> ALL =
+      Stream.<List<? extends Setting<?>>>of(
+              USER.all(), ADDRESS.all(), List.of(BURST, OVERRIDES, QUEUE_DELAY, FAIR_PIPELINES))
+          .<Setting<?>>flatMap(List::stream)
+          .toList();
+
+  private LimitConfig() {}
+
+  /** {@code router} with the limits of {@code node}: for that node's client ports. */
+  public static RouterConfig copy(NodeConfig node, RouterConfig router) {
+    for (Setting<?> setting : ALL) {
+      router = copy(setting, node, router);
+    }
+    return router;
+  }
+
+  private static <T> RouterConfig copy(Setting<T> setting, NodeConfig node, RouterConfig router) {
+    return router.with(setting, node.get(setting));
+  }
+
+  private static Rows rows(String who) {
+    String prefix = "limit." + who + ".";
+    return new Rows(
+        Setting.of(
+            prefix + "commands",
+            integer("commands", 0, 10_000_000),
+            "0",
+            "commands a second of one " + who + ", above which it gets RATELIMITED; 0: no limit"),
+        Setting.of(
+            prefix + "bytes",
+            size("0", "10gb"),
+            "0",
+            "the same for the bytes of its arguments and replies"),
+        Setting.of(
+            prefix + "connections",
+            integer("clients", 0, 1_000_000),
+            "0",
+            "connections of one " + who + " at once; 0: no limit"),
+        Setting.of(
+            prefix + "output",
+            size("0", "1024gb"),
+            "0",
+            "unread replies of all its connections before those with the most are disconnected; 0:"
+                + " no limit"),
+        Setting.of(
+            prefix + "time",
+            duration("0", "24d"),
+            "0",
+            "how long one of its commands may wait for a key or run a script; 0: no limit"));
+  }
+}

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -35,6 +36,7 @@ final class SimNetwork {
   private final long latency;
   private final NetworkQuality networkQuality = new NetworkQuality();
   private long frames;
+  private Consumer<SimConnection.Packet> tap = packet -> {};
 
   /** Where a life takes connections. */
   record Listening(
@@ -55,6 +57,11 @@ final class SimNetwork {
 
   long frames() {
     return frames;
+  }
+
+  /** Shows each packet that leaves an end. */
+  void tap(Consumer<SimConnection.Packet> shown) {
+    tap = shown;
   }
 
   /** The network as one life has it. */
@@ -189,6 +196,7 @@ final class SimNetwork {
   /** A packet leaves an end, in the order in which it was sent. */
   void leave(SimConnection.End from, SimConnection.Packet packet) {
     frames++;
+    tap.accept(packet);
     SimProcess here = from.processRun.process();
     SimProcess there = from.other().processRun.process();
     if (packet.kind() == Frame.GOSSIP) {

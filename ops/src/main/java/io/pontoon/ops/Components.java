@@ -166,7 +166,7 @@ final class Components {
   /** {@code onFailure} is told, on any thread, why a node that ran cannot go on. */
   static RunningNode node(NodeConfig config, Consumer<StartupException> onFailure)
       throws StartupException {
-    Router.checkStartValues(config.auth(RouterConfig.defaults()));
+    Router.checkStartValues(config.ofClientPort());
     Node node = Node.start(config);
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
@@ -200,7 +200,7 @@ final class Components {
    */
   private static Router door(NodeConfig config, Node node) throws StartupException {
     int port = config.get(NodeConfig.CLIENT_PORT);
-    RouterConfig shared = config.auth(RouterConfig.defaults());
+    RouterConfig shared = config.ofClientPort();
     if (port == 0 && !StartValues.areGiven(shared)) {
       return null;
     }

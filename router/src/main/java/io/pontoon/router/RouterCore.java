@@ -22,6 +22,7 @@ import io.pontoon.router.cluster.ReadSettings;
 import io.pontoon.router.command.GossipHealth;
 import io.pontoon.router.command.RouterFacts;
 import io.pontoon.router.command.Statistics;
+import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.NearCache;
@@ -80,6 +81,7 @@ public final class RouterCore {
                 config.get(RouterConfig.NEAR_CACHE),
                 config.get(RouterConfig.NEAR_CACHE_VALUE_MAX),
                 metrics),
+            new Limiter(config, metrics, ports.clock().monotonicNanos()),
             ports.clock(),
             metrics);
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));

@@ -344,6 +344,7 @@ public final class NodeConfig {
                   METRICS_GROUPS_MAX,
                   FAULT_FILE))
           .and(AuthConfig.ALL)
+          .and(LimitConfig.ALL)
           .and(MembershipConfig.ALL)
           .and(PlacementConfig.ALL);
 
@@ -376,10 +377,13 @@ public final class NodeConfig {
     return values.get(setting);
   }
 
-  /** The settings of the node's own client port, with this node's {@link AuthConfig}. */
-  public RouterConfig auth(RouterConfig port) {
-    for (Setting<?> setting : AuthConfig.ALL) {
-      port = copy(setting, port);
+  /** The settings of the node's own client port: a router's, with this node's users and limits. */
+  public RouterConfig ofClientPort() {
+    RouterConfig port = RouterConfig.defaults();
+    for (List<Setting<?>> shared : List.of(AuthConfig.ALL, LimitConfig.ALL)) {
+      for (Setting<?> setting : shared) {
+        port = copy(setting, port);
+      }
     }
     return port;
   }

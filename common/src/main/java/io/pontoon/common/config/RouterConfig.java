@@ -214,6 +214,7 @@ public final class RouterConfig {
                   METRICS_BIND,
                   METRICS_PORT))
           .and(AuthConfig.ALL)
+          .and(LimitConfig.ALL)
           .and(MembershipConfig.ALL);
 
   private final Values values;

@@ -15,6 +15,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCaller;
 import io.pontoon.router.command.Submitter;
+import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +68,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   private ClientSession sessionOnce;
 
   private final PipelineLimit pipelineLimit;
+  private final ClientAdmission admission;
   private final BlockedClient blocked;
   private final Transaction transaction = new Transaction();
 
@@ -79,9 +81,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   /** Null unless it came by the text port. */
   private final TextDialogue dialogue;
 
-  ClientConnection(RouterLoop loop, boolean speaksText) {
+  ClientConnection(RouterLoop loop, ClientQuota quota, boolean speaksText) {
     this.loop = loop;
     this.dialogue = speaksText ? new TextDialogue(this) : null;
+    this.admission = new ClientAdmission(loop, this, quota);
     this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
     this.blocked = new BlockedClient(loop, this);
     this.input = new ClientInput(loop, this);
@@ -160,6 +163,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       }
       input.close();
       output.count();
+      admission.quota().close();
       loop.left(this);
     }
   }
@@ -204,6 +208,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       }
       args = loop.trimmedArgs();
       if (closing
+          || admission.mustPause(replies.size())
           || blocked.isHeld()
           || replies.size() >= pipelineLimit.commands()
           || loop.isFull()) {
@@ -287,6 +292,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return output;
   }
 
+  ReplyQueue replies() {
+    return replies;
+  }
+
+  ClientAdmission admission() {
+    return admission;
+  }
+
   /** Received commands that were not executed yet. */
   ClientInput input() {
     return input;
@@ -297,7 +310,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     if (!paused || closed || closing || blocked.isHeld()) {
       return;
     }
-    if (replies.size() <= pipelineLimit.commands() / 2 && !loop.isFull() && takesReplies()) {
+    if (admission.mayResume(replies.size())
+        && replies.size() <= pipelineLimit.commands() / 2
+        && !loop.isFull()
+        && takesReplies()) {
       paused = false;
       loop.wake();
       input.resume();
@@ -518,6 +534,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
         .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
     if (failed) {
       loop.counters().countFailure(from, offset, length);
+    } else {
+      admission.succeeded(pendingReply, length, took);
     }
     if (pendingReply.rendering != null) {
       byte[] shown =
@@ -541,6 +559,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       replies.answer(pendingReply, from, offset, length);
     }
     blocked.answered(replies);
+    if (replies.isComplete()) {
+      admission.caughtUp();
+    }
     if (!dirty && replies.isReady()) {
       loop.dirty(this);
     }

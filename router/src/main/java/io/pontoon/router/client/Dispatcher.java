@@ -148,6 +148,8 @@ final class Dispatcher {
                 (client, at, row, args, reply) -> tracking.run(client, row, args, reply);
             case "monitor" ->
                 (client, at, row, args, reply) -> loop.clients().monitors().add(client, reply);
+            case "ratelimit" ->
+                (client, at, row, args, reply) -> loop.admission().report(client, reply);
             case "debug" -> debug(byRouter(spec));
             case "client|session" -> this::openSession;
             case "client|outcome" ->
@@ -229,6 +231,9 @@ final class Dispatcher {
     CommandSpec spec = readingForms.of(named, args);
     String denied = named.accepts(args.count()) ? authorization.refusal(client, named, args) : null;
     String refusal = denied != null ? denied : refusal(client, session, spec, args);
+    if (refusal == null) {
+      refusal = client.admission().refusal(spec, args);
+    }
     Transaction transaction = client.transaction();
     WriteSession numbers = client.numbers();
     boolean counts = numbers != null && WriteSession.counts(named, transaction.isOpen());

@@ -73,8 +73,11 @@ final class Logins {
     Consumer<Account> accepted =
         account -> {
           boolean agreed = access.users().current().isAgreed() || !account.user().noPass();
-          become(client, account, agreed ? Standing.AUTHENTICATED : Standing.PROVISIONAL);
-          then.accept(null);
+          String tooMany = client.admission().logIn(account.user().name());
+          if (tooMany == null) {
+            become(client, account, agreed ? Standing.AUTHENTICATED : Standing.PROVISIONAL);
+          }
+          then.accept(tooMany);
         };
     Consumer<String> refused =
         error -> {

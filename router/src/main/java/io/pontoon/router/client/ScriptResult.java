@@ -33,6 +33,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final PendingReply pendingReply;
   private final ReplySink sink;
   private final boolean isExec;
+  private final long since;
   private final Publications publications = new Publications();
   private int attempts;
 
@@ -43,6 +44,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     this.pendingReply = pendingReply;
     this.sink = client.blocked().until(pendingReply);
     this.isExec = isExec;
+    this.since = pendingReply.since;
   }
 
   /** The transaction that runs the procedure for this client. */
@@ -78,6 +80,11 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public String denial(CommandSpec spec, Args args) {
     return client.loop().dispatcher().authorization().refusalInScript(client, spec, args);
+  }
+
+  @Override
+  public String timeUp() {
+    return client.admission().quota().checkTime(client.loop().clockNow() - since);
   }
 
   @Override

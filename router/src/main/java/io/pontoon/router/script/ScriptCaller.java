@@ -20,6 +20,9 @@ public interface ScriptCaller {
   /** The error when its user may not run this command; else null. */
   String denial(CommandSpec spec, Args args);
 
+  /** The error with which the script ends when its client's time is up; null until then. */
+  String timeUp();
+
   /** The script is about to call a command that reads, with the keys as the client knows them. */
   void reads(CommandSpec spec, Args args);
 

@@ -53,6 +53,24 @@ class RouterTest {
     return new TestClient(router.port());
   }
 
+  /** The socket fills after its input has ended. */
+  @Test
+  void whoHasClosedItsOutputAndReadsLateGetsAllReplies() throws IOException {
+    int replies = 12;
+    try (TestClient other = client();
+        TestClient late = client()) {
+      other.call("SET", "large", "x".repeat(1 << 20));
+      String reply = other.call("GET", "large");
+      late.call("CLIENT", "SETNAME", "late");
+      late.raw("GET large\r\n".repeat(replies));
+      late.endInput();
+      other.await(all -> !all.matches("(?s).*name=late [^\n]* omem=0 .*"), "CLIENT", "LIST");
+      for (int i = 0; i < replies; i++) {
+        assertEquals(reply.length(), late.reply().length());
+      }
+    }
+  }
+
   @Test
   void answersInOrderOverAllGroups() throws IOException {
     try (TestClient client = client()) {

@@ -11,6 +11,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.EventExecutor;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.net.AcceptFailures;
+import io.pontoon.common.net.HalfClosure;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.Transport;
 import java.net.InetSocketAddress;
@@ -73,6 +74,7 @@ public final class ClientServer {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    HalfClosure.install(channel);
                     clientGateway.accept(channel, loops.of(channel.eventLoop()));
                   }
                 })

@@ -3,6 +3,7 @@ package io.pontoon.ops;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.BackupDirectory;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Endpoint;
@@ -18,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -63,6 +65,8 @@ final class BackupCommand implements Callable<Integer> {
           "Name the backup by its time, and when it is saved delete all but the newest N.")
   private Integer keep;
 
+  @Mixin private AccessOptions access;
+
   @Override
   public Integer call() throws StartupException {
     Logging.toStandardError();
@@ -87,7 +91,7 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private void save(Path to, PrintWriter messages) throws IOException, StartupException {
-    BackupFile backup = new BackupFile(endpoint("--from", from), to);
+    BackupFile backup = new BackupFile(endpoint("--from", from, access.access()), to);
     Thread discard = new Thread(backup::discard);
     Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
     CountDownLatch done = new CountDownLatch(1);
@@ -111,9 +115,9 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  static Endpoint endpoint(String option, String place) throws StartupException {
+  static Endpoint endpoint(String option, String place, Access access) throws StartupException {
     try {
-      return new Endpoint(HostPort.parse(place), null, null);
+      return new Endpoint(HostPort.parse(place), access);
     } catch (IllegalArgumentException unclear) {
       throw new StartupException(option + ": " + unclear.getMessage(), unclear);
     }

@@ -31,7 +31,7 @@ final class ClusterChanges {
         routers.add(router.address());
       }
     }
-    this.talk = new RouterClient(routers);
+    this.talk = new RouterClient(routers, cluster.routers().getFirst().access());
   }
 
   /** Starts one node more and waits until it is a member. A node that cannot join is given up. */

@@ -1,6 +1,7 @@
 package io.pontoon.ops;
 
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Spec;
     description = "Run nodes and routers as processes of their own on this machine.",
     mixinStandardHelpOptions = true,
     footer = {
+      "",
+      "Where the cluster wants a password: PONTOON_USER and PONTOON_PASSWORD.",
       "",
       "These three are done by the launcher itself, at once:",
       "  kill NAME     SIGKILL a node or router",
@@ -78,6 +81,10 @@ final class ClusterCommand implements Runnable {
                       + " router's, or free ones).")
           Integer clientPort,
       @Option(
+              names = "--tls",
+              description = "With TLS, by a test authority in DIR/tls, at the first start.")
+          boolean tls,
+      @Option(
               names = "--set",
               paramLabel = "NAME=VALUE",
               description = "A setting of nodes and routers, at the first start.")
@@ -86,21 +93,24 @@ final class ClusterCommand implements Runnable {
     CountRange.check(nodes, shards, port);
     CountRange.check("--routers", routers, 1, 64);
     CountRange.check("--client-port", clientPort, 0, 65_535);
-    LocalCluster cluster =
-        LocalCluster.openOrCreate(
-            home(),
-            new LocalCluster.Wanted(
-                nodes,
-                shards,
-                routers,
-                port,
-                clientPort,
-                settings == null ? new LinkedHashMap<>() : settings));
+    Map<String, String> given = settings == null ? new LinkedHashMap<>() : settings;
+    return start(new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given), tls);
+  }
+
+  private int start(LocalCluster.Wanted wanted, boolean tls) throws StartupException {
+    if (tls) {
+      CertsCommand.turnOn(home(), wanted.settings());
+    }
+    LocalCluster cluster = LocalCluster.openOrCreate(home(), wanted);
+    if (tls && !cluster.routers().getFirst().tls().has(TlsConfig.PEERS_CERT)) {
+      throw new StartupException(
+          home() + " holds a cluster without TLS; ops/docs/tls.md says how to turn it on");
+    }
     cluster.start();
     if (!cluster.doors().isEmpty()) {
       out().println(cluster.doors());
     }
-    out().println("ready: redis-cli -p " + cluster.routerPort());
+    out().println("ready: " + cluster.redisCli());
     return 0;
   }
 

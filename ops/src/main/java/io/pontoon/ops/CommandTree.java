@@ -37,6 +37,7 @@ final class CommandTree implements Runnable {
     COMMANDS.put("restore", RestoreCommand::new);
     COMMANDS.put("recover", RecoverCommand::new);
     COMMANDS.put("upgrade", UpgradeCommand::new);
+    COMMANDS.put("certs", CertsCommand::new);
     COMMANDS.put("health", HealthCommand::new);
     COMMANDS.put("version", Version::new);
     COMMANDS.put("node", ServeCommand::node);

@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.MetricsServer;
 import io.pontoon.common.metrics.ProcessMeters;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.node.server.Node;
 import io.pontoon.router.Router;
 import java.io.IOException;
@@ -154,12 +155,12 @@ final class Components {
   }
 
   /** {@code onFailure} is told, on any thread, why a node that ran cannot go on. */
-  static RunningNode node(NodeConfig config, Consumer<StartupException> onFailure)
+  static RunningNode node(NodeConfig config, Tls tls, Consumer<StartupException> onFailure)
       throws StartupException {
-    Node node = Node.start(config);
+    Node node = Node.start(config, tls);
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
-      return new RunningNode(node, door(config, node));
+      return new RunningNode(node, door(config, tls, node));
     } catch (StartupException refused) {
       node.close();
       throw refused;
@@ -178,7 +179,7 @@ final class Components {
    * its node's alone, on the threads that own the keys; node and router know nothing of each other.
    * Null when the node is to have none.
    */
-  private static Router door(NodeConfig config, Node node) throws StartupException {
+  private static Router door(NodeConfig config, Tls tls, Node node) throws StartupException {
     int port = config.get(NodeConfig.CLIENT_PORT);
     if (port == 0) {
       return null;
@@ -196,24 +197,32 @@ final class Components {
                 RouterConfig.defaults()
                     .with(RouterConfig.BIND, config.get(NodeConfig.NODE_BIND))
                     .with(RouterConfig.PORT, port)
+                    .with(config.tls())
                     .with(RouterConfig.LOOPS, config.lanes())
                     .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
                     .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
                     .with(RouterConfig.CLUSTER_NODES, List.of(self))),
+            tls,
             id,
             node.loops(),
             node.within());
     door.backupFiles(
         SavedBackups.in(
-            config.get(NodeConfig.BACKUP_DIR), config.get(NodeConfig.NODE_BIND), door::port));
+            config.get(NodeConfig.BACKUP_DIR),
+            config.get(NodeConfig.NODE_BIND),
+            door::port,
+            tls.clients()));
     return door;
   }
 
-  static RunningRouter router(RouterConfig config) throws StartupException {
-    Router router = Router.start(OpenFiles.fit(config));
+  static RunningRouter router(RouterConfig config, Tls tls) throws StartupException {
+    Router router = Router.start(OpenFiles.fit(config), tls);
     router.backupFiles(
         SavedBackups.in(
-            config.get(RouterConfig.BACKUP_DIR), config.get(RouterConfig.BIND), router::port));
+            config.get(RouterConfig.BACKUP_DIR),
+            config.get(RouterConfig.BIND),
+            router::port,
+            tls.clients()));
     return new RunningRouter(router);
   }
 
@@ -224,7 +233,7 @@ final class Components {
    * @param stops whether it is about to end, and should get no new clients
    */
   static Running metrics(
-      String bind, int port, String process, List<Part> parts, BooleanSupplier stops)
+      String bind, int port, String process, List<Part> parts, Tls tls, BooleanSupplier stops)
       throws StartupException {
     List<Metrics> sources = new ArrayList<>();
     for (Part part : parts) {
@@ -233,6 +242,7 @@ final class Components {
     Metrics own =
         new Metrics(MetricName.Of.PROCESS, process).ofCluster(sources.getFirst().cluster());
     ProcessMeters.measure(own, Member.About.ownVersion());
+    tls.measure(own);
     sources.add(own);
     return new RunningMetrics(
         MetricsServer.start(bind, port, sources, () -> unready(parts, stops)));

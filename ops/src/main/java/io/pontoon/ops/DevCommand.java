@@ -4,6 +4,9 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.tls.Tls;
+import io.pontoon.ops.transfer.Access;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -73,6 +76,14 @@ final class DevCommand implements Callable<Integer> {
       description = "A setting of nodes and router, as in a configuration file.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
+  @Option(
+      names = "--tls",
+      description = "With TLS for clients and peers, by a test authority in DIR/tls.")
+  private boolean withTls;
+
+  /** Of all nodes and the router. */
+  private Tls tls;
+
   @Override
   public Integer call() throws StartupException {
     PrintWriter out = spec.commandLine().getOut();
@@ -80,10 +91,22 @@ final class DevCommand implements Callable<Integer> {
     Logging.toFile(data.resolve("log"));
     Shutdown shutdown = Shutdown.install(out);
     try {
+      if (withTls) {
+        CertsCommand.turnOn(data, settings);
+      }
+      TlsConfig tlsConfig =
+          RouterConfig.read(null, System.getenv(), new Settings(settings).of(RouterConfig.SCHEMA))
+              .tls();
+      tls = Tls.open(tlsConfig).watch();
       int routerPort = start(shutdown, out);
       awaitReady(shutdown, routerPort);
       out.println(
-          "ready: redis-cli -p " + routerPort + "   (data and log in " + data + ", Ctrl-C stops)");
+          "ready: redis-cli -p "
+              + routerPort
+              + CertsCommand.redisCliFlags(tlsConfig)
+              + "   (data and log in "
+              + data
+              + ", Ctrl-C stops)");
       out.flush();
     } catch (StartupException e) {
       shutdown.closeAll();
@@ -109,7 +132,7 @@ final class DevCommand implements Callable<Integer> {
       flags.putIfAbsent(NodeConfig.CLIENT_PORT.name(), doors.removeFirst().toString());
       NodeConfig config = NodeConfig.read(data.resolve(Layout.FILE), System.getenv(), flags);
       NodeConfig fitting = MemoryFit.fit(config, layout.nodes().size());
-      parts.add(shutdown.closing(Components.node(fitting, shutdown::fail)));
+      parts.add(shutdown.closing(Components.node(fitting, tls, shutdown::fail)));
     }
     Map<String, String> flags = given.of(RouterConfig.SCHEMA);
     flags.put(RouterConfig.PORT.name(), Integer.toString(port));
@@ -121,14 +144,14 @@ final class DevCommand implements Callable<Integer> {
       flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
     }
     RouterConfig config = RouterConfig.read(null, System.getenv(), flags);
-    Components.Part router = shutdown.closing(Components.router(config));
+    Components.Part router = shutdown.closing(Components.router(config, tls));
     parts.add(router);
     if (config.get(RouterConfig.METRICS_PORT) != Components.OFF) {
       String bind = config.get(RouterConfig.METRICS_BIND);
       int metricsPort = config.get(RouterConfig.METRICS_PORT);
       int found =
           shutdown
-              .closing(Components.metrics(bind, metricsPort, "dev", parts, shutdown::isAsked))
+              .closing(Components.metrics(bind, metricsPort, "dev", parts, tls, shutdown::isAsked))
               .port();
       out.println("metrics: http://" + bind + ":" + found + "/metrics");
     }
@@ -141,9 +164,11 @@ final class DevCommand implements Callable<Integer> {
         : "ports " + doors.stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
-  private static void awaitReady(Shutdown shutdown, int clientPort) throws StartupException {
+  private void awaitReady(Shutdown shutdown, int clientPort) throws StartupException {
+    Access access =
+        AccessOptions.fromEnvironment(tls.clients() == null ? null : tls.clients().self());
     for (int i = 0; i < READY_TRIES; i++) {
-      if (Probe.isReady(new InetSocketAddress("127.0.0.1", clientPort))) {
+      if (Probe.isReady(new InetSocketAddress("127.0.0.1", clientPort), access)) {
         return;
       }
       if (shutdown.askedWithin(READY_WAIT_MILLIS)) {

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -31,6 +32,8 @@ final class HealthCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       description = "Ask through this router; it writes one key and deletes it.")
   private String router;
+
+  @Mixin private AccessOptions access;
 
   @Override
   public Integer call() throws StartupException {
@@ -61,7 +64,8 @@ final class HealthCommand implements Callable<Integer> {
       throw new StartupException("--router: " + unclear.getMessage(), unclear);
     }
     RouterClient client =
-        new RouterClient(List.of(new InetSocketAddress(place.host(), place.port())));
+        new RouterClient(
+            List.of(new InetSocketAddress(place.host(), place.port())), access.access());
     String key = "pontoon:health:" + UUID.randomUUID();
     told(client, "SET", key, key, "EX", "60");
     if (!told(client, "GET", key).equals(key)) {
@@ -79,11 +83,12 @@ final class HealthCommand implements Callable<Integer> {
   private static String told(RouterClient client, String... words) throws StartupException {
     AtomicReference<RouterClient.Told> told = new AtomicReference<>();
     if (!ProcessWait.until(
-        WHOLE_SECONDS,
-        () -> {
-          told.set(client.ask(words));
-          return told.get().done();
-        })) {
+            WHOLE_SECONDS,
+            () -> {
+              told.set(client.ask(words));
+              return told.get().done() || told.get().isRefusal();
+            })
+        || !told.get().done()) {
       throw new StartupException(told.get().first());
     }
     return told.get().first();

@@ -1,7 +1,8 @@
 package io.pontoon.ops;
 
-import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.tls.TlsClient;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.Endpoint;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,13 +27,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Take the keys of a Redis: out of a dump file (dump.rdb), or from a running server, whose"
           + " writes follow until Ctrl-C.",
-      "Passwords: REDISCLI_AUTH for the source, PONTOON_IMPORT_PASSWORD for the target."
+      "Passwords: REDISCLI_AUTH for the source, PONTOON_PASSWORD for the cluster."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
 final class ImportCommand implements Callable<Integer> {
   private static final String FROM_PASSWORD = "REDISCLI_AUTH";
-  private static final String TO_PASSWORD = "PONTOON_IMPORT_PASSWORD";
   private static final int PROGRESS_MILLIS = 1_000;
 
   @Spec private CommandSpec spec;
@@ -46,10 +47,28 @@ final class ImportCommand implements Callable<Integer> {
   private String from;
 
   @Option(
-      names = "--user",
+      names = "--from-user",
       paramLabel = "NAME",
       description = "Who asks the source (default: its default user).")
-  private String user;
+  private String fromUser;
+
+  @Option(names = "--from-tls", description = "As --tls, for the source.")
+  private boolean fromTls;
+
+  @Option(
+      names = "--from-cacert",
+      paramLabel = "FILE",
+      description = "As --cacert, for the source.")
+  private Path fromAuthorities;
+
+  @Option(names = "--from-cert", paramLabel = "FILE", description = "As --cert, for the source.")
+  private Path fromCertificate;
+
+  @Option(names = "--from-key", paramLabel = "FILE", description = "As --key, for the source.")
+  private Path fromKey;
+
+  @Option(names = "--from-sni", paramLabel = "NAME", description = "As --sni, for the source.")
+  private String fromName;
 
   @Option(
       names = "--to",
@@ -78,13 +97,16 @@ final class ImportCommand implements Callable<Integer> {
       description = "Connections over which keys are spread (default: ${DEFAULT-VALUE}).")
   private int connections;
 
+  @Mixin private AccessOptions access;
+
   @Override
   public Integer call() throws StartupException {
     if ((file == null) == (from == null)) {
       throw new StartupException("import: name a FILE or a running server by --from, one of them");
     }
     CountRange.check("--connections", connections, 1, 64);
-    Destination target = new Destination(endpoint("--to", to, null, TO_PASSWORD), connections);
+    Destination target =
+        new Destination(BackupCommand.endpoint("--to", to, access.access()), connections);
     TransferReport report = new TransferReport();
     if (file != null) {
       readFile(target, report);
@@ -99,13 +121,11 @@ final class ImportCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  private static Endpoint endpoint(String option, String place, String user, String password)
-      throws StartupException {
-    try {
-      return new Endpoint(HostPort.parse(place), user, System.getenv(password));
-    } catch (IllegalArgumentException unclear) {
-      throw new StartupException(option + ": " + unclear.getMessage(), unclear);
-    }
+  private Endpoint source() throws StartupException {
+    TlsClient tls =
+        AccessOptions.tls("--from-", fromTls, fromAuthorities, fromCertificate, fromKey, fromName);
+    return BackupCommand.endpoint(
+        "--from", from, new Access(tls, fromUser, System.getenv(FROM_PASSWORD)));
   }
 
   private void readFile(Destination target, TransferReport report) throws StartupException {
@@ -135,7 +155,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private void follow(Destination target, TransferReport report) throws StartupException {
-    LiveImport following = new LiveImport(endpoint("--from", from, user, FROM_PASSWORD), report);
+    LiveImport following = new LiveImport(source(), report);
     Shutdown shutdown = Shutdown.install(out());
     Thread.ofPlatform()
         .name("import")
@@ -175,8 +195,7 @@ final class ImportCommand implements Callable<Integer> {
           wasCaughtUp = true;
           if (compares) {
             show("comparing all keys");
-            new Comparison(report)
-                .withServer(endpoint("--from", from, user, FROM_PASSWORD), target);
+            new Comparison(report).withServer(source(), target);
           }
           if (untilCaughtUp) {
             shutdown.end();

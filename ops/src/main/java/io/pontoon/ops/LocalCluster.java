@@ -6,6 +6,7 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
+import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -272,6 +273,7 @@ public final class LocalCluster {
 
   private void awaitReady(List<LocalProcess> started) throws StartupException {
     InetSocketAddress router = routers.getFirst().address();
+    Access access = routers.getFirst().access();
     boolean ready =
         ProcessWait.until(
             READY_SECONDS,
@@ -281,7 +283,7 @@ public final class LocalCluster {
                 process.requireAlive();
                 all = all && process.takesClients();
               }
-              return all && Probe.isReady(router);
+              return all && Probe.isReady(router, access);
             });
     if (!ready) {
       throw new StartupException(
@@ -324,11 +326,16 @@ public final class LocalCluster {
           metrics != null ? "http://" + text(metrics) + "/metrics" : "-",
           process.clients() != null ? text(process.clients()) : "-");
     }
-    out.println("clients: redis-cli -p " + routerPort());
+    out.println("clients: " + redisCli());
     if (!doors().isEmpty()) {
       out.println(doors());
     }
     new ClusterChanges(this, out).table().forEach(out::println);
+  }
+
+  /** How to reach its first router. */
+  String redisCli() throws StartupException {
+    return "redis-cli -p " + routerPort() + CertsCommand.redisCliFlags(routers.getFirst().tls());
   }
 
   /** How to reach its nodes as a Redis Cluster; empty when they take no clients. */
@@ -336,7 +343,11 @@ public final class LocalCluster {
     InetSocketAddress door = nodes.getFirst().clients();
     return door == null
         ? ""
-        : "as a Redis Cluster: redis-cli -c -h " + door.getHostString() + " -p " + door.getPort();
+        : "as a Redis Cluster: redis-cli -c -h "
+            + door.getHostString()
+            + " -p "
+            + door.getPort()
+            + CertsCommand.redisCliFlags(nodes.getFirst().tls());
   }
 
   private static String text(InetSocketAddress address) {

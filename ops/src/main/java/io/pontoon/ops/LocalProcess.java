@@ -3,6 +3,9 @@ package io.pontoon.ops;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.tls.TlsClient;
+import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +114,17 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     return port > 0 ? new InetSocketAddress(config.get(NodeConfig.NODE_HOST), port) : null;
   }
 
+  TlsConfig tls() throws StartupException {
+    return kind == Kind.NODE
+        ? NodeConfig.read(config(), Map.of(), Map.of()).tls()
+        : RouterConfig.read(config(), Map.of(), Map.of()).tls();
+  }
+
+  /** How to get in at {@link #clients}. */
+  Access access() throws StartupException {
+    return AccessOptions.fromEnvironment(TlsClient.ofOwnServer(tls()));
+  }
+
   /** Where {@code /metrics} is read; null when it is not. */
   InetSocketAddress metrics() throws StartupException {
     String host;
@@ -170,7 +184,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
   /** Whether clients get an answer, if it is to take any. */
   boolean takesClients() throws StartupException {
     InetSocketAddress clients = clients();
-    return clients == null || Probe.ask(clients, "PING") != null;
+    return clients == null || Probe.ask(clients, access(), "PING") != null;
   }
 
   /** Whether it runs and takes connections. */

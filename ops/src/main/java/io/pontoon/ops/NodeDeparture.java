@@ -4,10 +4,12 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.server.Node;
 import io.pontoon.ops.kubernetes.Pod;
+import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -47,13 +49,15 @@ final class NodeDeparture {
   private static final int SETTLED_MILLIS = 10_000;
 
   private final NodeConfig config;
+  private final Tls tls;
   private final Node node;
   private final Pod pod;
   private final Shutdown shutdown;
 
   /** {@code pod}: null outside of a StatefulSet. */
-  NodeDeparture(NodeConfig config, Node node, Pod pod, Shutdown shutdown) {
+  NodeDeparture(NodeConfig config, Tls tls, Node node, Pod pod, Shutdown shutdown) {
     this.config = config;
+    this.tls = tls;
     this.node = node;
     this.pod = pod;
     this.shutdown = shutdown;
@@ -184,9 +188,9 @@ final class NodeDeparture {
             .with(RouterConfig.LOOPS, 1)
             .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
             .with(RouterConfig.CLUSTER_NODES, nodes);
-    try (Components.Part router = Components.router(own)) {
+    try (Components.Part router = Components.router(own, new Tls(null, tls.peers()))) {
       RouterClient client =
-          new RouterClient(List.of(new InetSocketAddress("127.0.0.1", router.port())));
+          new RouterClient(List.of(new InetSocketAddress("127.0.0.1", router.port())), Access.OPEN);
       RouterClient.Told told = client.ask(words);
       // It has to find the cluster first, and the cluster may be without a controller for a moment.
       for (int waited = 0; waited < ASK_MILLIS_MAX && mayPass(told); waited += ASK_MILLIS) {

@@ -1,5 +1,6 @@
 package io.pontoon.ops;
 
+import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -14,7 +15,6 @@ import java.util.Map;
 final class Probe {
   private static final int CONNECT_MILLIS = 500;
   private static final int ANSWER_MILLIS = 1500;
-  private static final int LINE_MAX = 512;
 
   private Probe() {}
 
@@ -27,19 +27,11 @@ final class Probe {
     }
   }
 
-  /** The first line of the answer to an inline command, or null when there was none in time. */
-  static String ask(InetSocketAddress address, String command) {
+  /** The answer to a command without arguments, or null when there was none in time. */
+  static RouterClient.Told ask(InetSocketAddress address, Access access, String command) {
     try (Socket socket = connect(address)) {
       socket.setSoTimeout(ANSWER_MILLIS);
-      socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
-      byte[] line = new byte[LINE_MAX];
-      int length = 0;
-      for (int b = socket.getInputStream().read();
-          b >= 0 && b != '\r' && length < LINE_MAX;
-          b = socket.getInputStream().read()) {
-        line[length++] = (byte) b;
-      }
-      return length == 0 ? null : new String(line, 0, length, StandardCharsets.ISO_8859_1);
+      return RouterClient.ask(access.secure(socket, address.getHostString()), access, command);
     } catch (IOException e) {
       return null;
     }
@@ -47,11 +39,11 @@ final class Probe {
 
   /**
    * Whether every group behind the router has a leader that answers: only then can DBSIZE be summed
-   * up.
+   * up. Who is not let in learns no more than that the router answers.
    */
-  static boolean isReady(InetSocketAddress router) {
-    String answer = ask(router, "DBSIZE");
-    return answer != null && answer.startsWith(":");
+  static boolean isReady(InetSocketAddress router, Access access) {
+    RouterClient.Told answer = ask(router, access, "DBSIZE");
+    return answer != null && (answer.done() || answer.isRefusal());
   }
 
   /**

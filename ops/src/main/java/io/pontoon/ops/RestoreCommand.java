@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -54,12 +55,14 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Connections over which keys are spread (default: ${DEFAULT-VALUE}).")
   private int connections;
 
+  @Mixin private AccessOptions access;
+
   private volatile Supplier<String> progress = () -> "reading the whole file first";
 
   @Override
   public Integer call() throws StartupException {
     CountRange.check("--connections", connections, 1, 64);
-    Endpoint router = BackupCommand.endpoint("--to", to);
+    Endpoint router = BackupCommand.endpoint("--to", to, access.access());
     PrintWriter out = spec.commandLine().getOut();
     CountDownLatch done = new CountDownLatch(1);
     Thread.ofVirtual().start(() -> Progress.showUntil(done, () -> progress.get(), out));

@@ -1,5 +1,6 @@
 package io.pontoon.ops;
 
+import io.pontoon.ops.transfer.Access;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,9 +21,14 @@ final class RouterClient {
   /** Longer than the cluster itself takes to say that it does not know what became of a change. */
   private static final int ANSWER_MILLIS = 15_000;
 
-  private final List<InetSocketAddress> routers;
+  private static final List<String> REFUSALS =
+      List.of("NOAUTH", "WRONGPASS", "NOPERM", "DENIED", "ERR AUTH", "ERR this port takes TLS");
 
-  RouterClient(List<InetSocketAddress> routers) {
+  private final List<InetSocketAddress> routers;
+  private final Access access;
+
+  RouterClient(List<InetSocketAddress> routers, Access access) {
+    this.access = access;
     this.routers = List.copyOf(routers);
   }
 
@@ -36,6 +42,11 @@ final class RouterClient {
     String first() {
       return lines.isEmpty() ? "" : lines.getFirst();
     }
+
+    /** Whether who asks is not let in, so that it is no use to ask again. */
+    boolean isRefusal() {
+      return !done && REFUSALS.stream().anyMatch(first()::startsWith);
+    }
   }
 
   /** Says {@code words} to a router. Never fails: what went wrong is in the answer. */
@@ -45,14 +56,29 @@ final class RouterClient {
       try (Socket socket = new Socket()) {
         socket.connect(router, CONNECT_MILLIS);
         socket.setSoTimeout(ANSWER_MILLIS);
-        socket.getOutputStream().write(encode(words));
-        return read(new BufferedInputStream(socket.getInputStream()));
+        return ask(access.secure(socket, router.getHostString()), access, words);
       } catch (IOException e) {
         last = e;
       }
     }
     String why = last == null ? "there is none" : ErrorText.of(last);
     return new Told(false, List.of("no router answers: " + why));
+  }
+
+  /** Logs in, and asks unless that is refused. Closes the socket. */
+  static Told ask(Socket socket, Access access, String... words) throws IOException {
+    try (socket) {
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      if (access.login() != null) {
+        socket.getOutputStream().write(encode(access.login()));
+        Told login = read(in);
+        if (!login.done()) {
+          return login;
+        }
+      }
+      socket.getOutputStream().write(encode(words));
+      return read(in);
+    }
   }
 
   private static byte[] encode(String... words) {

@@ -1,6 +1,8 @@
 package io.pontoon.ops;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.common.tls.TlsLayer;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.router.client.BackupFiles;
@@ -17,15 +19,17 @@ import java.util.function.IntSupplier;
  * write wherever the process may: only below one directory, which its operator names.
  *
  * @param port of this process, which is asked for the keys as any other would be
+ * @param tls of that port; null for none
  */
-record SavedBackups(Path directory, String host, IntSupplier port, AtomicBoolean busy)
+record SavedBackups(Path directory, String host, IntSupplier port, TlsLayer tls, AtomicBoolean busy)
     implements BackupFiles {
   /** Null when the operator names no directory. */
-  static SavedBackups in(Path directory, String bind, IntSupplier port) {
+  static SavedBackups in(Path directory, String bind, IntSupplier port, TlsLayer tls) {
     String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
     return directory.toString().isEmpty()
         ? null
-        : new SavedBackups(directory.toAbsolutePath().normalize(), host, port, new AtomicBoolean());
+        : new SavedBackups(
+            directory.toAbsolutePath().normalize(), host, port, tls, new AtomicBoolean());
   }
 
   @Override
@@ -49,7 +53,8 @@ record SavedBackups(Path directory, String host, IntSupplier port, AtomicBoolean
   private String saved(Path file) {
     try {
       Files.createDirectories(file.getParent());
-      Endpoint self = new Endpoint(new HostPort(host, port.getAsInt()), null, null);
+      Access access = new Access(tls == null ? null : tls.self(), null, null);
+      Endpoint self = new Endpoint(new HostPort(host, port.getAsInt()), access);
       return file + ": " + new BackupFile(self, file).save();
     } catch (IllegalStateException refused) {
       return "-ERR " + refused.getMessage();

@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.ops.kubernetes.Pod;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,14 +25,16 @@ enum Serving {
         flags.put(NodeConfig.NODE_ID.name(), Integer.toString(pod.ordinal() + 1));
       }
       NodeConfig config = MemoryFit.fit(NodeConfig.read(file, environment, flags), 1);
+      Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));
-      Components.RunningNode node = shutdown.closing(Components.node(config, shutdown::fail));
-      NodeDeparture departure = new NodeDeparture(config, node.node(), pod, shutdown);
+      Components.RunningNode node = shutdown.closing(Components.node(config, tls, shutdown::fail));
+      NodeDeparture departure = new NodeDeparture(config, tls, node.node(), pod, shutdown);
       departure.stayIfLeaving();
       IdleMemory.start();
       return new Started(
           node,
+          tls,
           config.get(NodeConfig.METRICS_BIND),
           config.get(NodeConfig.METRICS_PORT),
           departure::await);
@@ -44,9 +47,11 @@ enum Serving {
         Path file, Map<String, String> environment, Map<String, String> flags, Shutdown shutdown)
         throws StartupException {
       RouterConfig config = RouterConfig.read(file, environment, flags);
-      Components.RunningRouter router = shutdown.closing(Components.router(config));
+      Tls tls = Tls.open(config.tls()).watch();
+      Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
       return new Started(
           router,
+          tls,
           config.get(RouterConfig.METRICS_BIND),
           config.get(RouterConfig.METRICS_PORT),
           () -> {
@@ -61,7 +66,8 @@ enum Serving {
    *
    * @param departure what it does when it is asked to stop, before it closes
    */
-  record Started(Components.Part part, String metricsBind, int metricsPort, Runnable departure) {}
+  record Started(
+      Components.Part part, Tls tls, String metricsBind, int metricsPort, Runnable departure) {}
 
   /** A flag of nodes that is no setting: it says where others come from. */
   static final String STATEFUL_SET = "--stateful-set";
@@ -112,6 +118,7 @@ enum Serving {
                     started.metricsPort,
                     title + started.part.metrics().getFirst().id(),
                     List.of(started.part),
+                    started.tls,
                     shutdown::isAsked));
         out.println("metrics: http://" + started.metricsBind + ":" + metrics.port() + "/metrics");
       }

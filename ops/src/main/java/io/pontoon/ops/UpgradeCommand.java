@@ -4,6 +4,7 @@ import io.pontoon.common.config.StartupException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -35,6 +36,8 @@ final class UpgradeCommand implements Runnable {
       description = "Its port (default: ${DEFAULT-VALUE}).")
   private int port;
 
+  @Mixin private AccessOptions access;
+
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
@@ -56,7 +59,8 @@ final class UpgradeCommand implements Runnable {
 
   private int ask(String what) throws StartupException {
     RouterClient.Told told =
-        new RouterClient(List.of(new InetSocketAddress(host, port))).ask("UPGRADE", what);
+        new RouterClient(List.of(new InetSocketAddress(host, port)), access.access())
+            .ask("UPGRADE", what);
     if (!told.done()) {
       throw new StartupException(told.first());
     }

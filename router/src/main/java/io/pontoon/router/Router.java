@@ -12,6 +12,7 @@ import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.router.client.BackupFiles;
 import io.pontoon.router.client.ClientServer;
 import java.util.List;
@@ -28,20 +29,26 @@ public final class Router implements AutoCloseable {
   private final ClientServer server;
 
   /** {@code own}: null for a router of its own. */
-  private Router(RouterConfig config, int node, NettyLoops loops, PeerNetwork own) {
+  private Router(RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own) {
     this.loops = loops;
     this.ownsLoops = own == null;
     RouterPorts ports =
         new RouterPorts(
             Clock.system(),
             Randomness.system(),
-            new NettyPeerNetwork(loops),
+            new NettyPeerNetwork(loops, tls.peers()),
             id -> id == node ? own : null,
             ByteBufAllocator.DEFAULT,
             loops.all(),
             AtomixMembership::join);
     core = new RouterCore(config, ports, this::port, node);
-    server = new ClientServer(loops, core.clientGateway(), core.limits().outputPause());
+    server =
+        new ClientServer(loops, core.clientGateway(), core.limits().outputPause(), tls.clients());
+  }
+
+  /** As {@link #start(RouterConfig, Tls)}, with certificates that are read once. */
+  public static Router start(RouterConfig config) throws StartupException {
+    return start(config, Tls.open(config.tls()));
   }
 
   /**
@@ -49,8 +56,9 @@ public final class Router implements AutoCloseable {
    *
    * @throws StartupException when the port is taken; the message names it
    */
-  public static Router start(RouterConfig config) throws StartupException {
-    return start(new Router(config, 0, new NettyLoops(config.loops(), "router"), null), config);
+  public static Router start(RouterConfig config, Tls tls) throws StartupException {
+    return start(
+        new Router(config, tls, 0, new NettyLoops(config.loops(), "router"), null), config);
   }
 
   /**
@@ -62,9 +70,10 @@ public final class Router implements AutoCloseable {
    * @param own how it reaches the node from there
    * @throws StartupException when the port is taken; the message names it
    */
-  public static Router onNode(RouterConfig config, int node, NettyLoops loops, PeerNetwork own)
+  public static Router onNode(
+      RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own)
       throws StartupException {
-    return start(new Router(config, node, loops, own), config);
+    return start(new Router(config, tls, node, loops, own), config);
   }
 
   private static Router start(Router router, RouterConfig config) throws StartupException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
+import io.pontoon.common.tls.Tls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ class ClientPortTest {
       NettyLoops own = new NettyLoops(1, "node" + node);
       loops.add(own);
       RouterConfig config = cluster.config().with(RouterConfig.DEADLINE, FakeCluster.PATIENT);
-      Router door = Router.onNode(config, node, own, new NettyPeerNetwork(own));
+      Router door = Router.onNode(config, Tls.NONE, node, own, new NettyPeerNetwork(own));
       doors.add(door);
       door.ready().get(60, TimeUnit.SECONDS);
       TestClient client = new TestClient(door.port());
@@ -151,7 +152,7 @@ class ClientPortTest {
     cluster.lead(group, 0);
     RouterConfig config = cluster.config().with(RouterConfig.DEADLINE, FakeCluster.IMPATIENT);
     NettyLoops own = loops.get(node - 1);
-    try (Router impatient = Router.onNode(config, node, own, new NettyPeerNetwork(own));
+    try (Router impatient = Router.onNode(config, Tls.NONE, node, own, new NettyPeerNetwork(own));
         TestClient its = new TestClient(impatient.port())) {
       impatient.ready().get(60, TimeUnit.SECONDS);
       // It is INDETERMINATE when the deadline comes just while a node is being asked.

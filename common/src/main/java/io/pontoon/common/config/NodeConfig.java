@@ -343,6 +343,7 @@ public final class NodeConfig {
                   METRICS_PORT,
                   METRICS_GROUPS_MAX,
                   FAULT_FILE))
+          .and(TlsConfig.ALL)
           .and(MembershipConfig.ALL)
           .and(PlacementConfig.ALL);
 
@@ -368,11 +369,17 @@ public final class NodeConfig {
       throws StartupException {
     NodeConfig config = new NodeConfig(ConfigReader.read(SCHEMA, file, environment, flags));
     config.check();
+    config.tls().check();
     return config;
   }
 
   public <T> T get(Setting<T> setting) {
     return values.get(setting);
+  }
+
+  /** Its settings of TLS. */
+  public TlsConfig tls() {
+    return new TlsConfig(values);
   }
 
   /** The same with one value changed; the value is not checked against its range. */

@@ -205,6 +205,7 @@ public final class RouterConfig {
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT))
+          .and(TlsConfig.ALL)
           .and(MembershipConfig.ALL);
 
   private final Values values;
@@ -229,11 +230,26 @@ public final class RouterConfig {
       throws StartupException {
     RouterConfig config = new RouterConfig(ConfigReader.read(SCHEMA, file, environment, flags));
     config.check();
+    config.tls().check();
     return config;
   }
 
   public <T> T get(Setting<T> setting) {
     return values.get(setting);
+  }
+
+  /** Its settings of TLS. */
+  public TlsConfig tls() {
+    return new TlsConfig(values);
+  }
+
+  /** The same with all these settings of TLS. */
+  public RouterConfig with(TlsConfig tls) {
+    Values changed = values;
+    for (Setting<?> setting : TlsConfig.ALL) {
+      changed = changed.with(setting, tls.get(setting));
+    }
+    return new RouterConfig(changed);
   }
 
   /** The same with one value changed; the value is not checked against its range. */

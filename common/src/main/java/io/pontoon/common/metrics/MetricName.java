@@ -446,6 +446,12 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Backups that the cluster could not begin, or that were given up"),
+  AUTH_FAILURES(
+      Of.ROUTER,
+      "pontoon_auth_failures_total",
+      Kind.COUNT,
+      "",
+      "Logins that were refused: a wrong password, or a user who is unknown or disabled"),
   RETRIES(
       Of.ROUTER,
       "pontoon_router_retries_total",
@@ -509,6 +515,25 @@ public enum MetricName {
       Kind.GAUGE,
       "version",
       "Always 1; the label tells the version"),
+  CERTIFICATE_EXPIRY(
+      Of.PROCESS,
+      "pontoon_certificate_expiry_timestamp_seconds",
+      Kind.GAUGE,
+      "use",
+      "When the certificate in use for clients or peers ends, or its authority, as Unix time; 0: no"
+          + " TLS"),
+  CERTIFICATE_RELOADS(
+      Of.PROCESS,
+      "pontoon_certificate_reloads_total",
+      Kind.COUNT,
+      "use,outcome",
+      "Changed certificate files that were taken (ok) or refused (failed)"),
+  TLS_HANDSHAKES(
+      Of.PROCESS,
+      "pontoon_tls_handshakes_total",
+      Kind.COUNT,
+      "use,outcome",
+      "TLS handshakes: ok, failed, timeout, evicted at the bound; plain: a connection without"),
   START_TIME(
       Of.PROCESS,
       "process_start_time_seconds",

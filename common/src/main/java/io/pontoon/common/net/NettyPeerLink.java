@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.tls.TlsLayer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +39,19 @@ final class NettyPeerLink implements PeerLink {
   private long retryMillis = RETRY_FIRST_MILLIS;
   private boolean closed;
 
+  /** Whether this attempt has met a peer without TLS, which may do without. */
+  private boolean foundPlain;
+
+  /** Whether this attempt is the one after that. Each later one tries TLS first again. */
+  private boolean plain;
+
   NettyPeerLink(
-      EventLoop loop, PeerTarget target, HostLookup lookup, Hello self, PeerHandler handler) {
+      EventLoop loop,
+      PeerTarget target,
+      HostLookup lookup,
+      TlsLayer tls,
+      Hello self,
+      PeerHandler handler) {
     this.loop = loop;
     this.target = target;
     this.lookup = lookup;
@@ -72,6 +84,9 @@ final class NettyPeerLink implements PeerLink {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    if (tls != null && !plain) {
+                      tls.connect(channel, () -> foundPlain = true);
+                    }
                     PeerPipeline.install(channel, target, self, watched);
                   }
                 });
@@ -155,9 +170,20 @@ final class NettyPeerLink implements PeerLink {
   }
 
   private void open(InetSocketAddress resolved) {
+    plain = foundPlain;
+    foundPlain = false;
     ChannelFuture attempt = bootstrap.connect(resolved);
     connecting = attempt.channel();
-    connecting.closeFuture().addListener(gone -> again());
+    connecting
+        .closeFuture()
+        .addListener(
+            gone -> {
+              if (foundPlain && !closed) {
+                open(resolved);
+              } else {
+                again();
+              }
+            });
   }
 
   private void again() {

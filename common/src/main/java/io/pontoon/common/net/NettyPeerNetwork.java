@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.tls.TlsLayer;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
 
@@ -13,20 +14,27 @@ import java.util.function.Function;
 public final class NettyPeerNetwork implements PeerNetwork {
   private final NettyLoops loops;
   private final HostLookup lookup;
+  private final TlsLayer tls;
 
   /** {@code loops}: those that connections live on. */
   public NettyPeerNetwork(NettyLoops loops) {
-    this(loops, HostLookup.SYSTEM);
+    this(loops, HostLookup.SYSTEM, null);
   }
 
-  NettyPeerNetwork(NettyLoops loops, HostLookup lookup) {
+  /** {@code tls}: that of peers; null for none. */
+  public NettyPeerNetwork(NettyLoops loops, TlsLayer tls) {
+    this(loops, HostLookup.SYSTEM, tls);
+  }
+
+  NettyPeerNetwork(NettyLoops loops, HostLookup lookup, TlsLayer tls) {
+    this.tls = tls;
     this.loops = loops;
     this.lookup = lookup;
   }
 
   @Override
   public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
-    return new NettyPeerLink(NettyLoops.eventLoop(loop), target, lookup, self, handler);
+    return new NettyPeerLink(NettyLoops.eventLoop(loop), target, lookup, tls, self, handler);
   }
 
   @Override
@@ -43,6 +51,9 @@ public final class NettyPeerNetwork implements PeerNetwork {
                   @Override
                   protected void initChannel(Channel child) {
                     Scheduler loop = loops.of(child.eventLoop());
+                    if (tls != null) {
+                      tls.accept(child);
+                    }
                     PeerPipeline.install(child, null, self, handlers.apply(loop));
                   }
                 })

@@ -9,6 +9,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.TooLongFrameException;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.tls.TlsLayer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,20 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
     if (target == null) { // who connects greets second, once it knows whom it has found
       peer.send(Frame.of(context.alloc(), Frame.HELLO, self));
     }
+    if (!TlsLayer.isInHandshake(context.channel())) {
+      awaitGreeting(context);
+    }
+  }
+
+  /** A handshake has a time limit of its own: when many begin at once, it may take longer. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof TlsLayer.Opened) {
+      awaitGreeting(context);
+    }
+  }
+
+  private void awaitGreeting(ChannelHandlerContext context) {
     context
         .executor()
         .schedule(() -> awaitNoLonger(context), GREETING_MILLIS, TimeUnit.MILLISECONDS);

@@ -92,7 +92,7 @@ class PeerLinkTest {
                 default -> new InetAddress[] {here};
               };
             });
-    NettyPeerNetwork network = new NettyPeerNetwork(loops, changing);
+    NettyPeerNetwork network = new NettyPeerNetwork(loops, changing, null);
     try (PeerNetwork.Listener listener =
         network.listen(
             new InetSocketAddress(here, 0), new Hello(Hello.Role.NODE, 1, "test"), on -> handler)) {

@@ -15,6 +15,7 @@ import io.pontoon.common.net.LocalNetwork;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.fault.FaultSwitch;
 import io.pontoon.node.lane.Lanes;
@@ -50,17 +51,22 @@ public final class Node implements AutoCloseable {
   private final LocalNetwork within = new LocalNetwork(PooledByteBufAllocator.DEFAULT);
   private boolean retired;
 
+  /** As {@link #start(NodeConfig, Tls)}, with certificates that are read once. */
+  public static Node start(NodeConfig config) throws StartupException {
+    return start(config, Tls.open(config.tls()));
+  }
+
   /**
    * Opens the data directory, reads back what is there, and joins its groups.
    *
    * @throws StartupException when it cannot; the message is for the user
    */
-  public static Node start(NodeConfig config) throws StartupException {
+  public static Node start(NodeConfig config, Tls tls) throws StartupException {
     Disk disk = null;
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
       NodeSettings.requireLargeEnough(disk);
-      return new Node(config, disk);
+      return new Node(config, tls, disk);
     } catch (IOException | UncheckedIOException refused) {
       closeQuietly(disk);
       throw StartupException.storage(FileFailure.describe(refused), refused);
@@ -77,7 +83,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, Disk disk) throws IOException {
+  private Node(NodeConfig config, Tls tls, Disk disk) throws IOException {
     this.disk = disk;
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
@@ -90,7 +96,7 @@ public final class Node implements AutoCloseable {
                 Clock.system(),
                 Randomness.system(),
                 disk,
-                new NettyPeerNetwork(loops),
+                new NettyPeerNetwork(loops, tls.peers()),
                 PooledByteBufAllocator.DEFAULT,
                 loops.all(),
                 scheduler(files),

@@ -10,13 +10,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/**
- * A server that speaks RESP, and who asks.
- *
- * @param user null: the default one
- * @param password null: none is given
- */
-public record Endpoint(HostPort place, String user, String password) {
+/** A server that speaks RESP, and how to get in there. */
+public record Endpoint(HostPort place, Access access) {
   private static final int CONNECT_MILLIS = 5_000;
 
   /** Longer than any string that is worth holding: longer ones are passed over. */
@@ -25,15 +20,19 @@ public record Endpoint(HostPort place, String user, String password) {
   /** One connection; what is read from it is read here only. */
   static final class Connection implements AutoCloseable {
     private final Endpoint to;
+
+    /** Beneath TLS, whose own close would wait for a thread that writes. */
     private final Socket socket;
+
     private final RdbInput in;
     private final OutputStream out;
 
     private Connection(Endpoint to, Socket socket) throws IOException {
       this.to = to;
       this.socket = socket;
-      this.in = new RdbInput(source(socket.getInputStream(), to.place + ""), STRING_MAX);
-      this.out = socket.getOutputStream();
+      Socket secured = to.access.secure(socket, to.place.host());
+      this.in = new RdbInput(source(secured.getInputStream(), to.place + ""), STRING_MAX);
+      this.out = secured.getOutputStream();
     }
 
     RdbInput in() {
@@ -65,11 +64,15 @@ public record Endpoint(HostPort place, String user, String password) {
 
     @Override
     public void close() {
-      try {
-        socket.close();
-      } catch (IOException e) {
-        // it is gone either way
-      }
+      closeQuietly(socket);
+    }
+  }
+
+  private static void closeQuietly(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // it is gone either way
     }
   }
 
@@ -91,13 +94,16 @@ public record Endpoint(HostPort place, String user, String password) {
       socket.connect(new InetSocketAddress(place.host(), place.port()), CONNECT_MILLIS);
       socket.setTcpNoDelay(true);
       Connection connection = new Connection(this, socket);
-      if (password != null) {
-        connection.ask(
-            user == null ? new String[] {"AUTH", password} : new String[] {"AUTH", user, password});
+      if (access.login() != null) {
+        connection.ask(access.login());
       }
       return connection;
     } catch (IOException e) {
+      closeQuietly(socket);
       throw new TransferException("cannot connect to " + place + ": " + e.getMessage(), e);
+    } catch (TransferException refused) {
+      closeQuietly(socket);
+      throw refused;
     }
   }
 

@@ -8,6 +8,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.net.Transport;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
+import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ClientState;
@@ -264,6 +265,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof TlsLayer.Opened opened) {
+      state.certificateName = opened.certificateName();
+    }
     if (event != ChannelInputShutdownEvent.INSTANCE || closed || gracefulClose.isInputEnded()) {
       return;
     }

@@ -14,6 +14,7 @@ import io.pontoon.common.net.AcceptFailures;
 import io.pontoon.common.net.HalfClosure;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.Transport;
+import io.pontoon.common.tls.TlsLayer;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,15 +26,19 @@ public final class ClientServer {
   private final NettyLoops loops;
   private final ClientGateway clientGateway;
   private final int outputPause;
+  private final TlsLayer tls;
   private final List<Channel> servers = new ArrayList<>();
 
   /**
    * @param outputPause unsent reply bytes above which a client's channel is not writable
+   * @param tls that of clients; null for none
    */
-  public ClientServer(NettyLoops loops, ClientGateway clientGateway, int outputPause) {
+  public ClientServer(
+      NettyLoops loops, ClientGateway clientGateway, int outputPause, TlsLayer tls) {
     this.loops = loops;
     this.clientGateway = clientGateway;
     this.outputPause = outputPause;
+    this.tls = tls;
   }
 
   /**
@@ -74,6 +79,9 @@ public final class ClientServer {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    if (tls != null) {
+                      tls.accept(channel);
+                    }
                     HalfClosure.install(channel);
                     clientGateway.accept(channel, loops.of(channel.eventLoop()));
                   }

@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
+import io.pontoon.common.tls.TlsLayer;
 
 /**
  * Closes one connection without losing replies. The client may have closed its output and read on,
@@ -48,7 +49,7 @@ final class GracefulClose {
     }
     lingering = true;
     owed = -1;
-    duplex.shutdownOutput();
+    TlsLayer.closeOutput(duplex, duplex::shutdownOutput);
     context.channel().config().setAutoRead(true);
   }
 

@@ -41,6 +41,12 @@ public final class ClientState {
   public String libVersion = "";
   public boolean resp3;
 
+  /**
+   * The common name of the client's verified certificate, when {@code tls.clients.user} takes that
+   * for its user; else null. Set before its first command, and kept by {@code RESET}.
+   */
+  public String certificateName;
+
   /** The numbered database that was selected. */
   public int database;
 

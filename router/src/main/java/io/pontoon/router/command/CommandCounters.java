@@ -59,6 +59,7 @@ public final class CommandCounters {
   private final SingleWriterCounter scriptsReplanned;
   private final SingleWriterCounter accepted;
   private final SingleWriterCounter refused;
+  private final SingleWriterCounter authFailures;
   private final SingleWriterCounter protocolErrors;
   private final SingleWriterCounter bytesIn;
   private final SingleWriterCounter bytesOut;
@@ -83,6 +84,7 @@ public final class CommandCounters {
     this.commands = new Instruments[table.rows().getLast().id() + 1];
     this.accepted = metrics.counter(MetricName.CLIENTS_ACCEPTED);
     this.refused = metrics.counter(MetricName.CLIENTS_REFUSED);
+    this.authFailures = metrics.counter(MetricName.AUTH_FAILURES);
     this.protocolErrors = metrics.counter(MetricName.PROTOCOL_ERRORS);
     this.bytesIn = metrics.counter(MetricName.CLIENT_BYTES_IN);
     this.bytesOut = metrics.counter(MetricName.CLIENT_BYTES_OUT);
@@ -179,6 +181,11 @@ public final class CommandCounters {
 
   public SingleWriterCounter refused() {
     return refused;
+  }
+
+  /** Logins that were refused. */
+  public SingleWriterCounter authFailures() {
+    return authFailures;
   }
 
   public SingleWriterCounter protocolErrors() {

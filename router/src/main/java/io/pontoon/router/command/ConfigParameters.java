@@ -4,6 +4,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
@@ -48,6 +49,23 @@ final class ConfigParameters {
       case "port" -> facts.port().getAsInt();
       case "proto-max-bulk-len" -> config.get(RouterConfig.PROTO_MAX_BULK_LEN);
       case "timeout" -> facts.silenceMax().getAsInt();
+      default -> tlsValue(option, config.tls());
+    };
+  }
+
+  private Object tlsValue(ConfigOption option, TlsConfig tls) {
+    if (option.name().equals("tls-cluster") || option.name().equals("tls-replication")) {
+      return tls.has(TlsConfig.PEERS_CERT) ? "yes" : "no";
+    }
+    if (!tls.has(TlsConfig.CLIENTS_CERT)) {
+      return option.defaultValue();
+    }
+    return switch (option.name()) {
+      case "tls-auth-clients" -> tls.get(TlsConfig.CLIENTS_AUTH).name().toLowerCase(Locale.ROOT);
+      case "tls-ca-cert-file" -> tls.get(TlsConfig.CLIENTS_CA);
+      case "tls-cert-file" -> tls.get(TlsConfig.CLIENTS_CERT);
+      case "tls-key-file" -> tls.get(TlsConfig.CLIENTS_KEY);
+      case "tls-port" -> facts.port().getAsInt();
       default -> option.defaultValue();
     };
   }

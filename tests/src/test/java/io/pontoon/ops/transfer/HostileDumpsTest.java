@@ -137,7 +137,7 @@ class HostileDumpsTest {
   @Test
   void eachIsImportedOrRefusedAndTheClusterGoesOn(TestCluster cluster, @TempDir Path dir)
       throws IOException {
-    Endpoint router = new Endpoint(new HostPort("127.0.0.1", cluster.port()), null, null);
+    Endpoint router = new Endpoint(new HostPort("127.0.0.1", cluster.port()), Access.OPEN);
     for (int i = 0; i < INPUTS / 500; i++) {
       byte[] dump = damaged();
       try {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.ops.transfer.Endpoint;
@@ -42,7 +43,7 @@ class BackupTest {
   private volatile boolean enough;
 
   private static Endpoint at(Target server) {
-    return new Endpoint(new HostPort("127.0.0.1", server.port()), null, null);
+    return new Endpoint(new HostPort("127.0.0.1", server.port()), Access.OPEN);
   }
 
   /** Moves money between accounts in all groups, and counts up two keys, the second one later. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
@@ -57,7 +58,7 @@ class ImportTest {
       """;
 
   private static Endpoint at(Target server) {
-    return new Endpoint(new HostPort("127.0.0.1", server.port()), null, null);
+    return new Endpoint(new HostPort("127.0.0.1", server.port()), Access.OPEN);
   }
 
   private static String shown(TransferReport report) {

@@ -1,0 +1,176 @@
+package io.pontoon.common.config;
+
+import static io.pontoon.common.config.ValueKind.choice;
+import static io.pontoon.common.config.ValueKind.duration;
+import static io.pontoon.common.config.ValueKind.host;
+import static io.pontoon.common.config.ValueKind.optionalPath;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The settings of TLS, which nodes and routers have alike. It is on for clients, or for peers, when
+ * a certificate is named for them. Durations are milliseconds. Immutable.
+ */
+public final class TlsConfig {
+  /** Whether connections without TLS are still taken. */
+  public enum Mode {
+    REQUIRED,
+    OPTIONAL
+  }
+
+  /** Whether a client must show a certificate; the values of Redis's {@code tls-auth-clients}. */
+  public enum ClientAuth {
+    NO,
+    OPTIONAL,
+    YES
+  }
+
+  /** Which field of a client's certificate names its user. */
+  public enum UserField {
+    OFF,
+    CN
+  }
+
+  public static final Setting<Path> CLIENTS_CERT =
+      Setting.of(
+              "tls.clients.cert-file",
+              optionalPath(),
+              "",
+              "the certificate that clients are shown, and its chain, as PEM; none: no TLS for"
+                  + " clients")
+          .alsoKnownAs("tls-cert-file");
+  public static final Setting<Path> CLIENTS_KEY =
+      Setting.of("tls.clients.key-file", optionalPath(), "", "its private key, as PEM")
+          .alsoKnownAs("tls-key-file");
+  public static final Setting<Path> CLIENTS_CA =
+      Setting.of(
+              "tls.clients.ca-file",
+              optionalPath(),
+              "",
+              "the authorities that sign clients' certificates, as PEM")
+          .alsoKnownAs("tls-ca-cert-file");
+  public static final Setting<ClientAuth> CLIENTS_AUTH =
+      Setting.of(
+              "tls.clients.auth",
+              choice(ClientAuth.class, Map.of("true", ClientAuth.YES, "false", ClientAuth.NO)),
+              "no",
+              "whether a client must show a certificate; optional: one that is shown must be valid")
+          .alsoKnownAs("tls-auth-clients");
+  public static final Setting<UserField> CLIENTS_USER =
+      Setting.of(
+              "tls.clients.user",
+              choice(UserField.class, Map.of("no", UserField.OFF, "false", UserField.OFF)),
+              "off",
+              "cn: a client is logged in as the user that its certificate's common name names")
+          .alsoKnownAs("tls-auth-clients-user");
+  public static final Setting<Mode> CLIENTS_MODE =
+      Setting.of(
+          "tls.clients.mode",
+          choice(Mode.class, Map.of()),
+          "required",
+          "optional: the same port serves clients without TLS too, while they change over");
+
+  public static final Setting<Path> PEERS_CERT =
+      Setting.of(
+          "tls.peers.cert-file",
+          optionalPath(),
+          "",
+          "the certificate that nodes and routers are shown, and its chain, as PEM; none: no TLS"
+              + " among them");
+  public static final Setting<Path> PEERS_KEY =
+      Setting.of("tls.peers.key-file", optionalPath(), "", "its private key, as PEM");
+  public static final Setting<Path> PEERS_CA =
+      Setting.of(
+          "tls.peers.ca-file",
+          optionalPath(),
+          "",
+          "the authorities that sign the certificates of nodes and routers, as PEM");
+  public static final Setting<String> PEERS_NAME =
+      Setting.of(
+          "tls.peers.name",
+          host(),
+          "pontoon-peer",
+          "the DNS name that a certificate must have to be that of a node or router");
+  public static final Setting<Mode> PEERS_MODE =
+      Setting.of(
+          "tls.peers.mode",
+          choice(Mode.class, Map.of()),
+          "required",
+          "optional: peers without TLS are still trusted, while a running cluster changes over");
+
+  public static final Setting<Integer> HANDSHAKE_TIMEOUT =
+      Setting.of(
+          "tls.handshake-timeout",
+          duration("100ms", "5m"),
+          "10s",
+          "time after which a connection whose handshake is not complete is closed");
+
+  static final List<Setting<?>> ALL =
+      List.of(
+          CLIENTS_CERT,
+          CLIENTS_KEY,
+          CLIENTS_CA,
+          CLIENTS_AUTH,
+          CLIENTS_USER,
+          CLIENTS_MODE,
+          PEERS_CERT,
+          PEERS_KEY,
+          PEERS_CA,
+          PEERS_NAME,
+          PEERS_MODE,
+          HANDSHAKE_TIMEOUT);
+
+  private final Values values;
+
+  TlsConfig(Values values) {
+    this.values = values;
+  }
+
+  public <T> T get(Setting<T> setting) {
+    return values.get(setting);
+  }
+
+  /** Whether this setting names a file. */
+  public boolean has(Setting<Path> file) {
+    return !get(file).toString().isEmpty();
+  }
+
+  /**
+   * Refuses half a configuration: who has written it believes in a protection that is not there.
+   */
+  void check() throws StartupException {
+    allOrNone(List.of(CLIENTS_CERT, CLIENTS_KEY));
+    allOrNone(List.of(PEERS_CERT, PEERS_KEY, PEERS_CA));
+    boolean asks = get(CLIENTS_AUTH) != ClientAuth.NO;
+    need(has(CLIENTS_CA), CLIENTS_CA, has(CLIENTS_CERT), CLIENTS_CERT.name());
+    need(has(CLIENTS_CA), CLIENTS_CA, asks, CLIENTS_AUTH.name() + " yes or optional");
+    need(asks, CLIENTS_AUTH, has(CLIENTS_CA), CLIENTS_CA.name());
+    need(
+        get(CLIENTS_USER) != UserField.OFF,
+        CLIENTS_USER,
+        asks,
+        CLIENTS_AUTH.name() + " yes or optional");
+    need(
+        get(CLIENTS_AUTH) == ClientAuth.YES,
+        CLIENTS_AUTH,
+        get(CLIENTS_MODE) == Mode.REQUIRED,
+        CLIENTS_MODE.name() + " required, or a client without TLS would need no certificate");
+  }
+
+  private void allOrNone(List<Setting<Path>> files) throws StartupException {
+    for (Setting<Path> one : files) {
+      for (Setting<Path> other : files) {
+        need(has(one), one, has(other), other.name());
+      }
+    }
+  }
+
+  private static void need(boolean isSet, Setting<?> setting, boolean isThere, String what)
+      throws StartupException {
+    if (isSet && !isThere) {
+      throw StartupException.configuration(setting.name() + ": it also needs " + what);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.pontoon.common.tls;
+
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.env.Clock;
+import java.time.Instant;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The newest credentials that were valid. The files are compared by what they hold, not by their
+ * times: Kubernetes swaps a link to their directory, and other tools keep the times. One thread
+ * reloads; any thread reads.
+ */
+final class CredentialsWatch {
+  private static final Logger log = LoggerFactory.getLogger(CredentialsWatch.class);
+
+  private final TlsConfig config;
+  private final Use use;
+  private final LongAdder loaded = new LongAdder();
+  private final LongAdder refused = new LongAdder();
+  private Credentials.Files files;
+  private volatile Credentials current;
+
+  /** Why the files were refused last, so that it is said once; null when they are in use. */
+  private String refusal;
+
+  CredentialsWatch(TlsConfig config, Use use) throws StartupException {
+    this.config = config;
+    this.use = use;
+    this.files = Credentials.Files.read(config, use);
+    this.current = check(files);
+  }
+
+  Credentials current() {
+    return current;
+  }
+
+  private Credentials check(Credentials.Files read) throws StartupException {
+    return Credentials.of(read, config, use, Instant.ofEpochMilli(Clock.system().wallMillis()));
+  }
+
+  /** Refused files are tried each time: a certificate may have come before its time. */
+  void reload() {
+    try {
+      Credentials.Files read = Credentials.Files.read(config, use);
+      if (!read.equals(files)) {
+        current = check(read);
+        files = read;
+        loaded.increment();
+        log.info("certificates for {} read anew; valid until {}", use.word(), current.expiry());
+      }
+      refusal = null;
+    } catch (StartupException | RuntimeException bad) { // whatever it is, the watch goes on
+      String why = bad instanceof StartupException ? bad.getMessage() : bad.toString();
+      if (!why.equals(refusal)) {
+        refusal = why;
+        refused.increment();
+        log.warn("{}; what was read before stays in use, until {}", refusal, current.expiry());
+      }
+    }
+  }
+
+  long loaded() {
+    return loaded.sum();
+  }
+
+  long refused() {
+    return refused.sum();
+  }
+}

@@ -1,0 +1,268 @@
+package io.pontoon.tests.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisClient;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.net.NettyLoops;
+import io.pontoon.common.net.Transport;
+import io.pontoon.common.tls.Identity;
+import io.pontoon.common.tls.PemFile;
+import io.pontoon.common.tls.Tls;
+import io.pontoon.common.tls.TlsClient;
+import io.pontoon.common.tls.TlsLayer;
+import io.pontoon.router.Router;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Places;
+import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.tests.harness.TlsConnection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
+
+/** Clients over TLS: as they are without, and those that are not let in. */
+@Tag("integration")
+class ClientsTest {
+  private static OneNode cluster;
+  private static Router router;
+  private static TlsClient anonymous;
+  private static Path authority;
+
+  @BeforeAll
+  static void start() throws StartupException {
+    cluster = new OneNode(Pki.settings());
+    router = cluster.readyRouter(cluster.tls);
+    anonymous = TlsConnection.trusting(Pki.OURS);
+    authority = Pki.OURS.certificate("ca");
+  }
+
+  @AfterAll
+  static void stop() {
+    router.close();
+    cluster.close();
+  }
+
+  @Test
+  void redisCli() {
+    List<String> line =
+        List.of(
+            Places.tool("redis-cli"),
+            "--tls",
+            "--cacert",
+            authority.toString(),
+            "-p",
+            Integer.toString(router.port()),
+            "incr",
+            "cli");
+    assertEquals("1\n", Processes.run(Await.PATIENCE, Map.of(), new byte[0], line).text());
+  }
+
+  @Test
+  void jedisWithAValueOfManyRecords() throws Exception {
+    KeyStore trusted = KeyStore.getInstance("PKCS12");
+    trusted.load(null, null);
+    trusted.setCertificateEntry("ca", PemFile.read("ca", authority).certificates().getFirst());
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLSv1.2");
+    context.init(null, trust.getTrustManagers(), null);
+    var config =
+        DefaultJedisClientConfig.builder()
+            .ssl(true)
+            .sslSocketFactory(context.getSocketFactory())
+            .timeoutMillis(RespConnection.ANSWER_WITHIN_MILLIS);
+    try (Jedis jedis = new Jedis("127.0.0.1", router.port(), config.build())) {
+      String large = "0123456789".repeat(30_000);
+      jedis.set("jedis", large);
+      assertEquals(large, jedis.get("jedis"));
+    }
+  }
+
+  @Test
+  void lettuce() {
+    try (RedisClient client = RedisClient.create("rediss://localhost:" + router.port())) {
+      var tls = io.lettuce.core.SslOptions.builder().trustManager(authority.toFile()).build();
+      client.setOptions(ClientOptions.builder().sslOptions(tls).build());
+      assertEquals(1, client.connect().sync().incr("lettuce"));
+    }
+  }
+
+  /** The commands arrive with the handshake's last message, and the end right behind them. */
+  @Test
+  void whoHasClosedItsOutputGetsAllReplies() throws IOException {
+    int commands = 8_000;
+    try (TlsConnection client = TlsConnection.open(router.port(), anonymous)) {
+      client.send("INCR half\r\n".repeat(commands));
+      client.socket().shutdownOutput();
+      for (int i = 1; i <= commands; i++) {
+        assertEquals(":" + i, client.line());
+      }
+      assertNull(client.line());
+    }
+  }
+
+  /** OpenSSL 3 takes an end without close_notify for an error. */
+  @Test
+  void quitEndsWithCloseNotify() {
+    List<String> line =
+        List.of(
+            Places.tool("openssl"),
+            "s_client",
+            "-quiet",
+            "-msg",
+            "-connect",
+            "127.0.0.1:" + router.port());
+    String said =
+        Processes.run(
+                Await.PATIENCE, Map.of(), "QUIT\r\n".getBytes(StandardCharsets.US_ASCII), line)
+            .text();
+    assertTrue(said.contains("+OK"), said);
+    assertTrue(said.lines().anyMatch(one -> one.matches("<<<.*close_notify")), said);
+  }
+
+  @Test
+  void aClientWithoutTlsIsToldSoAndNothingIsDone() {
+    try (RespConnection plain = RespConnection.open(router.port());
+        TlsConnection client = TlsConnection.open(router.port(), anonymous)) {
+      plain.send("SET", "plain", "1");
+      assertTrue(plain.readToEnd().startsWith("-ERR this port takes TLS only"));
+      assertEquals(":0", client.call("EXISTS plain"));
+    }
+  }
+
+  @Test
+  void whileTlsIsOptionalOnePortServesBoth() throws StartupException {
+    Tls tls = Pki.open(Pki.settings("tls.clients.mode", "optional"));
+    try (Router both = cluster.readyRouter(tls);
+        RespConnection plain = RespConnection.open(both.port());
+        TlsConnection client = TlsConnection.open(both.port(), anonymous)) {
+      assertEquals("1", plain.call("INCR", "both").text());
+      assertEquals(":2", client.call("INCR both"));
+      assertEquals(1, Pki.measured(tls, MetricName.TLS_HANDSHAKES, "clients,plain"));
+    }
+  }
+
+  @Test
+  void aHandshakeThatStallsLosesItsPlace() throws Exception {
+    Tls tls = Pki.open(Pki.settings("tls.handshake-timeout", "100ms"));
+    try (Router impatient = cluster.startRouter(new Tls(tls.clients(), null), Map.of());
+        Socket stalled = new Socket("127.0.0.1", impatient.port())) {
+      stalled.getOutputStream().write(new byte[] {22, 3, 1, 2});
+      Await.until(
+          "it is given up",
+          Await.PATIENCE,
+          () ->
+              Pki.measured(tls, MetricName.TLS_HANDSHAKES, "clients,timeout") == 1
+                  && impatient.clients() == 0);
+    }
+  }
+
+  @Test
+  void oneClientTooManyIsToldSoOverTls() throws StartupException {
+    try (Router small = cluster.startRouter(cluster.tls, Map.of("maxclients", "1"));
+        TlsConnection _ = TlsConnection.open(small.port(), anonymous);
+        TlsConnection second = TlsConnection.open(small.port(), anonymous)) {
+      assertEquals("-ERR max number of clients reached", second.line());
+    }
+  }
+
+  /** Answers each read with the name that was known by then. */
+  private static final class WhoAmI extends SimpleChannelInboundHandler<Object> {
+    private String name = "nobody";
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof TlsLayer.Opened opened && opened.certificateName() != null) {
+        name = opened.certificateName();
+      }
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Object bytes) {
+      context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), name + "\n"));
+    }
+  }
+
+  /** As whom a client with this certificate is taken; "refused" when not at all. */
+  private static String takenAs(String auth, String user, Identity shown) throws StartupException {
+    Tls tls =
+        Pki.open(
+            Pki.settings(
+                "tls.clients.ca-file",
+                authority,
+                "tls-auth-clients",
+                auth,
+                "tls-auth-clients-user",
+                user));
+    NettyLoops loops = new NettyLoops(1, "who-am-i");
+    Channel server =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(Transport.serverChannel())
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    tls.clients().accept(channel);
+                    channel.pipeline().addLast(new WhoAmI());
+                  }
+                })
+            .bind("127.0.0.1", 0)
+            .syncUninterruptibly()
+            .channel();
+    int port = ((InetSocketAddress) server.localAddress()).getPort();
+    try (TlsConnection client = TlsConnection.open(port, Pki.client(shown, null))) {
+      String answer = client.call("?");
+      return answer == null ? "refused" : answer;
+    } catch (UncheckedIOException refused) {
+      return "refused";
+    } finally {
+      loops.shutdown(0);
+    }
+  }
+
+  @Test
+  void certificatesOfClients() throws StartupException {
+    Identity alice = Pki.identity(Pki.OURS, "client");
+    assertEquals("alice", takenAs("yes", "CN", alice));
+    assertEquals("nobody", takenAs("yes", "off", alice));
+    assertEquals("refused", takenAs("yes", "CN", null));
+    assertEquals("nobody", takenAs("optional", "CN", null));
+    assertEquals("refused", takenAs("optional", "CN", Pki.identity(Pki.OTHER, "peer")));
+    assertEquals("nobody", takenAs("yes", "CN", Pki.identity(Pki.OURS, "server")), "itself");
+  }
+
+  @Test
+  void aToolRefusesAServerOfAnotherNameOrAuthority() throws StartupException {
+    for (TlsClient wary :
+        List.of(Pki.client(null, "elsewhere.example"), TlsConnection.trusting(Pki.OTHER))) {
+      assertThrows(UncheckedIOException.class, () -> TlsConnection.open(router.port(), wary));
+    }
+  }
+}

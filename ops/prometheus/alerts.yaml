@@ -183,3 +183,27 @@ groups:
     annotations:
       summary: Cluster {{ $labels.cluster }} has no recent backup.
       runbook_url: ops/docs/runbooks/BackupOld.md
+  - alert: PontoonCertificateEnds
+    expr: (min by (cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
+    for: 10m
+    labels:
+      severity: critical
+    annotations:
+      summary: A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within a day, or has ended.
+      runbook_url: ops/docs/runbooks/CertificateEnds.md
+  - alert: PontoonCertificateEnds
+    expr: (min by (cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 604800
+    for: 1h
+    labels:
+      severity: warning
+    annotations:
+      summary: A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within a week.
+      runbook_url: ops/docs/runbooks/CertificateEnds.md
+  - alert: PontoonLoginsRefused
+    expr: (sum by (cluster) (increase(pontoon_auth_failures_total[5m]))) > 10
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: 'Cluster {{ $labels.cluster }} keeps refusing logins: a client has an old password, or somebody guesses.'
+      runbook_url: ops/docs/runbooks/LoginsRefused.md

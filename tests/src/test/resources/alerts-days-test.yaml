@@ -19,3 +19,26 @@ tests:
       exp_annotations:
         summary: Cluster c has no recent backup.
         runbook_url: ops/docs/runbooks/BackupOld.md
+# The peers' certificate of c ends on the eighth day; its clients have no TLS.
+- interval: 5m
+  input_series:
+  - {series: 'pontoon_certificate_expiry_timestamp_seconds{cluster="c",use="peers"}', values: '691200x2100'}
+  - {series: 'pontoon_certificate_expiry_timestamp_seconds{cluster="c",use="clients"}', values: '0x2100'}
+  alert_rule_test:
+  - {alertname: PontoonCertificateEnds, eval_time: 23h}
+  - alertname: PontoonCertificateEnds
+    eval_time: 26h
+    exp_alerts:
+    - &week
+      exp_labels: {cluster: c, use: peers, severity: warning}
+      exp_annotations:
+        summary: A certificate for the peers of cluster c ends within a week.
+        runbook_url: ops/docs/runbooks/CertificateEnds.md
+  - alertname: PontoonCertificateEnds
+    eval_time: 170h
+    exp_alerts:
+    - *week
+    - exp_labels: {cluster: c, use: peers, severity: critical}
+      exp_annotations:
+        summary: A certificate for the peers of cluster c ends within a day, or has ended.
+        runbook_url: ops/docs/runbooks/CertificateEnds.md

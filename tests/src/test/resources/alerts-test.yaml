@@ -83,3 +83,17 @@ tests:
       exp_annotations:
         summary: The disk of node 1 of cluster c is full, or will be.
         runbook_url: ops/docs/runbooks/DiskFull.md
+# Somebody tries again and again at c; at d somebody mistypes once, many times over.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_auth_failures_total{cluster="c",router="a"}', values: '0+6x20'}
+  - {series: 'pontoon_auth_failures_total{cluster="d",router="a"}', values: '0 0 50x18'}
+  alert_rule_test:
+  - {alertname: PontoonLoginsRefused, eval_time: 9m}
+  - alertname: PontoonLoginsRefused
+    eval_time: 15m
+    exp_alerts:
+    - exp_labels: {cluster: c, severity: warning}
+      exp_annotations:
+        summary: 'Cluster c keeps refusing logins: a client has an old password, or somebody guesses.'
+        runbook_url: ops/docs/runbooks/LoginsRefused.md

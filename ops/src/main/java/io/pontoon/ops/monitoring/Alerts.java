@@ -52,6 +52,7 @@ final class Alerts {
     alerts.replicas();
     alerts.versions();
     alerts.backups();
+    alerts.security();
     return List.copyOf(alerts.all);
   }
 
@@ -300,5 +301,29 @@ final class Alerts {
         Condition.of("time() - " + last, "> " + minutes(2 * DAY).toSeconds())
             .and(Condition.of(last + " + " + failures, "> 0")),
         "Cluster {{ $labels.cluster }} has no recent backup.");
+  }
+
+  /** A certificate's days are not shortened for tests: its end is no time that they could set. */
+  private void security() {
+    String ends = Q.gauge(MetricName.CERTIFICATE_EXPIRY);
+    String left = min("cluster, use", ends + " != 0") + " - time()";
+    String text =
+        "A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within ";
+    critical(
+        "CertificateEnds",
+        10,
+        new Condition("(" + left + ") < " + Duration.ofDays(1).toSeconds(), List.of(ends)),
+        text + "a day, or has ended.");
+    warning(
+        "CertificateEnds",
+        60,
+        new Condition("(" + left + ") < " + Duration.ofDays(7).toSeconds(), List.of(ends)),
+        text + "a week.");
+    warning(
+        "LoginsRefused",
+        10,
+        Condition.of(sum(CLUSTER, Q.increase(MetricName.AUTH_FAILURES, window(5))), "> 10"),
+        "Cluster {{ $labels.cluster }} keeps refusing logins: a client has an old password, or"
+            + " somebody guesses.");
   }
 }

@@ -420,10 +420,49 @@ final class Dashboards {
                   .with(rates(ROUTER, MetricName.ROUTER_GOSSIP_DROPPED), "router {{instance}}")),
           List.of());
 
+  private static final Dashboard SECURITY =
+      new Dashboard(
+          "pontoon-security",
+          "Pontoon / Security",
+          "Who is kept out, and when do certificates end?",
+          List.of(
+              graph(
+                      "Logins refused",
+                      Unit.PER_SECOND,
+                      "A client with an old password, or somebody who guesses.")
+                  .with(rates(ROUTER, MetricName.AUTH_FAILURES), "router {{instance}}"),
+              graph(
+                      "Until a certificate ends",
+                      Unit.SECONDS,
+                      "The one in use that ends first; it rises when all processes have a new one."
+                          + " 0 without TLS.")
+                  .with(
+                      "clamp_min("
+                          + min("cluster, use", Q.gauge(MetricName.CERTIFICATE_EXPIRY))
+                          + " - time(), 0)",
+                      "{{cluster}} {{use}}"),
+              graph(
+                      "TLS handshakes",
+                      Unit.PER_SECOND,
+                      "Each costs milliseconds of a processor: clients should keep their"
+                          + " connections. Plain ones must have ended before TLS is required.")
+                  .with(
+                      rates("cluster, use, outcome", MetricName.TLS_HANDSHAKES),
+                      "{{cluster}} {{use}} {{outcome}}"),
+              graph(
+                      "Certificates read anew",
+                      Unit.PER_SECOND,
+                      "After a failure the process goes on with those from before; its log says"
+                          + " what is wrong.")
+                  .with(
+                      rates("cluster, use, outcome", MetricName.CERTIFICATE_RELOADS),
+                      "{{cluster}} {{use}} {{outcome}}")),
+          List.of());
+
   private Dashboards() {}
 
   static List<Dashboard> all() {
-    return List.of(OVERVIEW, CLIENTS, RAFT, STORAGE, CHANGE, PROCESSES);
+    return List.of(OVERVIEW, CLIENTS, RAFT, STORAGE, CHANGE, PROCESSES, SECURITY);
   }
 
   private static String rates(String by, MetricName name, String... matchers) {

@@ -125,7 +125,7 @@ class DocsTest {
    */
   @Test
   void runbooksNameCommandsAndSettingsThatExist() throws IOException {
-    Pattern span = Pattern.compile("`(?:([A-Z]+) ([A-Z]{2,})[^`]*|([a-z]+\\.[a-z-]+)[^`]*)`");
+    Pattern span = Pattern.compile("`(?:([A-Z]+) ([A-Z]{2,})[^`]*|([a-z]+(?:\\.[a-z-]+)+)[^`]*)`");
     Set<String> unknown = new TreeSet<>();
     int named = 0;
     for (String name : names("ops/docs/runbooks")) {

@@ -125,7 +125,8 @@ networkPolicy:
   extraIngress: []
 
 metrics:
-  serviceMonitor: {enabled: false, labels: {}, interval: 15s, relabelings: []}
+  # basicAuth as a ServiceMonitor has it, where /metrics wants a password.
+  serviceMonitor: {enabled: false, labels: {}, interval: 15s, relabelings: [], basicAuth: {}}
   # All alerts, for the operator of Prometheus. Those named in disabled are left out: [PontoonRestarts].
   prometheusRule:
     enabled: false
@@ -149,9 +150,25 @@ backup:
   tolerations: []
   extraInitContainers: []
 
-# Reserved: this version has neither, and refuses to pretend.
-auth: {enabled: false, existingSecret: ""}
-tls: {clients: {}, peers: {}}
+# Users, from a Secret of yours. It is read anew when it changes.
+auth:
+  enabled: false
+  existingSecret: ""
+  aclKey: users.acl # in it, the users as in Redis's ACL file
+  # Who helm test and backups log in as, and where in the same Secret its password is.
+  tools: {user: default, passwordKey: password}
+
+# Each is on when it has a Secret (tls.crt, tls.key, ca.crt), or an issuer of cert-manager that makes one: {name: …, kind: ClusterIssuer}.
+# Certificates are read anew when they change. What else there is to set stands in config: tls.peers.mode, tls.clients.auth, …
+tls:
+  clients:
+    existingSecret: ""
+    certManager: {issuerRef: {}, duration: "", dnsNames: []} # names besides those of the service
+    serverName: "" # a name in the certificate, for helm test and backups; empty: that of the service
+    toolsSecret: "" # their own certificate (tls.crt, tls.key), where clients need one
+  peers:
+    existingSecret: "" # its certificate has the DNS name pontoon-peer, and is for servers and clients
+    certManager: {issuerRef: {}, duration: ""}
 
 # Pods that only sleep, to look at their volumes.
 diagnosticMode: {enabled: false}

@@ -21,11 +21,13 @@ RUN cd /opt/pontoon && jvm/archive $PWD/pontoon.jsa java/bin/java @jvm/libraries
 FROM scratch
 COPY --from=system / /
 
-# A container's ports are published on purpose.
+# A container's ports are published on purpose, and no client comes from its loopback: so protected mode is off, and without a password
+# whoever reaches a port reads and writes all keys.
 ENV PATH=/usr/local/bin:/usr/bin:/bin \
     PONTOON_DATA_DIR=/data \
     PONTOON_NODE_BIND=0.0.0.0 \
     PONTOON_ROUTER_BIND=0.0.0.0 \
+    PONTOON_PROTECTED_MODE=no \
     PONTOON_METRICS_BIND=0.0.0.0 \
     PONTOON_METRICS_PORT=8080
 

@@ -1,6 +1,7 @@
 # Three nodes, two routers, and who watches them. First: ops/docker/build
 #   docker compose -f ops/docker/compose.yaml up --detach
 #   redis-cli -p 6379 ping
+# It has no password and no TLS, and is published on loopback only; compose.secure.yaml adds both.
 name: pontoon
 
 x-process: &process

@@ -67,9 +67,11 @@ annotations:
 {{- join "," $list }}
 {{- end }}
 
-{{/* The settings as variables; a list's elements with commas between. Those that the chart itself sets come later and win. */}}
+{{/* The settings as variables; a list's elements with commas between. Those that the chart itself sets come later and win. Takes root, component. */}}
 {{- define "pontoon.settings" -}}
-{{- range $name, $value := .Values.config }}
+{{- /* Nodes serve no clients here, and have no certificate for them. */}}
+{{- $config := eq .component "node" | ternary (omit .root.Values.config "tls.clients.auth" "tls.clients.user") .root.Values.config }}
+{{- range $name, $value := $config }}
 - name: PONTOON_{{ $name | upper | replace "." "_" | replace "-" "_" }}
   value: {{ kindIs "slice" $value | ternary (join "," $value) (kindIs "float64" $value | ternary (printf "%v" (int64 ($value | toString | float64))) ($value | toString)) | quote }}
 {{- end }}
@@ -79,6 +81,7 @@ annotations:
 {{- define "pontoon.pod" -}}
 {{- $ := .root }}
 {{- $o := .options }}
+{{- $security := include "pontoon.security" . | fromJson }}
 metadata:
   labels:
     {{- include "pontoon.selector" . | nindent 4 }}
@@ -158,8 +161,11 @@ spec:
       {{- end }}
       {{- end }}
       env:
-        {{- include "pontoon.settings" $ | nindent 8 }}
+        {{- include "pontoon.settings" . | nindent 8 }}
         {{- .env | nindent 8 }}
+        {{- with $security.env }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- with $o.jvmOptions }}
         - name: PONTOON_JAVA_OPTS
           value: {{ . | quote }}
@@ -184,13 +190,13 @@ spec:
       volumeMounts:
         - name: data
           mountPath: /data
-        {{- with $o.extraVolumeMounts }}
+        {{- with concat $security.mounts $o.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     {{- with $o.extraContainers }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-  {{- with concat .volumes $o.extraVolumes }}
+  {{- with concat .volumes $security.volumes $o.extraVolumes }}
   volumes:
     {{- toYaml . | nindent 4 }}
   {{- end }}

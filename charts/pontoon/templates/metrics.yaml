@@ -28,6 +28,9 @@ spec:
       interval: {{ .interval }}
       # Where a relabelling names the machine "node", ours would become exported_node.
       honorLabels: true
+      {{- with .basicAuth }}
+      basicAuth: {{ toJson . }}
+      {{- end }}
       {{- with .relabelings }}
       relabelings:
         {{- toYaml . | nindent 8 }}

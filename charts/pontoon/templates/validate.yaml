@@ -3,8 +3,22 @@
 {{- if and (gt (int $o.replicas) 0) (lt (int $o.replicas) (int $o.founders)) }}
 {{- fail (printf "nodes.replicas is %d, but nodes.founders is %d: so many have to be there before the cluster begins. Raise the one; or lower the other, for a trial or when the cluster exists already" (int $o.replicas) (int $o.founders)) }}
 {{- end }}
-{{- if or .Values.auth.enabled .Values.auth.existingSecret .Values.tls.clients .Values.tls.peers }}
-{{- fail "auth and tls: this version has neither passwords nor TLS. Leave them empty, and say who may connect with networkPolicy" }}
+{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
+{{- fail "auth.existingSecret is empty: make a Secret with the users and name it here; see \"Passwords and TLS\" in the chart's README" }}
+{{- end }}
+{{- if and .Values.auth.existingSecret (not .Values.auth.enabled) }}
+{{- fail "auth.existingSecret is set, but auth.enabled is false: nobody would need a password. Set both, or neither" }}
+{{- end }}
+{{- range $use, $tls := .Values.tls }}
+{{- if and $tls.existingSecret $tls.certManager.issuerRef }}
+{{- fail (printf "tls.%s has both existingSecret and certManager.issuerRef: choose one" $use) }}
+{{- end }}
+{{- end }}
+{{- if and (eq (include "pontoon.clientAuth" .) "yes") (not .Values.tls.clients.toolsSecret) }}
+{{- fail "clients need certificates (tls.clients.auth), and so do helm test and backups: name a Secret with one in tls.clients.toolsSecret" }}
+{{- end }}
+{{- if and (ne (include "pontoon.clientAuth" .) "no") (not (include "pontoon.tlsSecret" (dict "root" $ "use" "clients"))) }}
+{{- fail "tls.clients.auth asks clients for certificates, but tls.clients has neither existingSecret nor certManager.issuerRef" }}
 {{- end }}
 {{- if .Release.IsUpgrade }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-nodes" (include "pontoon.fullname" .)) }}

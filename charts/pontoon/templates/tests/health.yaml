@@ -1,4 +1,5 @@
 {{- $test := dict "root" $ "component" "test" "name" (printf "%s-test" (include "pontoon.fullname" .)) }}
+{{- $access := include "pontoon.access" . | fromJson }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -12,11 +13,13 @@ spec:
   securityContext:
     {{- toYaml . | nindent 4 }}
   {{- end }}
+  volumes: {{ toJson $access.volumes }}
   containers:
     - name: health
       image: {{ include "pontoon.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [health, --router, {{ include "pontoon.address" . | quote }}]
+      args: [health, --router, {{ include "pontoon.address" . | quote }}{{ range $access.args }}, {{ quote . }}{{ end }}]
+      volumeMounts: {{ toJson $access.mounts }}
       {{- with .Values.routers.securityContext }}
       securityContext:
         {{- toYaml . | nindent 8 }}

@@ -10,13 +10,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Setting;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -58,7 +66,14 @@ class ChartTest {
           "metrics.port",
           "router.bind",
           "router.port",
-          "fault.file");
+          "fault.file",
+          "aclfile",
+          "tls.clients.cert-file",
+          "tls.clients.key-file",
+          "tls.clients.ca-file",
+          "tls.peers.cert-file",
+          "tls.peers.key-file",
+          "tls.peers.ca-file");
 
   /** Everything that can be switched on. */
   private static final Map<String, Object> ALL =
@@ -349,12 +364,116 @@ class ChartTest {
     }
   }
 
+  private static final Map<String, Object> SECURED =
+      Map.of(
+          "auth.enabled", true,
+          "auth.existingSecret", "users",
+          "tls.clients.existingSecret", "front",
+          "tls.clients.toolsSecret", "tools",
+          "tls.peers.existingSecret", "inner",
+          "config.tls\\.clients\\.auth", "yes",
+          "backup.enabled", true,
+          "backup.existingClaim", "backups");
+
+  private static Map<String, String> variables(PodSpec pod) {
+    return pod.getContainers().getFirst().getEnv().stream()
+        .filter(variable -> variable.getValue() != null && !variable.getValue().contains("$("))
+        .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+  }
+
+  /** The Secret that is mounted where this file is, as a whole directory. */
+  private static String secretOf(PodSpec pod, Object file) {
+    VolumeMount mount =
+        pod.getContainers().getFirst().getVolumeMounts().stream()
+            .filter(one -> Path.of(file.toString()).getParent().equals(Path.of(one.getMountPath())))
+            .findFirst()
+            .get();
+    assertEquals(null, mount.getSubPath());
+    return pod.getVolumes().stream()
+        .filter(volume -> volume.getName().equals(mount.getName()))
+        .findFirst()
+        .get()
+        .getSecret()
+        .getSecretName();
+  }
+
+  @Test
+  void nodesAndRoutersTakeTheirSettingsAndFindTheirSecrets() throws StartupException {
+    String rendered = render("db", TODAY, SECURED);
+    PodSpec node = one(StatefulSet.class, rendered).getSpec().getTemplate().getSpec();
+    PodSpec router = one(Deployment.class, rendered).getSpec().getTemplate().getSpec();
+    TlsConfig ofNode = NodeConfig.read(null, variables(node), Map.of()).tls();
+    TlsConfig ofRouter = RouterConfig.read(null, variables(router), Map.of()).tls();
+    assertEquals("inner", secretOf(node, ofNode.get(TlsConfig.PEERS_KEY)));
+    assertFalse(ofNode.has(TlsConfig.CLIENTS_KEY));
+    assertEquals("inner", secretOf(router, ofRouter.get(TlsConfig.PEERS_CA)));
+    assertEquals("front", secretOf(router, ofRouter.get(TlsConfig.CLIENTS_CA)));
+    assertEquals(TlsConfig.ClientAuth.YES, ofRouter.get(TlsConfig.CLIENTS_AUTH));
+    for (PodSpec pod : List.of(node, router)) {
+      assertEquals("users", secretOf(pod, variables(pod).get("PONTOON_ACLFILE")));
+    }
+  }
+
+  @Test
+  void backupsGetWhatLetsThemInAndNoMore() {
+    PodSpec pod =
+        one(CronJob.class, render("db", TODAY, SECURED))
+            .getSpec()
+            .getJobTemplate()
+            .getSpec()
+            .getTemplate()
+            .getSpec();
+    List<String> given = new ArrayList<>();
+    for (VolumeProjection source : pod.getVolumes().getFirst().getProjected().getSources()) {
+      for (KeyToPath item : source.getSecret().getItems()) {
+        given.add(source.getSecret().getName() + "/" + item.getKey());
+        assertTrue(
+            pod.getContainers().getFirst().getArgs().stream()
+                .anyMatch(argument -> argument.endsWith("=/etc/pontoon/access/" + item.getPath())));
+      }
+    }
+    assertEquals(
+        List.of("front/ca.crt", "tools/tls.crt", "tools/tls.key", "users/password"), given);
+  }
+
+  @Test
+  void certManagerIsAskedForWhatThePodsMount() {
+    String rendered =
+        render(
+            "db",
+            TODAY,
+            Map.of(
+                "tls.clients.certManager.issuerRef.name", "company",
+                "tls.peers.certManager.issuerRef.name", "own"));
+    List<JsonNode> asked =
+        Stream.of(rendered.split("(?m)^---$"))
+            .filter(document -> document.contains("kind: Certificate"))
+            .map(document -> new KubernetesSerialization().unmarshal(document, JsonNode.class))
+            .map(certificate -> certificate.get("spec"))
+            .toList();
+    assertEquals(2, asked.size());
+    assertTrue(asked.get(0).get("dnsNames").toString().contains("\"db-pontoon.data.svc\""));
+    assertEquals("[\"pontoon-peer\"]", asked.get(1).get("dnsNames").toString());
+    assertTrue(asked.get(1).get("usages").toString().contains("client auth"));
+    for (JsonNode one : asked) {
+      String secret = "secretName: " + one.get("secretName").asText();
+      assertTrue(rendered.indexOf(secret) < rendered.lastIndexOf(secret), secret);
+    }
+  }
+
   @Test
   void badValuesAreRefusedWithTheReason() {
     assertTrue(refusal(Map.of("nodes.replicas", 2)).contains("nodes.founders is 3"));
     assertTrue(refusal(Map.of("nodes.founders", 2)).contains("founders"));
     assertTrue(refusal(Map.of("config.wal\\.fsynk", "os")).contains("wal.fsynk"));
-    assertTrue(refusal(Map.of("auth.enabled", true)).contains("neither passwords"));
+    assertTrue(refusal(Map.of("auth.enabled", true)).contains("auth.existingSecret"));
+    assertTrue(refusal(Map.of("auth.existingSecret", "users")).contains("auth.enabled"));
+    assertTrue(refusal(Map.of("config.tls\\.clients\\.auth", "yes")).contains("tls.clients"));
+    assertTrue(
+        refusal(
+                Map.of(
+                    "tls.peers.existingSecret", "a", "tls.peers.certManager.issuerRef.name", "b"))
+            .contains("choose one"));
     assertTrue(refusal(Map.of("backup.enabled", true)).contains("backup.existingClaim"));
     assertTrue(refusal(Map.of("tls.enabled", true)).contains("tls"));
     assertTrue(refusal(Map.of("nodes.persistence.size", "much")).contains("size"));

@@ -1,22 +1,28 @@
 package io.pontoon.tests.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
+import io.pontoon.ops.TestAuthority;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.SteadyLoad;
+import io.pontoon.tests.harness.TlsConnection;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +40,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One release's life, from its installation to its return on old volumes, with an application at
@@ -427,5 +434,84 @@ class ReleaseTest {
         });
     second.test();
     assertEquals(0, load.lost(second.host(), second.port()));
+    second.uninstall();
+  }
+
+  /** As the README has it; then new certificates in the same Secrets, and no pod is restarted. */
+  @Test
+  @Order(14)
+  void withPasswordsAndTls(@TempDir Path dir) throws Exception {
+    load.close();
+    load = null;
+    Release secured = release.another("pontoon-3");
+    TestAuthority authority = TestAuthority.in(dir);
+    certify(authority, secured, 30);
+    secret(
+        "users",
+        Map.of("users.acl", "user default on >sesame ~* &* +@all\n", "password", "sesame"));
+    step(
+        "`helm install --wait` with passwords and TLS",
+        () -> {
+          secured.install(
+              Map.of(
+                  "auth.enabled", "true",
+                  "auth.existingSecret", "users",
+                  "tls.clients.existingSecret", "server",
+                  "tls.peers.existingSecret", "peer"));
+          return null;
+        });
+    secured.test();
+    assertFalse(secured.takesWrites(), "without TLS");
+    X509Certificate first = shownToStrangers(authority, secured);
+    step(
+        "new certificates in the Secrets, until clients are shown them",
+        () -> {
+          certify(authority, secured, 60);
+          Await.until(
+              "the new certificate is shown",
+              Release.PATIENCE,
+              () -> !shownToStrangers(authority, secured).equals(first));
+          return null;
+        });
+    secured.test();
+    for (Pod pod : secured.pods("router")) {
+      assertEquals(0, pod.getStatus().getContainerStatuses().getFirst().getRestartCount());
+    }
+  }
+
+  private static void certify(TestAuthority authority, Release secured, int days) throws Exception {
+    authority.server(List.of("pontoon-3", secured.host()), days);
+    authority.peer("pontoon-peer", days);
+    for (String name : List.of("server", "peer")) {
+      secret(
+          name,
+          Map.of(
+              "tls.crt", Files.readString(authority.certificate(name)),
+              "tls.key", Files.readString(authority.key(name)),
+              "ca.crt", Files.readString(authority.certificate("ca"))));
+    }
+  }
+
+  private static void secret(String name, Map<String, String> files) {
+    client
+        .secrets()
+        .inNamespace(namespace)
+        .resource(
+            new SecretBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withStringData(files)
+                .build())
+        .createOr(NonDeletingOperation::update);
+  }
+
+  /** The certificate that a client is shown; without a password it gets no further. */
+  private static X509Certificate shownToStrangers(TestAuthority authority, Release secured) {
+    try (TlsConnection stranger =
+        TlsConnection.open(secured.host(), secured.port(), TlsConnection.trusting(authority))) {
+      assertTrue(stranger.call("GET key").startsWith("-NOAUTH"));
+      return stranger.shown();
+    }
   }
 }

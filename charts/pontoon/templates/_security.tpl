@@ -1,0 +1,71 @@
+{{/* The Secret with the certificate of clients or peers; empty without TLS. Takes root, use. */}}
+{{- define "pontoon.tlsSecret" -}}
+{{- $o := get .root.Values.tls .use }}
+{{- if $o.existingSecret }}{{ $o.existingSecret }}
+{{- else if $o.certManager.issuerRef }}{{ include "pontoon.fullname" .root }}-tls-{{ .use }}{{ end }}
+{{- end }}
+
+{{/* Whether clients are asked for certificates: no, optional or yes. YAML reads the last as true. */}}
+{{- define "pontoon.clientAuth" -}}
+{{- get .Values.config "tls.clients.auth" | default "no" | toString | lower | replace "true" "yes" | replace "false" "no" }}
+{{- end }}
+
+{{/*
+The variables, mounts and volumes by which a node or router has its users and certificates, as JSON. Takes root, component.
+Whole directories are mounted: a file by subPath would never change.
+*/}}
+{{- define "pontoon.security" -}}
+{{- $ := .root }}
+{{- $env := list }}
+{{- $mounts := list }}
+{{- $volumes := list }}
+{{- range $use := eq .component "router" | ternary (list "clients" "peers") (list "peers") }}
+{{- with include "pontoon.tlsSecret" (dict "root" $ "use" $use) }}
+{{- $path := printf "/etc/pontoon/tls/%s" $use }}
+{{- $files := dict "CERT" "tls.crt" "KEY" "tls.key" }}
+{{- if or (eq $use "peers") (ne (include "pontoon.clientAuth" $) "no") }}
+{{- $_ := set $files "CA" "ca.crt" }}
+{{- end }}
+{{- range $setting, $file := $files }}
+{{- $env = append $env (dict "name" (printf "PONTOON_TLS_%s_%s_FILE" (upper $use) $setting) "value" (printf "%s/%s" $path $file)) }}
+{{- end }}
+{{- $mounts = append $mounts (dict "name" (printf "tls-%s" $use) "mountPath" $path "readOnly" true) }}
+{{- $volumes = append $volumes (dict "name" (printf "tls-%s" $use) "secret" (dict "secretName" .)) }}
+{{- end }}
+{{- end }}
+{{- with $.Values.auth }}
+{{- if .enabled }}
+{{- $env = append $env (dict "name" "PONTOON_ACLFILE" "value" "/etc/pontoon/auth/users.acl") }}
+{{- $mounts = append $mounts (dict "name" "auth" "mountPath" "/etc/pontoon/auth" "readOnly" true) }}
+{{- $volumes = append $volumes (dict "name" "auth" "secret" (dict "secretName" .existingSecret "items" (list (dict "key" .aclKey "path" "users.acl")))) }}
+{{- end }}
+{{- end }}
+{{- dict "env" $env "mounts" $mounts "volumes" $volumes | toJson }}
+{{- end }}
+
+{{/* The arguments, mounts and volumes by which the chart's own clients get in, as JSON. They are given no server's key, and no other user's password. */}}
+{{- define "pontoon.access" -}}
+{{- $args := list }}
+{{- $sources := list }}
+{{- $o := .Values.tls.clients }}
+{{- with include "pontoon.tlsSecret" (dict "root" $ "use" "clients") }}
+{{- $args = list "--cacert=/etc/pontoon/access/ca.crt" }}
+{{- $sources = list (dict "secret" (dict "name" . "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) }}
+{{- with $o.serverName }}
+{{- $args = append $args (printf "--sni=%s" .) }}
+{{- end }}
+{{- with $o.toolsSecret }}
+{{- $args = concat $args (list "--cert=/etc/pontoon/access/tls.crt" "--key=/etc/pontoon/access/tls.key") }}
+{{- $sources = append $sources (dict "secret" (dict "name" . "items" (list (dict "key" "tls.crt" "path" "tls.crt") (dict "key" "tls.key" "path" "tls.key")))) }}
+{{- end }}
+{{- end }}
+{{- with .Values.auth }}
+{{- if .enabled }}
+{{- $args = concat $args (list (printf "--user=%s" .tools.user) "--password-file=/etc/pontoon/access/password") }}
+{{- $sources = append $sources (dict "secret" (dict "name" .existingSecret "items" (list (dict "key" .tools.passwordKey "path" "password")))) }}
+{{- end }}
+{{- end }}
+{{- $mounts := empty $sources | ternary list (list (dict "name" "access" "mountPath" "/etc/pontoon/access" "readOnly" true)) }}
+{{- $volumes := empty $sources | ternary list (list (dict "name" "access" "projected" (dict "sources" $sources))) }}
+{{- dict "args" $args "mounts" $mounts "volumes" $volumes | toJson }}
+{{- end }}

@@ -1,0 +1,28 @@
+{{- $service := include "pontoon.fullname" . }}
+{{- range $use, $o := .Values.tls }}
+{{- if $o.certManager.issuerRef }}
+{{- $secret := include "pontoon.tlsSecret" (dict "root" $ "use" $use) }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "pontoon.metadata" (dict "root" $ "component" "tls" "name" $secret) | nindent 2 }}
+spec:
+  secretName: {{ $secret }}
+  issuerRef: {{ toJson $o.certManager.issuerRef }}
+  {{- with $o.certManager.duration }}
+  duration: {{ . }}
+  {{- end }}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  commonName: Pontoon {{ $use }}
+  {{- if eq $use "peers" }}
+  # Whoever reaches the port is shown it, so it names neither cluster nor pods.
+  dnsNames: [{{ get $.Values.config "tls.peers.name" | default "pontoon-peer" | quote }}]
+  usages: [digital signature, server auth, client auth]
+  {{- else }}
+  {{- $inNamespace := printf "%s.%s" $service $.Release.Namespace }}
+  dnsNames: {{ concat (list $service $inNamespace (printf "%s.svc" $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain)) $o.certManager.dnsNames | toJson }}
+  usages: [digital signature, server auth]
+  {{- end }}
+{{- end }}
+{{- end }}

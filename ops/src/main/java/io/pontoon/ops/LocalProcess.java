@@ -1,8 +1,12 @@
 package io.pontoon.ops;
 
+import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.tls.TlsClient;
+import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +115,22 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     return port > 0 ? new InetSocketAddress(config.get(NodeConfig.NODE_HOST), port) : null;
   }
 
+  TlsConfig tls() throws StartupException {
+    return kind == Kind.NODE
+        ? NodeConfig.read(config(), Map.of(), Map.of()).tls()
+        : RouterConfig.read(config(), Map.of(), Map.of()).tls();
+  }
+
+  /** How to get in at {@link #clients}: as the environment says, or by its own requirepass. */
+  Access access() throws StartupException {
+    Access given = AccessOptions.fromEnvironment(TlsClient.ofOwnServer(tls()));
+    String own =
+        kind == Kind.NODE
+            ? NodeConfig.read(config(), Map.of(), Map.of()).get(AuthConfig.REQUIREPASS)
+            : RouterConfig.read(config(), Map.of(), Map.of()).get(AuthConfig.REQUIREPASS);
+    return given.password() != null || own.isEmpty() ? given : new Access(given.tls(), null, own);
+  }
+
   /** Where {@code /metrics} is read; null when it is not. */
   InetSocketAddress metrics() throws StartupException {
     String host;
@@ -170,7 +190,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
   /** Whether clients get an answer, if it is to take any. */
   boolean takesClients() throws StartupException {
     InetSocketAddress clients = clients();
-    return clients == null || Probe.ask(clients, "PING") != null;
+    return clients == null || Probe.ask(clients, access(), "PING") != null;
   }
 
   /** Whether it runs and takes connections. */

@@ -1,6 +1,8 @@
 package io.pontoon.ops;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.common.tls.TlsLayer;
+import io.pontoon.ops.transfer.Access;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.router.Router;
@@ -18,16 +20,17 @@ import java.util.function.Consumer;
  * write wherever the process may: only below one directory, which its operator names.
  *
  * @param router of this process, which is asked for the keys as any other would be
+ * @param tls of that port; null for none
  */
-record SavedBackups(Path directory, String host, Router router, AtomicBoolean busy)
+record SavedBackups(Path directory, String host, Router router, TlsLayer tls, AtomicBoolean busy)
     implements BackupFiles {
   /** Null when the operator names no directory. */
-  static SavedBackups in(Path directory, String bind, Router router) {
+  static SavedBackups in(Path directory, String bind, Router router, TlsLayer tls) {
     String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
     return directory.toString().isEmpty()
         ? null
         : new SavedBackups(
-            directory.toAbsolutePath().normalize(), host, router, new AtomicBoolean());
+            directory.toAbsolutePath().normalize(), host, router, tls, new AtomicBoolean());
   }
 
   @Override
@@ -51,11 +54,8 @@ record SavedBackups(Path directory, String host, Router router, AtomicBoolean bu
   private String saved(Path file) {
     try {
       Files.createDirectories(file.getParent());
-      Endpoint self =
-          new Endpoint(
-              new HostPort(host, router.port()),
-              AccessControl.OWN_USER,
-              router.access().ownPassword());
+      Access access = new Access(tls == null ? null : tls.self(), AccessControl.OWN_USER, router.access().ownPassword());
+      Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
       return file + ": " + new BackupFile(self, file).save();
     } catch (IllegalStateException refused) {
       return "-ERR " + refused.getMessage();

@@ -345,6 +345,7 @@ public final class NodeConfig {
                   FAULT_FILE))
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
+          .and(TlsConfig.ALL)
           .and(MembershipConfig.ALL)
           .and(PlacementConfig.ALL);
 
@@ -370,6 +371,7 @@ public final class NodeConfig {
       throws StartupException {
     NodeConfig config = new NodeConfig(ConfigReader.read(SCHEMA, file, environment, flags));
     config.check();
+    config.tls().check();
     return config;
   }
 
@@ -390,6 +392,11 @@ public final class NodeConfig {
 
   private <T> RouterConfig copy(Setting<T> setting, RouterConfig to) {
     return to.with(setting, get(setting));
+  }
+
+  /** Its settings of TLS. */
+  public TlsConfig tls() {
+    return new TlsConfig(values);
   }
 
   /** The same with one value changed; the value is not checked against its range. */

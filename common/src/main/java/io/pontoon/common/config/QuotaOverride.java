@@ -55,7 +55,7 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
 
   private static List<QuotaOverride> parseAll(String text) {
     List<QuotaOverride> all = new ArrayList<>();
-    for (String part : text.split(",")) {
+    for (String part : text.split("[,\n]")) {
       if (!part.isBlank()) {
         all.add(parse(part.strip()));
       }

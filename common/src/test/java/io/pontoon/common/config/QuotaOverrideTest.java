@@ -37,7 +37,7 @@ class QuotaOverrideTest {
   @Test
   void aNodeHandsItsLimitsToItsClientPorts() throws StartupException {
     NodeConfig node = NodeConfig.read(null, Map.of(), Map.of("limit.address.connections", "7"));
-    RouterConfig ports = LimitConfig.copy(node, RouterConfig.defaults());
+    RouterConfig ports = node.ofClientPort();
     assertEquals(new Quota(0, 0, 7, 0, 0), LimitConfig.ADDRESS.in(ports));
   }
 }

@@ -10,6 +10,7 @@ import io.pontoon.common.command.Args;
 import io.pontoon.common.net.Transport;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
+import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ClientState;
@@ -330,6 +331,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof TlsLayer.Opened opened && opened.certificateName() != null && !closing) {
+      state.certificateName = opened.certificateName();
+      loop.dispatcher().logins().admit(this);
+    }
     if (event != ChannelInputShutdownEvent.INSTANCE || closed || gracefulClose.isInputEnded()) {
       return;
     }

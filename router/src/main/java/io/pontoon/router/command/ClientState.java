@@ -55,12 +55,16 @@ public final class ClientState {
   private boolean unrestricted;
   private PrivateKeyspace keyspace;
 
-  public String certificateName;
-
   public String name = "";
   public String libName = "";
   public String libVersion = "";
   public boolean resp3;
+
+  /**
+   * The common name of the client's verified certificate, when {@code tls.clients.user} takes that
+   * for its user; else null. Set before its first command, and kept by {@code RESET}.
+   */
+  public String certificateName;
 
   /** The numbered database that was selected. */
   public int database;

@@ -218,7 +218,7 @@ final class Components {
                 shared
                     .with(RouterConfig.BIND, config.get(NodeConfig.NODE_BIND))
                     .with(RouterConfig.PORT, port == 0 ? Router.NO_PORT : port)
-.with(config.tls())
+                    .with(config.tls())
                     .with(RouterConfig.LOOPS, config.lanes())
                     .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
                     .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
@@ -240,7 +240,10 @@ final class Components {
     Router router = Router.start(OpenFiles.fit(config), tls);
     router.backupFiles(
         SavedBackups.in(
-            config.get(RouterConfig.BACKUP_DIR), config.get(RouterConfig.BIND), router, tls.clients()));
+            config.get(RouterConfig.BACKUP_DIR),
+            config.get(RouterConfig.BIND),
+            router,
+            tls.clients()));
     return new RunningRouter(
         router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account));
   }

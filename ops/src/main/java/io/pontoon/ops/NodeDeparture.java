@@ -1,6 +1,5 @@
 package io.pontoon.ops;
 
-import io.pontoon.router.auth.AccessControl;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -11,6 +10,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.server.Node;
 import io.pontoon.ops.kubernetes.Pod;
 import io.pontoon.ops.transfer.Access;
+import io.pontoon.router.auth.AccessControl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -190,7 +190,8 @@ final class NodeDeparture {
             .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
             .with(RouterConfig.CLUSTER_NODES, nodes);
     try (Components.RunningRouter router = Components.router(own, new Tls(null, tls.peers()))) {
-      Access access = new Access(null, AccessControl.OWN_USER, router.router().access().ownPassword());
+      Access access =
+          new Access(null, AccessControl.OWN_USER, router.router().access().ownPassword());
       RouterClient client =
           new RouterClient(List.of(new InetSocketAddress("127.0.0.1", router.port())), access);
       RouterClient.Told told = client.ask(words);

@@ -1,7 +1,5 @@
 package io.pontoon.ops;
 
-import java.util.Objects;
-import java.util.Base64;
 import io.pontoon.ops.transfer.Access;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -10,8 +8,10 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** Asks an address of this machine one thing, to see whether it is there and what it answers. */
 final class Probe {
@@ -62,9 +62,12 @@ final class Probe {
       connection.setConnectTimeout(CONNECT_MILLIS);
       connection.setReadTimeout(ANSWER_MILLIS);
       if (access.password() != null) {
-        String credentials = Objects.requireNonNullElse(access.user(), "") + ":" + access.password();
-        connection.setRequestProperty("Authorization",
-            "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+        String credentials =
+            Objects.requireNonNullElse(access.user(), "") + ":" + access.password();
+        connection.setRequestProperty(
+            "Authorization",
+            "Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
       }
       try (var body = connection.getInputStream()) {
         new String(body.readAllBytes(), StandardCharsets.UTF_8)

@@ -54,7 +54,11 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
   private String saved(Path file) {
     try {
       Files.createDirectories(file.getParent());
-      Access access = new Access(tls == null ? null : tls.self(), AccessControl.OWN_USER, router.access().ownPassword());
+      Access access =
+          new Access(
+              tls == null ? null : tls.self(),
+              AccessControl.OWN_USER,
+              router.access().ownPassword());
       Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
       return file + ": " + new BackupFile(self, file).save();
     } catch (IllegalStateException refused) {

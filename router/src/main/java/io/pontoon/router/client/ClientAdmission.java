@@ -1,8 +1,8 @@
 package io.pontoon.router.client;
 
-import io.pontoon.router.auth.AccessControl;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.ClientShare;
 import io.pontoon.router.limit.LoadShedder;
@@ -57,7 +57,9 @@ final class ClientAdmission {
       return LoadShedder.OVERLOADED;
     }
     // A backup that this process saves is not a client to be held back.
-    return admission.hasQuotas() && !AccessControl.isOwn(client.state().account()) ? charge(spec, args) : null;
+    return admission.hasQuotas() && !AccessControl.isOwn(client.state().account())
+        ? charge(spec, args)
+        : null;
   }
 
   /** A connection that has a place keeps it for its pipeline: that is left to back-pressure. */

@@ -259,6 +259,29 @@ class ClientsTest {
   }
 
   @Test
+  void aCertificateLogsItsUserInAlsoAfterReset() throws StartupException {
+    Tls tls =
+        Pki.open(
+            Pki.settings(
+                "tls.clients.ca-file",
+                authority,
+                "tls.clients.auth",
+                "yes",
+                "tls.clients.user",
+                "cn"));
+    try (Router own = cluster.startRouter(tls, Map.of("user", "alice on +ping"))) {
+      Await.until("the router is ready", Await.PATIENCE, own::isReady);
+      try (TlsConnection alice =
+          TlsConnection.open(own.port(), Pki.client(Pki.identity(Pki.OURS, "client"), null))) {
+        assertEquals("+PONG", alice.call("PING"));
+        assertEquals("+RESET", alice.call("RESET"));
+        assertEquals(
+            "-NOPERM User alice has no permissions to run the 'time' command", alice.call("TIME"));
+      }
+    }
+  }
+
+  @Test
   void aToolRefusesAServerOfAnotherNameOrAuthority() throws StartupException {
     for (TlsClient wary :
         List.of(Pki.client(null, "elsewhere.example"), TlsConnection.trusting(Pki.OTHER))) {

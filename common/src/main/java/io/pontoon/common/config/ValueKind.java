@@ -87,8 +87,7 @@ public record ValueKind<T>(
     }
     String allowed = "one of " + String.join(", ", words.keySet());
     words.putAll(synonyms);
-    return new ValueKind<>(
-        "", allowed, text -> known(words.get(text.toLowerCase(Locale.ROOT))), false);
+    return new ValueKind<>("", allowed, text -> known(words.get(lowerCase(text))), false);
   }
 
   /** A name that may stand in file names and metric labels. */
@@ -219,8 +218,13 @@ public record ValueKind<T>(
     return value;
   }
 
+  /** Words and units are ASCII. For some other letters the JDK takes quadratic time. */
+  private static String lowerCase(String text) {
+    return known(text.chars().allMatch(c -> c < 128) ? text : null).toLowerCase(Locale.ROOT);
+  }
+
   private static long scaled(String text, Map<String, Long> suffixes) {
-    String trimmed = text.strip().toLowerCase(Locale.ROOT);
+    String trimmed = lowerCase(text.strip());
     int digits = 0;
     while (digits < trimmed.length() && Character.isDigit(trimmed.charAt(digits))) {
       digits++;

@@ -159,6 +159,13 @@ class ConfigReaderTest {
     assertTrue(said.contains("node.yaml: not YAML"), said);
   }
 
+  @Test
+  void sizesAreWrittenInAscii() {
+    for (String size : List.of("64\u212ab", "\u0666\u0664kb", "2\u0130".repeat(10_000))) {
+      assertThrows(StartupException.class, () -> NodeConfig.WAL_MAX_RECORD_BYTES.parse(size, "x"));
+    }
+  }
+
   private NodeConfig read(String text) throws Exception {
     return NodeConfig.read(write(text), Map.of(), Map.of());
   }

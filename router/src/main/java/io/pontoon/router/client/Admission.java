@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class Admission {
   /** Commands by which a connection says who it is, or leaves: its user may not be settled. */
-  private static final Set<String> GREETINGS = Set.of("auth", "hello", "quit", "reset");
+  private static final Set<String> GREETINGS = Set.of("auth", "hello", "signup", "quit", "reset");
 
   /**
    * Commands that change what the following ones mean. A client may have sent those already: if

@@ -427,6 +427,8 @@ final class Dispatcher {
       send(client, session, group, spec, args, pendingReply);
     } else if (spec == block && knowsTransactions()) { // its keys have parted while it was held
       client.answer(pendingReply, Blocked.AGAIN, 0, Blocked.AGAIN.length);
+    } else if (Transactions.isOfWatch(spec)) { // likewise
+      client.answer(pendingReply, Transactions.PARTED, 0, Transactions.PARTED.length);
     } else if (isTransaction(spec)) {
       runAcross(client, session, spec, args, pendingReply);
     } else if (snapshotReads.takes(spec, session, clusterClient.table())) {

@@ -62,6 +62,8 @@ final class Resubmitter implements Rerouter, Submitter {
       if (refused != null) {
         command.sink().onError(refused);
       }
+    } else if (Transactions.isOfWatch(spec)) {
+      command.sink().onReply(Transactions.PARTED, 0, Transactions.PARTED.length);
     } else if (ScriptRequest.is(spec)) {
       byte[] refusal = ScriptRefusal.NOT_LOCAL.reply();
       command.sink().onReply(refusal, 0, refusal.length);

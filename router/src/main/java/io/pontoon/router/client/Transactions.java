@@ -19,6 +19,7 @@ import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +34,13 @@ final class Transactions {
   static final String ONE_LEVEL =
       "ERR a transaction has one level, that of its client; its commands have none of their own;"
           + " not queued";
+
+  /**
+   * In place of a group's reply to a WATCH whose keys have come to lie in several groups on its
+   * way. They are not watched, and each is asked for at EXEC: so that answers nil, as after any
+   * move.
+   */
+  static final byte[] PARTED = "+PARTED\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private static final String ABORTED =
       "EXECABORT Transaction discarded because of previous errors.";
@@ -63,6 +71,11 @@ final class Transactions {
   /** Whether the row is that of queued commands that are sent as one. */
   boolean isExec(CommandSpec spec) {
     return compound.isTransaction(spec);
+  }
+
+  /** Whether the row is that of WATCH or UNWATCH as groups get them. */
+  static boolean isOfWatch(CommandSpec spec) {
+    return spec.isInternal() && spec.name().endsWith("watch");
   }
 
   /** Whether a command of this row is carried out at once though a transaction is open. */
@@ -186,11 +199,8 @@ final class Transactions {
     added.forEach(
         (group, keys) -> {
           writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
-          PendingReply part = pendingReply;
-          if (added.size() > 1) {
-            part = new PendingReply();
-            part.partOf(client, pendingReply, all);
-          }
+          PendingReply part = new PendingReply();
+          part.partOf(client, pendingReply, all);
           dispatcher.runInstead(client, session, watch, args, part);
         });
   }
@@ -219,8 +229,10 @@ final class Transactions {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (from[offset] == '-' && error == null) {
-        error = java.util.Arrays.copyOfRange(from, offset, offset + length);
+      if (Arrays.equals(from, offset, offset + length, PARTED, 0, PARTED.length)) {
+        client.transaction().watchesSeveral();
+      } else if (from[offset] == '-' && error == null) {
+        error = Arrays.copyOfRange(from, offset, offset + length);
       }
       if (--missing == 0) {
         byte[] reply = error == null ? OK : error;
@@ -375,7 +387,7 @@ final class Transactions {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       if (ofGroup != null) {
-        put(all, java.util.Arrays.copyOfRange(from, offset, offset + length));
+        put(all, Arrays.copyOfRange(from, offset, offset + length));
         placed++;
         proceed();
         return;
@@ -388,7 +400,7 @@ final class Transactions {
         answer(from, offset, length);
         return;
       }
-      ofGroup = java.util.Arrays.copyOfRange(from, offset, offset + length);
+      ofGroup = Arrays.copyOfRange(from, offset, offset + length);
       at = ReplyScan.afterLine(ofGroup, 0);
       int total = (int) ReplyScan.number(ofGroup, 0) + besides.size();
       put(all, ("*" + total + "\r\n").getBytes(StandardCharsets.US_ASCII));
@@ -423,7 +435,7 @@ final class Transactions {
       while (at < ofGroup.length
           && (next == besides.size() || placed < besides.get(next).place())) {
         int end = ReplyScan.after(ofGroup, at);
-        put(all, java.util.Arrays.copyOfRange(ofGroup, at, end));
+        put(all, Arrays.copyOfRange(ofGroup, at, end));
         at = end;
         placed++;
       }

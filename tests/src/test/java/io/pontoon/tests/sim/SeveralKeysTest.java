@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -50,6 +51,13 @@ final class SeveralKeysTest {
   @Test
   void scriptsAreAtomicAndIsolated() {
     simulate(SETTINGS.with(Spread.SCRIPTS), (WORLDS + 1) / 2);
+  }
+
+  /** In this world the keys of a WATCH part on its way, which once damaged a batch. */
+  @Test
+  void aWatchWhoseKeysHavePartedIsNoTransaction() {
+    Simulation.Outcome outcome = Simulation.run(1, Settings.SHORT.with(Spread.SCRIPTS));
+    assertFalse(outcome.failed(), outcome::failure);
   }
 
   private static void simulate(Settings settings, int count) {

@@ -106,7 +106,7 @@ class ToolsTest {
       done(launcher, "restore " + backup + " --to " + at);
       done(launcher, "health --router " + at);
       done(launcher, "upgrade status --port " + port + certificates("--", pki));
-      assertTrue(done(launcher, "cluster status" + dir).contains("alive"));
+      assertTrue(done(launcher, "cluster status" + dir).contains("ALIVE"));
       String door = done(launcher, "cluster start" + dir).lines().findFirst().get();
       String ofNode = door.substring(door.indexOf("-c ")) + certificates("--", pki);
       assertEquals("hello\n", redisCli(ofNode + "get greeting"));

@@ -65,7 +65,7 @@ public final class Permissions {
   /**
    * Why the command is not allowed; null when it is. An allowed one on keys allocates nothing.
    *
-   * @param args fit the command's arity, with the keys as the client knows them
+   * @param args with the keys as the client knows them
    * @param cursor any that the calling thread owns
    */
   public Denial check(CommandSpec spec, Args args, KeyCursor cursor) {

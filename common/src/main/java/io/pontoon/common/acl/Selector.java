@@ -162,7 +162,7 @@ public final class Selector {
   private Denial checkChannels(CommandSpec spec, Args args) {
     int count =
         switch (spec.name()) {
-          case "publish", "spublish" -> 1;
+          case "publish", "spublish" -> Math.min(1, args.count());
           case "subscribe", "ssubscribe", "psubscribe" -> args.count();
           default -> 0;
         };

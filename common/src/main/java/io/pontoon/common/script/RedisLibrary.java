@@ -116,10 +116,6 @@ final class RedisLibrary {
     String malformed = command.read(args);
     require(args, malformed == null, malformed);
     require(args, command.spec != null, "Invalid command passed to redis.acl_check_cmd()");
-    require(
-        args,
-        command.spec.accepts(command.args.count()),
-        "Wrong number of args for redis.acl_check_cmd()");
     return RunContext.of(args).isPermitted();
   }
 

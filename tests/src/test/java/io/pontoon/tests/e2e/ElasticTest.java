@@ -31,6 +31,7 @@ class ElasticTest {
   private static final int ADDED = 2;
   private static final int COPIES = 3;
 
+  @Tag("long")
   @Test
   void clientsNoticeNothingWhenNodesComeAndGo() {
     run(6, 4_000, 1);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * then.
  */
 @Tag("integration")
+@Tag("long")
 class PortsTest {
   private static final int NODES = 100;
   private static final int ROUTERS = 10;

@@ -211,7 +211,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       if (closing
           || admission.mustPause(replies.size())
           || blocked.isHeld()
-          || replies.size() >= pipelineLimit.commands()
+          || pipelineLimit.isReached(replies.size())
           || loop.isFull()) {
         if (!closing) {
           input.pause();

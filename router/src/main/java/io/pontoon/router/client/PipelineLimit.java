@@ -46,6 +46,14 @@ final class PipelineLimit {
     return usualReply <= SHORT;
   }
 
+  /** Whether so many are {@link #commands} or more. Behind each command, so it spares divisions. */
+  boolean isReached(int underWay) {
+    long next = underWay + 1L;
+    return underWay >= most
+        || underWay >= COMMANDS_MIN
+            && (next * usualReply > REPLIES_UNDER_WAY || next * usualNanos > NANOS_UNDER_WAY);
+  }
+
   int commands() {
     long byLength = REPLIES_UNDER_WAY / Math.max(1, usualReply);
     long byTime = NANOS_UNDER_WAY / Math.max(1, usualNanos);

@@ -29,6 +29,9 @@ public final class CommandExcerpt {
   /** Of each argument its whole length (4 bytes), then its first bytes. */
   private byte[] buffer = EMPTY;
 
+  /** When the reply has come the buffer has left the cache: even its length would be a miss. */
+  private boolean tooLargeToKeep;
+
   /** Of all arguments; -1 when nothing is kept. */
   private int count = -1;
 
@@ -44,6 +47,7 @@ public final class CommandExcerpt {
       int end = at + Integer.BYTES + kept;
       if (end > buffer.length) {
         buffer = Arrays.copyOf(buffer, Math.max(end, 2 * at));
+        tooLargeToKeep = buffer.length > BUFFER_KEPT;
       }
       INT.set(buffer, at, args.length(i));
       System.arraycopy(args.array(), args.offset(i), buffer, at + Integer.BYTES, kept);
@@ -54,7 +58,8 @@ public final class CommandExcerpt {
   /** Forgets the command. */
   public void clear() {
     count = -1;
-    if (buffer.length > BUFFER_KEPT) {
+    if (tooLargeToKeep) {
+      tooLargeToKeep = false;
       buffer = EMPTY;
     }
   }

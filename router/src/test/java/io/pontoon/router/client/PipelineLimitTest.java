@@ -14,6 +14,7 @@ class PipelineLimitTest {
   private void answered(int commands, long nanosEach) {
     for (int i = 0; i < commands; i++) {
       int ahead = limit.commands();
+      assertTrue(limit.isReached(ahead) && !limit.isReached(ahead - 1));
       limit.replied(5);
       limit.took(ahead * nanosEach, ahead);
     }

@@ -33,6 +33,12 @@ public final class TlsConfig {
     CN
   }
 
+  /** Whose code speaks TLS. */
+  public enum Engine {
+    AUTO,
+    JDK
+  }
+
   public static final Setting<Path> CLIENTS_CERT =
       Setting.of(
               "tls.clients.cert-file",
@@ -107,6 +113,14 @@ public final class TlsConfig {
           "10s",
           "time after which a connection whose handshake is not complete is closed");
 
+  public static final Setting<Engine> ENGINE =
+      Setting.of(
+          "tls.engine",
+          choice(Engine.class, Map.of()),
+          "auto",
+          "auto: BoringSSL on Linux, if the own key is RSA, P-256 or P-384; jdk: slower, but takes"
+              + " EdDSA and P-521 from the other end");
+
   static final List<Setting<?>> ALL =
       List.of(
           CLIENTS_CERT,
@@ -120,7 +134,8 @@ public final class TlsConfig {
           PEERS_CA,
           PEERS_NAME,
           PEERS_MODE,
-          HANDSHAKE_TIMEOUT);
+          HANDSHAKE_TIMEOUT,
+          ENGINE);
 
   private final Values values;
 

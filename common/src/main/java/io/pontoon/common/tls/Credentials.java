@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -19,12 +19,7 @@ import javax.net.ssl.X509TrustManager;
  *
  * @param expiry when the first certificate of the chain ends, or the last of the authorities
  */
-record Credentials(Identity identity, SSLContext context, Instant expiry) {
-  /** Sessions that can be resumed, where the client keeps no ticket of its own. */
-  private static final int SESSIONS_MAX = 1_024;
-
-  private static final int SESSION_SECONDS = 3_600;
-
+record Credentials(Identity identity, Engines engines, Instant expiry) {
   /** The files as they are at one moment; {@code authorities} is null when none are named. */
   record Files(PemFile certificate, PemFile key, PemFile authorities) {
     static Files read(TlsConfig config, Use use) throws StartupException {
@@ -60,10 +55,11 @@ record Credentials(Identity identity, SSLContext context, Instant expiry) {
     if (use == Use.PEERS) {
       checkAsPeer(files.certificate, identity, trust, config.get(TlsConfig.PEERS_NAME));
     }
-    SSLContext context = Certificates.context(identity, trust);
-    context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
-    context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-    return new Credentials(identity, context, expiry);
+    try {
+      return new Credentials(identity, new Engines(identity, trust, config, use), expiry);
+    } catch (SSLException e) {
+      throw files.certificate.refused(TlsClient.reason(e));
+    }
   }
 
   private static Stream<Instant> ends(List<X509Certificate> certificates) {

@@ -31,6 +31,7 @@ final class CredentialsWatch {
     this.use = use;
     this.files = Credentials.Files.read(config, use);
     this.current = check(files);
+    log.info("TLS for {}, by {}", use.word(), current.engines().name());
   }
 
   Credentials current() {

@@ -38,6 +38,8 @@ final class Handshake {
   /** A peer without TLS waits to be greeted; one with TLS speaks at once. */
   private static final long PLAIN_PEER_SILENCE_MILLIS = 250;
 
+  private static final long LOOP_PATIENCE_MILLIS = 10;
+
   private static final String TLS_ONLY =
       "-ERR this port takes TLS only; connect with TLS, as redis-cli --tls does\r\n";
 
@@ -99,22 +101,26 @@ final class Handshake {
   }
 
   private void startTls() {
-    tls = new SslHandler(layer.newEngine(connects()), this::offload);
+    tls = layer.newHandler(channel, connects(), this::offload);
     tls.setHandshakeTimeoutMillis(0); // there is one, from the connection's beginning
     channel.pipeline().addAfter(wire.context.name(), null, tls);
   }
 
-  /** Signing and verifying take milliseconds; for a connection that is gone they are left out. */
+  /** Verifying takes milliseconds; for a connection that is gone they are left out. */
   private void offload(Runnable task) {
     layer.handshakes().offload(() -> runOffLoop(task));
     tasks++;
   }
 
+  /**
+   * BoringSSL signs on the event loop, behind a task. The worker waits for that, so that of a flood
+   * of handshakes only one at a time stands between the loop and those who are connected.
+   */
   private void runOffLoop(Runnable task) {
     try {
       if (channel.isActive()) {
         task.run();
-        channel.eventLoop().execute(this::taskDone);
+        channel.eventLoop().submit(this::taskDone).awaitUninterruptibly(LOOP_PATIENCE_MILLIS);
       }
     } catch (RejectedExecutionException stopped) {
       // The event loop has ended meanwhile, and the connection with it.

@@ -5,8 +5,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -23,22 +22,6 @@ public final class TlsLayer {
    *     tls.clients.user} asks for that; else null
    */
   public record Opened(String certificateName) {}
-
-  private static final String[] PEER_PROTOCOLS = {"TLSv1.3"};
-  private static final String[] CLIENT_PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-
-  /** Forward secrecy and authenticated encryption only; the cheapest first. */
-  private static final String[] CIPHER_SUITES = {
-    "TLS_AES_128_GCM_SHA256",
-    "TLS_AES_256_GCM_SHA384",
-    "TLS_CHACHA20_POLY1305_SHA256",
-    "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
-    "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
-    "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
-    "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
-    "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
-    "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"
-  };
 
   private final TlsConfig config;
   private final Use use;
@@ -90,19 +73,11 @@ public final class TlsLayer {
     }
   }
 
-  SSLEngine newEngine(boolean connects) {
-    SSLEngine engine = credentials.current().context().createSSLEngine();
-    engine.setUseClientMode(connects);
-    SSLParameters parameters =
-        new SSLParameters(CIPHER_SUITES, use == Use.PEERS ? PEER_PROTOCOLS : CLIENT_PROTOCOLS);
-    parameters.setUseCipherSuitesOrder(true);
-    switch (use == Use.PEERS ? TlsConfig.ClientAuth.YES : config.get(TlsConfig.CLIENTS_AUTH)) {
-      case YES -> parameters.setNeedClientAuth(true);
-      case OPTIONAL -> parameters.setWantClientAuth(true);
-      case NO -> {}
-    }
-    engine.setSSLParameters(parameters);
-    return engine;
+  SslHandler newHandler(Channel channel, boolean connects, Executor tasks) {
+    SslHandler handler =
+        credentials.current().engines().newHandler(connects, channel.alloc(), tasks);
+    CloseNotify.keepOutputOpen(handler.engine());
+    return handler;
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.pontoon.common.tls;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
@@ -15,6 +17,7 @@ import java.io.IOException;
  */
 final class TlsStream extends ChannelDuplexHandler {
   private final SslHandler tls;
+  private boolean inputEnded;
 
   TlsStream(SslHandler tls) {
     this.tls = tls;
@@ -25,6 +28,22 @@ final class TlsStream extends ChannelDuplexHandler {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     boolean ends = event instanceof SslCloseCompletionEvent close && close.isSuccess();
     context.fireUserEventTriggered(ends ? ChannelInputShutdownEvent.INSTANCE : event);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    context.fireChannelReadComplete();
+    if (!inputEnded && CloseNotify.hasComeUntold(tls.engine())) {
+      inputEnded = true;
+      context.pipeline().addFirst(new Discard());
+      context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    }
+  }
+
+  /** The engine takes nothing behind a close_notify, and Netty would keep it all. */
+  private static final class Discard extends SimpleChannelInboundHandler<ByteBuf> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf ignored) {}
   }
 
   /**

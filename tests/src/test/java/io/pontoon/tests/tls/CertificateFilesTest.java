@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
-import io.pontoon.common.tls.Identity;
-import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.TestAuthority;
@@ -62,14 +60,16 @@ class CertificateFilesTest {
         "genrsa -traditional 2048",
         "ecparam -genkey -name prime256v1",
         "ecparam -genkey -name secp384r1",
+        "ecparam -genkey -name secp521r1",
         "genpkey -algorithm ed25519"
       })
   void keysAsOpenSslWritesThem(String how) throws Exception {
     Path key = Files.writeString(dir.resolve("key"), openssl(how));
     Path certificate =
         Files.writeString(dir.resolve("crt"), openssl("req -x509 -subj /CN=x -key " + key));
-    Identity read = new Identity(PemFile.read("cert", certificate), PemFile.read("key", key));
-    assertEquals(read.certificate().getPublicKey().getAlgorithm(), read.key().getAlgorithm());
+    Tls tls =
+        Pki.open(Pki.settings("tls.clients.cert-file", certificate, "tls.clients.key-file", key));
+    assertEquals("nobody", WhoAmI.ask(tls, tls.clients().self()));
   }
 
   private static String openssl(String words) {

@@ -7,21 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
-import io.pontoon.common.net.NettyLoops;
-import io.pontoon.common.net.Transport;
 import io.pontoon.common.tls.Identity;
 import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
-import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.Router;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
@@ -30,7 +21,6 @@ import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TlsConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,11 +28,14 @@ import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
@@ -114,16 +107,35 @@ class ClientsTest {
   }
 
   /** The commands arrive with the handshake's last message, and the end right behind them. */
-  @Test
-  void whoHasClosedItsOutputGetsAllReplies() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "jdk"})
+  void whoHasClosedItsOutputGetsAllReplies(String engine) throws Exception {
     int commands = 8_000;
-    try (TlsConnection client = TlsConnection.open(router.port(), anonymous)) {
-      client.send("INCR half\r\n".repeat(commands));
+    try (Router own = cluster.readyRouter(Pki.open(Pki.settings("tls.engine", engine)));
+        TlsConnection client = TlsConnection.open(own.port(), anonymous)) {
+      client.send(("INCR " + engine + "\r\n").repeat(commands));
       client.socket().shutdownOutput();
       for (int i = 1; i <= commands; i++) {
         assertEquals(":" + i, client.line());
       }
       assertNull(client.line());
+    }
+  }
+
+  /** As Python's asyncio ends: it leaves the socket open until the server's close_notify comes. */
+  @Test
+  void aCloseNotifyAloneEndsTheInput() throws IOException {
+    Socket leftOpen =
+        new Socket("127.0.0.1", router.port()) {
+          @Override
+          public void shutdownOutput() {}
+        };
+    leftOpen.setSoTimeout(RespConnection.ANSWER_WITHIN_MILLIS);
+    try (SSLSocket client = anonymous.secure(leftOpen, "127.0.0.1")) {
+      client.getOutputStream().write("INCR last\r\n".getBytes(StandardCharsets.US_ASCII));
+      client.shutdownOutput();
+      assertEquals(
+          ":1\r\n", new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
     }
   }
 
@@ -192,23 +204,6 @@ class ClientsTest {
     }
   }
 
-  /** Answers each read with the name that was known by then. */
-  private static final class WhoAmI extends SimpleChannelInboundHandler<Object> {
-    private String name = "nobody";
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof TlsLayer.Opened opened && opened.certificateName() != null) {
-        name = opened.certificateName();
-      }
-    }
-
-    @Override
-    protected void channelRead0(ChannelHandlerContext context, Object bytes) {
-      context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), name + "\n"));
-    }
-  }
-
   /** As whom a client with this certificate is taken; "refused" when not at all. */
   private static String takenAs(String auth, String user, Identity shown) throws StartupException {
     Tls tls =
@@ -220,31 +215,7 @@ class ClientsTest {
                 auth,
                 "tls-auth-clients-user",
                 user));
-    NettyLoops loops = new NettyLoops(1, "who-am-i");
-    Channel server =
-        new ServerBootstrap()
-            .group(loops.group())
-            .channel(Transport.serverChannel())
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    tls.clients().accept(channel);
-                    channel.pipeline().addLast(new WhoAmI());
-                  }
-                })
-            .bind("127.0.0.1", 0)
-            .syncUninterruptibly()
-            .channel();
-    int port = ((InetSocketAddress) server.localAddress()).getPort();
-    try (TlsConnection client = TlsConnection.open(port, Pki.client(shown, null))) {
-      String answer = client.call("?");
-      return answer == null ? "refused" : answer;
-    } catch (UncheckedIOException refused) {
-      return "refused";
-    } finally {
-      loops.shutdown(0);
-    }
+    return WhoAmI.ask(tls, Pki.client(shown, null));
   }
 
   @Test

@@ -119,7 +119,7 @@ public final class TlsConfig {
           choice(Engine.class, Map.of()),
           "auto",
           "auto: BoringSSL on Linux, if the own key is RSA, P-256 or P-384; jdk: slower, but takes"
-              + " EdDSA and P-521 from the other end");
+              + " EdDSA, P-521 and RSA-PSS keys from the other end");
 
   static final List<Setting<?>> ALL =
       List.of(

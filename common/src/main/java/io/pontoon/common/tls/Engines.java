@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.pontoon.common.config.TlsConfig;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -46,6 +47,9 @@ final class Engines {
   private static final int SESSION_SECONDS = 3_600;
   private static final int LARGEST_CURVE_BITS = 384;
 
+  /** A bit of the key usage (RFC 5280, 4.2.1.3). */
+  private static final int DIGITAL_SIGNATURE = 0;
+
   private final SslProvider provider;
   private final SslContext accepting;
 
@@ -55,7 +59,7 @@ final class Engines {
   Engines(Identity own, X509TrustManager trust, TlsConfig config, Use use) throws SSLException {
     boolean boring =
         config.get(TlsConfig.ENGINE) == TlsConfig.Engine.AUTO
-            && suitsBoringSsl(own.certificate().getPublicKey())
+            && suitsBoringSsl(own.certificate())
             && OpenSsl.isAvailable();
     this.provider = boring ? SslProvider.OPENSSL : SslProvider.JDK;
     // Else the key is converted anew for each handshake.
@@ -69,8 +73,16 @@ final class Engines {
         use == Use.PEERS ? build(SslContextBuilder.forClient().keyManager(keys), trust, use) : null;
   }
 
-  /** As Netty builds it, it neither offers nor verifies signatures by EdDSA or the curve P-521. */
-  private static boolean suitsBoringSsl(PublicKey key) {
+  /**
+   * As Netty builds it, it neither offers nor verifies signatures by EdDSA or the curve P-521. And
+   * it shows no certificate whose key is not meant for signing.
+   */
+  private static boolean suitsBoringSsl(X509Certificate own) {
+    boolean[] usage = own.getKeyUsage();
+    if (usage != null && !usage[DIGITAL_SIGNATURE]) {
+      return false;
+    }
+    PublicKey key = own.getPublicKey();
     return key instanceof ECKey curve
         ? curve.getParams().getOrder().bitLength() <= LARGEST_CURVE_BITS
         : key.getAlgorithm().equals("RSA");
@@ -90,7 +102,7 @@ final class Engines {
       throws SSLException {
     return builder
         .sslProvider(provider)
-        .trustManager(trust)
+        .trustManager(provider == SslProvider.JDK ? trust : new ChainTrust(trust))
         .endpointIdentificationAlgorithm(null) // a peer is known by tls.peers.name, not by its host
         .protocols(use == Use.PEERS ? PEER_PROTOCOLS : CLIENT_PROTOCOLS)
         .ciphers(CIPHER_SUITES)

@@ -40,6 +40,15 @@ final class Handshake {
 
   private static final long LOOP_PATIENCE_MILLIS = 10;
 
+  /**
+   * BoringSSL's words, also when the other end has a certificate of a kind that it does not ask
+   * for.
+   */
+  private static final String NO_CERTIFICATE = "PEER_DID_NOT_RETURN_A_CERTIFICATE";
+
+  private static final String OTHER_KEYS =
+      " (a key of EdDSA, P-521 or RSA-PSS needs tls.engine: jdk here)";
+
   private static final String TLS_ONLY =
       "-ERR this port takes TLS only; connect with TLS, as redis-cli --tls does\r\n";
 
@@ -223,7 +232,8 @@ final class Handshake {
       brokenOff();
     } else if (!ended) {
       end(Outcome.FAILED);
-      layer.handshakes().logFailure(other, TlsClient.reason(cause));
+      String why = TlsClient.reason(cause);
+      layer.handshakes().logFailure(other, why.contains(NO_CERTIFICATE) ? why + OTHER_KEYS : why);
       channel.eventLoop().execute(wire.context::close);
     }
   }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.tls.Identity;
+import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.TestAuthority;
@@ -69,6 +71,42 @@ class CertificateFilesTest {
         Files.writeString(dir.resolve("crt"), openssl("req -x509 -subj /CN=x -key " + key));
     Tls tls =
         Pki.open(Pki.settings("tls.clients.cert-file", certificate, "tls.clients.key-file", key));
+    assertEquals("nobody", WhoAmI.ask(tls, tls.clients().self()));
+  }
+
+  @Test
+  void anAuthorityWithAnEdDsaKey() throws Exception {
+    Path signer = Files.writeString(dir.resolve("ca.key"), openssl("genpkey -algorithm ed25519"));
+    Path authority =
+        Files.writeString(dir.resolve("ca.crt"), openssl("req -x509 -subj /CN=ca -key " + signer));
+    Path key = Pki.OURS.key("client");
+    Path certificate =
+        Files.writeString(
+            dir.resolve("crt"),
+            openssl(
+                "req -x509 -subj /CN=bob -key %s -CA %s -CAkey %s"
+                    .formatted(key, authority, signer)));
+    Tls tls =
+        Pki.open(
+            Pki.settings(
+                "tls.clients.ca-file",
+                authority,
+                "tls.clients.auth",
+                "yes",
+                "tls.clients.user",
+                "cn"));
+    Identity bob = new Identity(PemFile.read("cert", certificate), PemFile.read("key", key));
+    assertEquals("bob", WhoAmI.ask(tls, Pki.client(bob, null)));
+  }
+
+  @Test
+  void aCertificateWhoseKeyIsNotMeantForSigning() throws Exception {
+    Path key = Pki.OURS.key("server");
+    Path certificate =
+        Files.writeString(
+            dir.resolve("crt"),
+            openssl("req -x509 -subj /CN=x -addext keyUsage=keyAgreement -key " + key));
+    Tls tls = Pki.open(Pki.settings("tls.clients.cert-file", certificate));
     assertEquals("nobody", WhoAmI.ask(tls, tls.clients().self()));
   }
 

@@ -31,17 +31,21 @@ class UpgradeTest {
       restart(cluster, books, Places.launcher(), "node1", "node2");
       restart(cluster, books, old, "node1", "node2");
       restart(cluster, books, Places.launcher(), "node3", "node1");
-      notYet(cluster, "node2 is of the version before");
       restart(cluster, books, Places.launcher(), "node2");
       books.verify();
-      notYet(cluster, "so is the router");
+      notYet(cluster.clientPort("node1"), "the router is of the version before");
+      restart(cluster, old, "node2");
       restart(cluster, Places.launcher(), TestCluster.router());
+      notYet(cluster.port(), "node2 is of the version before");
+      restart(cluster, Places.launcher(), "node2");
       Await.until(
           "the upgrade ends",
           Await.PATIENCE,
           () -> call(cluster, "UPGRADE", "FINISH").equals("OK"));
       assertEquals("1", call(cluster, "SADD", "set", "member"));
+      assertEquals("OK", call(cluster, "ACL", "SETUSER", "ann"));
       cluster.change("rolling-restart");
+      assertEquals("1", call(cluster, "ACL", "DELUSER", "ann"));
       assertEquals("1", call(cluster, "SCARD", "set"));
     }
   }
@@ -59,10 +63,12 @@ class UpgradeTest {
     }
   }
 
-  /** What is new is refused, and so is the end of the upgrade. */
-  private static void notYet(TestCluster cluster, String why) {
-    String refused = call(cluster, "UPGRADE", "FINISH");
-    assertTrue(refused.startsWith("ERR"), () -> why + ": " + refused);
+  /** Asks a member of this version: one of the version before sees nothing to finish. */
+  private static void notYet(int port, String why) {
+    try (RespConnection connection = RespConnection.open(port)) {
+      String refused = connection.call("UPGRADE", "FINISH").text();
+      assertTrue(refused.startsWith("ERR"), () -> why + ": " + refused);
+    }
   }
 
   private static String call(TestCluster cluster, String... words) {

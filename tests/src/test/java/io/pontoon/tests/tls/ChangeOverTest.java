@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Bookkeepers;
+import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import io.pontoon.tests.harness.TlsConnection;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,21 +22,9 @@ import org.junit.jupiter.api.Test;
 class ChangeOverTest {
   @Test
   void twoRoundsOfRestartsLoseNoWrite() throws IOException {
-    try (TestCluster cluster = TestCluster.start(3, 3);
-        Bookkeepers books = new Bookkeepers(cluster, 5)) {
-      books.start(4).awaitProgress(500, Await.PATIENCE);
-      List<String> members = new ArrayList<>(cluster.nodes());
-      members.add(TestCluster.router());
-      for (String mode : List.of("optional", "required")) {
-        for (String member : members) {
-          configure(
-              cluster.dir().resolve(member).resolve("config.yaml"),
-              Pki.settings("tls.peers.mode", mode, "tls.clients.mode", "optional"));
-          cluster.change("restart", member);
-          books.awaitProgress(200, Await.PATIENCE);
-        }
-      }
-      books.verify();
+    try (TestCluster cluster = TestCluster.start(3, 3)) {
+      changeOver(cluster, "optional");
+      changeOver(cluster, "required");
       assertTrue(cluster.logs().contains("TLS for peers"));
       try (TlsConnection client =
           TlsConnection.open(cluster.port(), TlsConnection.trusting(Pki.OURS))) {
@@ -45,10 +33,29 @@ class ChangeOverTest {
     }
   }
 
-  private static void configure(Path file, Map<String, String> tls) throws IOException {
+  /** The clients work while the nodes restart; they would not outlive their only router. */
+  private static void changeOver(TestCluster cluster, String mode) throws IOException {
+    try (RespConnection connection = cluster.connect()) {
+      assertEquals("OK", connection.call("FLUSHALL").text());
+    }
+    Bookkeepers books = new Bookkeepers(cluster, 5).start(4);
+    try (books) {
+      for (String node : cluster.nodes()) {
+        restart(cluster, node, mode);
+        books.awaitProgress(200, Await.PATIENCE);
+      }
+    }
+    restart(cluster, TestCluster.router(), mode);
+    books.verify();
+  }
+
+  private static void restart(TestCluster cluster, String member, String mode) throws IOException {
+    Path file = cluster.dir().resolve(member).resolve("config.yaml");
     List<String> lines = new ArrayList<>(Files.readAllLines(file));
     lines.removeIf(line -> line.startsWith("tls."));
-    tls.forEach((name, value) -> lines.add(name + ": '" + value + "'"));
+    Pki.settings("tls.peers.mode", mode, "tls.clients.mode", "optional")
+        .forEach((name, value) -> lines.add(name + ": '" + value + "'"));
     Files.write(file, lines);
+    cluster.change("restart", member);
   }
 }

@@ -115,10 +115,21 @@ final class ClientAdmission {
     if (admission.hasQuotas()) {
       quota.replied(length, loop.now());
     }
-    if ((command.writes >= 0 || command.level != null) && !admission.mayBlock(command.command)) {
+    if (tellsOfDelay(command)) {
       share.answered(command.writes >= 0, took, client.replies().size(), loop.now());
       shedder.answered(took, command.next == null);
     }
+  }
+
+  /** A command has an error for its reply, {@code took} nanoseconds after it. */
+  void failed(PendingReply command, long took) {
+    if (tellsOfDelay(command) && command.next == null) {
+      shedder.failed(took, loop.now());
+    }
+  }
+
+  private boolean tellsOfDelay(PendingReply command) {
+    return (command.writes >= 0 || command.level != null) && !admission.mayBlock(command.command);
   }
 
   /** All its commands have their replies. */

@@ -539,6 +539,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
         .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
     if (failed) {
       loop.counters().countFailure(from, offset, length);
+      admission.failed(pendingReply, took);
     } else {
       admission.succeeded(pendingReply, length, took);
     }

@@ -24,6 +24,13 @@ public final class LoadShedder {
   /** Intervals in a row with replies, on average too late, that make an overload. */
   static final int LATE_INTERVALS = 10;
 
+  /**
+   * Connections whose commands run into their deadline within {@link #CALM_NANOS} and so make an
+   * overload. When the work of one round takes longer than the deadline there are no replies to be
+   * late. More than a usual pool, which is to wait for a group that has no majority.
+   */
+  static final int TIMEOUTS = 256;
+
   /** Places that each flow has in any case: a usual pool of connections is never refused. */
   static final int PLACES_MIN = 16;
 
@@ -44,6 +51,8 @@ public final class LoadShedder {
   private long completions;
   private long delaySum;
   private int lateIntervals;
+  private int timeouts;
+  private long timeoutsSince;
   private long troubleAt;
   private boolean overloaded;
   private long delayNanos;
@@ -58,6 +67,23 @@ public final class LoadShedder {
     this.targetNanos = targetNanos;
     this.meters = meters;
     this.intervalBegan = now;
+    this.timeoutsSince = now;
+  }
+
+  /** The last command under way of a connection has failed, {@code took} after it came. */
+  public void failed(long took, long now) {
+    if (targetNanos == 0 || took <= targetNanos) {
+      return;
+    }
+    if (now - timeoutsSince >= CALM_NANOS) {
+      timeoutsSince = now;
+      timeouts = 0;
+    }
+    if (++timeouts >= TIMEOUTS && !overloaded) {
+      overloaded = true; // at once: these clients are about to send again
+      places = PLACES_MIN;
+      troubleAt = now;
+    }
   }
 
   /**

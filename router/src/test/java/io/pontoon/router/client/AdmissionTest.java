@@ -207,4 +207,24 @@ class AdmissionTest {
     assertEquals(":33|", many.getLast().send("INCR n\r\n").replies());
     assertEquals(2, world.metrics().count(MetricName.COMMANDS_SHED, ""));
   }
+
+  @Test
+  void whenHundredsRunIntoTheirDeadlineThatIsOverloadToo() throws StartupException {
+    clientWith("limit.queue-delay", "1s");
+    world.answering(false);
+    List<FrontClient> many = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      many.add(world.client().send("INCR n\r\n"));
+    }
+    for (int i = 0; i < 55; i++) {
+      world.passMillis(100);
+    }
+    for (FrontClient each : many) {
+      String reply = each.replies();
+      assertTrue(
+          reply.contains("within the deadline") || reply.startsWith("-INDETERMINATE"), reply);
+      each.send("INCR n\r\n");
+    }
+    assertEquals(300 - 16, world.metrics().count(MetricName.COMMANDS_SHED, ""));
+  }
 }

@@ -73,6 +73,18 @@ class LoadShedderTest {
   }
 
   @Test
+  void aUsualPoolThatWaitsInVainIsNoOverload() {
+    for (int round = 0; round < 100; round++) {
+      now += 5 * TARGET;
+      for (int i = 1; i < LoadShedder.TIMEOUTS; i++) {
+        shedder.failed(5 * TARGET, now);
+        shedder.failed(TARGET / 100, now); // a wrong type, say
+      }
+      assertFalse(shedder.isOverloaded());
+    }
+  }
+
+  @Test
   void anElectionIsNoOverload() {
     run(10, 1_000, Map.of(GREEDY, 1_000));
     run(40, 0, Map.of(GREEDY, 1_000));

@@ -14,6 +14,8 @@ package io.pontoon.common.topology;
  *    eviction
  * 4  transactions over several groups
  * 5  scripts, messages, settings of the whole cluster, users
+ * 6  cancelled waits return their elements, moves wait for their source only, TIME in scripts has
+ *    microseconds
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -23,7 +25,7 @@ public final class ClusterVersion {
   public static final int FIRST = 1;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 5;
+  public static final int CURRENT = 6;
 
   /** From here on keys of databases beside number 0 are understood. */
   public static final int DATABASES = 3;

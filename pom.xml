@@ -60,6 +60,10 @@
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <error-prone.version>2.50.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <!-- The data-flow libraries that these versions of Error Prone and NullAway name in their POMs. -->
+    <dataflow-errorprone.version>3.41.0-eisop1</dataflow-errorprone.version>
+    <dataflow-nullaway.version>4.3.1</dataflow-nullaway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
 
     <!-- Tests tagged so run by `mvn verify -Plong` only, and of the broken variants one in so many runs in a build without it. -->
@@ -181,7 +185,7 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
               <arg>-Werror</arg>
-              <!-- Error Prone lives inside javac; its errors stop the build, its opinions stay silent. -->
+              <!-- Error Prone lives inside javac; its errors stop the build. ops/lint applies its warnings to new files. -->
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -31,9 +31,42 @@
     <finalName>pontoon-tests</finalName>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lint-tools</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version><classifier>with-dependencies</classifier></artifactItem>
+                <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>${dataflow-errorprone.version}</version></artifactItem>
+                <artifactItem><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></artifactItem>
+                <artifactItem><groupId>org.checkerframework</groupId><artifactId>dataflow-nullaway</artifactId><version>${dataflow-nullaway.version}</version></artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${maven.multiModuleProjectDirectory}/target/lint</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Runs here because the test class path of this module has the libraries of all modules. -->
+            <id>lint</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/ops/lint</executable>
+              <classpathScope>test</classpathScope>
+              <arguments><classpath/></arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>class-archive</id>
             <phase>pre-integration-test</phase>

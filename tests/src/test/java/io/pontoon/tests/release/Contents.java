@@ -1,0 +1,137 @@
+package io.pontoon.tests.release;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.pontoon.tests.harness.Reply;
+import io.pontoon.tests.harness.RespConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32;
+
+/** What a client reads from a cluster that {@link FixtureWorkload} has filled, as lines of text. */
+final class Contents {
+  private static final int VALUE_CHARS_MAX = 160;
+
+  private static final List<String> OPTIONS =
+      List.of(
+          "hash-max-listpack-entries",
+          "set-max-intset-entries",
+          "list-max-listpack-size",
+          "zset-max-listpack-entries",
+          "slowlog-max-len",
+          "maxmemory-samples",
+          "tcp-keepalive",
+          "hz");
+
+  private final RespConnection client;
+  private final long epoch;
+
+  private Contents(RespConnection client) {
+    this.client = client;
+    this.epoch = call("PEXPIRETIME", FixtureWorkload.EPOCH_KEY).number();
+  }
+
+  static List<String> read(int port) {
+    try (RespConnection client = RespConnection.open(port)) {
+      return new Contents(client).lines();
+    }
+  }
+
+  private List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    for (int database = 0; database < 16; database++) {
+      call("SELECT", Integer.toString(database));
+      for (String key : sorted(call("KEYS", "*"))) {
+        lines.add("db" + database + " " + describe(key));
+      }
+    }
+    sorted(call("ACL", "LIST")).forEach(lines::add);
+    for (Reply library : call("FUNCTION", "LIST", "WITHCODE").parts()) {
+      lines.add("library " + text(library));
+    }
+    OPTIONS.forEach(option -> lines.add("option " + text(call("CONFIG", "GET", option))));
+    return lines.stream().map(Contents::printable).sorted().toList();
+  }
+
+  private String describe(String key) {
+    String type = call("TYPE", key).text();
+    String value =
+        switch (type) {
+          case "string" -> text(call("GET", key));
+          case "list" -> text(call("LRANGE", key, "0", "-1"));
+          case "set" -> sorted(call("SMEMBERS", key)).toString();
+          case "zset" -> text(call("ZRANGE", key, "0", "-1", "WITHSCORES"));
+          case "hash" -> hash(key);
+          case "stream" -> stream(key);
+          default -> throw new IllegalStateException(key + " has the unknown type " + type);
+        };
+    String encoding = call("OBJECT", "ENCODING", key).text();
+    return String.join(" ", key, type, encoding, shorten(value))
+        + expiry(call("PEXPIRETIME", key).number());
+  }
+
+  private String hash(String key) {
+    List<String> fields = call("HGETALL", key).texts();
+    List<String> query = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS"));
+    query.add(Integer.toString(fields.size() / 2));
+    IntStream.range(0, fields.size() / 2).forEach(i -> query.add(fields.get(2 * i)));
+    List<Reply> times = call(query.toArray(String[]::new)).parts();
+    return IntStream.range(0, times.size())
+        .mapToObj(
+            i -> fields.get(2 * i) + "=" + fields.get(2 * i + 1) + expiry(times.get(i).number()))
+        .sorted()
+        .toList()
+        .toString();
+  }
+
+  private String stream(String key) {
+    Reply groups = call("XINFO", "GROUPS", key);
+    String pending = groups.parts().isEmpty() ? "" : text(call("XPENDING", key, "g"));
+    return text(groups) + pending + text(call("XRANGE", key, "-", "+"));
+  }
+
+  /**
+   * Relative and rounded, because absolute times shift on a machine whose clock is behind the log.
+   * The checksums cover the exact values.
+   */
+  private String expiry(long millis) {
+    return millis < 0 ? "" : " expires=epoch+" + Math.round((millis - epoch) / 60_000.0) + "min";
+  }
+
+  private Reply call(String... words) {
+    Reply reply = client.call(words);
+    if (reply.isError()) {
+      throw new IllegalStateException(String.join(" ", words) + ": " + reply);
+    }
+    return reply;
+  }
+
+  private static List<String> sorted(Reply array) {
+    return array.texts().stream().sorted().toList();
+  }
+
+  private static String text(Reply reply) {
+    return reply.parts() == null
+        ? String.valueOf(reply.text())
+        : reply.parts().stream().map(Contents::text).toList().toString();
+  }
+
+  private static String shorten(String value) {
+    if (value.length() <= VALUE_CHARS_MAX) {
+      return value;
+    }
+    CRC32 crc = new CRC32();
+    crc.update(value.getBytes(ISO_8859_1));
+    return "%s... length=%d crc=%08x"
+        .formatted(value.substring(0, 40), value.length(), crc.getValue());
+  }
+
+  private static String printable(String line) {
+    return line.chars()
+        .mapToObj(c -> c >= ' ' && c <= '~' ? Character.toString(c) : "\\x%02x".formatted(c))
+        .collect(Collectors.joining())
+        .stripTrailing();
+  }
+}

@@ -1,0 +1,254 @@
+package io.pontoon.tests.release;
+
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Reply;
+import io.pontoon.tests.harness.RespConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The commands that fill a release's data directory. The same kinds of data and waits are written
+ * before and after the snapshots, so both the snapshot format and log replay are covered.
+ */
+final class FixtureWorkload implements AutoCloseable {
+  /** 2100-01-01. All expiry times are whole hours after it. */
+  static final long EPOCH_MILLIS = 4_102_444_800_000L;
+
+  /** Expires at {@link #EPOCH_MILLIS}, in database 0. */
+  static final String EPOCH_KEY = "epoch";
+
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final int LARGE = 150;
+
+  private final int port;
+  private final RespConnection client;
+  private final List<RespConnection> blocked = new ArrayList<>();
+
+  FixtureWorkload(int port) {
+    this.port = port;
+    this.client = RespConnection.open(port);
+  }
+
+  /** Blocked clients stay connected until {@link #close}. */
+  void run() {
+    call("SET", EPOCH_KEY, "x", "PXAT", hours(0));
+    run("CONFIG SET hash-max-listpack-entries 64 set-max-intset-entries 100");
+    run("CONFIG SET list-max-listpack-size 16 slowlog-max-len 77 hz 20");
+    run("ACL SETUSER alice on >secret ~app:* &news.* +@read +set (%W~log:* +rpush)");
+    phase("old");
+    run("BACKUP BEGIN"); // makes every data group take a snapshot
+  }
+
+  /** Writes the log tail; call it when the snapshots are on disk. */
+  void runAfterSnapshots() {
+    run("CONFIG SET zset-max-listpack-entries 32 maxmemory-samples 7 tcp-keepalive 120");
+    run("ACL SETUSER bob off nopass allkeys +@all -flushall");
+    finishWaits("old");
+    phase("new");
+    finishWaits("new");
+    run("DEL old:string:doomed");
+    run("HSET old:hash:large later 1");
+    run("SWAPDB 3 4");
+  }
+
+  private void phase(String p) {
+    strings(p);
+    collections(p);
+    streams(p);
+    databases(p);
+    scripts(p);
+    transactions(p);
+    startWaits(p);
+  }
+
+  private void strings(String p) {
+    run("SET %s:string:short hello", p);
+    run("SET %s:string:doomed x", p);
+    run("INCRBY %s:string:int 1234567890123", p);
+    run("INCRBYFLOAT %s:string:float 1.25", p);
+    call("SET", p + ":string:binary\0\377", "\0\1\r\n\200\377");
+    call("SET", p + ":string:empty", "");
+    call("SET", p + ":string:long", "0123456789".repeat(7_000));
+    call("SET", p + ":string:ttl", "v", "PXAT", hours(1));
+    run("SETBIT %s:bits 4099 1", p);
+    run("BITFIELD %s:bits SET u12 7 1234", p);
+    run("PFADD %s:hll:sparse a b c", p);
+    many("PFADD", p + ":hll:dense", 2_500, i -> "e" + i);
+  }
+
+  private void collections(String p) {
+    run("HSET %s:hash:small a 1 b two", p);
+    many("HSET", p + ":hash:large", LARGE, i -> "f" + i + " v" + i);
+    run("HSET %s:hash:ttl a 1 b 2 c 3", p);
+    run("HPEXPIREAT %s:hash:ttl %s FIELDS 2 a c", p, hours(2));
+    run("HPEXPIREAT %s:hash:large %s FIELDS 1 f7", p, hours(3));
+    run("RPUSH %s:list:small a 1 b", p);
+    many("RPUSH", p + ":list:large", LARGE, i -> i + "x".repeat(100));
+    run("LINSERT %s:list:small BEFORE b c", p);
+    run("PEXPIREAT %s:list:small %s", p, hours(4));
+    run("SADD %s:set:ints 3 -70000 5000000000", p);
+    run("SADD %s:set:small a b 1", p);
+    many("SADD", p + ":set:large", LARGE, i -> "m" + i);
+    run("SPOP %s:set:large 3", p);
+    run("ZADD %s:zset:small 1.5 a -inf b 2 c", p);
+    many("ZADD", p + ":zset:large", LARGE, i -> i % 7 + ".25 m" + i);
+    run("ZPOPMIN %s:zset:large 2", p);
+    run("GEOADD %s:geo 13.361389 38.115556 palermo 15.087269 37.502669 catania", p);
+  }
+
+  private void streams(String p) {
+    run("XADD %s:stream:small * a 1", p);
+    run("XGROUP CREATE %s:stream:empty g $ MKSTREAM", p);
+    run("MULTI");
+    for (int i = 1; i <= LARGE; i++) {
+      run("XADD %s:stream:large %s-1 n %s", p, i, i);
+    }
+    run("EXEC");
+    run("XGROUP CREATE %s:stream:large g 0", p);
+    run("XREADGROUP GROUP g first COUNT 4 STREAMS %s:stream:large >", p);
+    run("XACK %s:stream:large g 1-1", p);
+    run("XCLAIM %s:stream:large g second 0 2-1", p);
+    run("XDEL %s:stream:large 9-1", p);
+  }
+
+  private void databases(String p) {
+    for (int database : new int[] {3, 15}) {
+      run("SELECT %s", database);
+      run("SET %s:string:short in-%s PXAT %s", p, database, hours(database));
+      run("RPUSH %s:list a b", p);
+    }
+    run("MOVE %s:list 1", p);
+    run("SELECT 0");
+  }
+
+  private void scripts(String p) {
+    String now = "local t = redis.call('TIME') return redis.call('RPUSH', KEYS[1], t[1], t[2])";
+    String library = "#!lua name=%s\nredis.register_function('%s_now', function(KEYS) %s end)";
+    call("FUNCTION", "LOAD", library.replace("%s_now", p + "_now").formatted(p, now));
+    run("FCALL %s_now 1 %s:time:function", p, p);
+    String thrice =
+        "for i = 1, 3 do redis.call('RPUSH', KEYS[1], table.concat(redis.call('TIME'), '.')) end";
+    call("EVAL", thrice, "1", p + ":time:eval");
+    String sha = call("SCRIPT", "LOAD", now).text();
+    for (int i = 0; i < 5; i++) { // pipelined, so that several share a log entry
+      client.send("EVALSHA", sha, "1", p + ":time:pipelined");
+    }
+    IntStream.range(0, 5).forEach(i -> checked(client.read()));
+    run("MULTI");
+    run("EVALSHA %s 1 %s:time:multi", sha, p);
+    run("EVALSHA %s 1 %s:time:multi", sha, p);
+    run("EXEC");
+    call("EVAL", "redis.call('SET', KEYS[1], cjson.encode{math.random(999)})", "1", p + ":random");
+    String undeclared =
+        "for i = 1, 6 do redis.call('SET', ARGV[1] .. i, redis.call('TIME')[2]) end";
+    call("EVAL", undeclared, "0", p + ":time:undeclared:");
+  }
+
+  /** The hash tags {@code a} to {@code h} cover both groups. */
+  private void transactions(String p) {
+    run("WATCH {a}%s:count", p);
+    run("MULTI");
+    "abcdefgh".chars().forEach(tag -> run("INCR {%s}%s:count", (char) tag, p));
+    run("EXEC");
+    many("MSET", p + ":mset:first first", 8, i -> p + ":mset:" + i + " " + i);
+    for (char tag = 'a'; tag <= 'd'; tag++) {
+      run("RENAME %s:mset:%s {%s}%s:renamed", p, tag - 'a', tag, p);
+      run("LMOVE %s:list:large {%s}%s:moved LEFT RIGHT", p, tag, p);
+      run("SUNIONSTORE {%s}%s:union %s:set:ints %s:set:small", tag, p, p, p);
+      run("COPY %s:zset:small {%s}%s:copy", p, tag, p);
+    }
+  }
+
+  private void startWaits(String p) {
+    block("BLPOP {a}%s:served 0", p);
+    block("BLMOVE {a}%s:source {a}%s:target LEFT RIGHT 0", p, p);
+    block("BLMOVE {a}%s:target {a}%s:chained LEFT RIGHT 0", p, p);
+    block("BRPOPLPUSH {a}%s:early-source {a}%s:early-target 0", p, p);
+    block("BLMOVE {b}%s:early-source {b}%s:early-target RIGHT LEFT 0", p, p);
+    block("BZPOPMIN {b}%s:scores 0", p);
+    block("BLMPOP 0 1 {b}%s:many LEFT COUNT 2", p);
+    block("BRPOP {a}%s:any {b}%s:any {c}%s:any {d}%s:any 0", p, p, p, p);
+    block("XREADGROUP GROUP g reader BLOCK 0 STREAMS %s:stream:empty >", p);
+    for (char tag = 'a'; tag <= 'd'; tag++) {
+      block("BLMOVE {%s}%s:far-source {h}%s:far-target LEFT LEFT 0", tag, p, p);
+    }
+    block("BLPOP {a}%s:still-waiting 0", p);
+    block("BLMOVE {b}%s:still-waiting {b}%s:never LEFT LEFT 0", p, p);
+    block("BLPOP {a}%s:disconnected 0", p);
+    blocked.removeLast().close();
+    run("BLPOP {a}%s:timed-out 0.2", p);
+    run("BRPOPLPUSH {b}%s:timed-out {b}%s:never 0.2", p, p);
+  }
+
+  private void finishWaits(String p) {
+    for (String key : List.of("{a}%s:early-target", "{b}%s:early-target")) {
+      push(key, p); // release 364e894f wakes the move, which finds nothing and replies nil
+    }
+    for (String key : List.of("early-source", "timed-out")) {
+      push("{a}%s:" + key, p);
+      push("{b}%s:" + key, p);
+    }
+    for (String key : List.of("{a}%s:served", "{a}%s:source", "{c}%s:any", "{b}%s:many")) {
+      push(key, p);
+    }
+    push("{a}%s:disconnected", p);
+    "abcd".chars().forEach(tag -> push("{" + (char) tag + "}%s:far-source", p));
+    run("ZADD {b}%s:scores 1 a 2 b", p);
+    run("XADD %s:stream:empty 1-1 a 1", p);
+  }
+
+  private void push(String key, String p) {
+    run("RPUSH " + key + " one two three", p);
+    run("BLPOP {a}pause 0.1"); // lets the router finish moves between groups
+  }
+
+  private void block(String template, Object... values) {
+    RespConnection connection = RespConnection.open(port);
+    String id = connection.call("CLIENT", "ID").text();
+    connection.send(words(template, values));
+    blocked.add(connection);
+    Await.until(
+        template + " is blocked",
+        Await.PATIENCE,
+        () -> call("CLIENT", "LIST", "ID", id).text().contains("flags=b"));
+  }
+
+  private void many(String command, String key, int count, IntFunction<String> element) {
+    List<String> words = new ArrayList<>(List.of(command, key));
+    IntStream.range(0, count).mapToObj(element).forEach(words::add);
+    run(String.join(" ", words));
+  }
+
+  private void run(String template, Object... values) {
+    call(words(template, values));
+  }
+
+  /** Splits at spaces, except within the parentheses of an ACL selector. */
+  private static String[] words(String template, Object... values) {
+    String text = values.length == 0 ? template : template.formatted(values);
+    return text.split(text.contains("(") ? " (?![^(]*\\))" : " ", -1);
+  }
+
+  private Reply call(String... words) {
+    return checked(client.call(words));
+  }
+
+  private static Reply checked(Reply reply) {
+    if (reply.isError()) {
+      throw new IllegalStateException("the release rejected a command: " + reply);
+    }
+    return reply;
+  }
+
+  private static String hours(int hours) {
+    return Long.toString(EPOCH_MILLIS + hours * HOUR_MILLIS);
+  }
+
+  @Override
+  public void close() {
+    blocked.forEach(RespConnection::close);
+    client.close();
+  }
+}

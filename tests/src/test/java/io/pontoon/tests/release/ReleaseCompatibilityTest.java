@@ -1,0 +1,71 @@
+package io.pontoon.tests.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.node.server.Node;
+import io.pontoon.router.Router;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Places;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A failure here means that an upgrade would break. Fix the code; never rewrite the records. */
+final class ReleaseCompatibilityTest {
+  @TempDir private Path data;
+
+  static List<ReleaseRecord> releases() throws Exception {
+    Path root = Path.of(ReleaseCompatibilityTest.class.getResource("/releases").toURI());
+    try (Stream<Path> directories = Files.list(root)) {
+      return directories.sorted().map(ReleaseRecord::new).toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void snapshotsAndEveryLogEntryGiveTheSameState(ReleaseRecord release) throws Exception {
+    release.unpack(data);
+    assertIterableEquals(Files.readAllLines(release.checksums()), Checksums.replay(data));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aNodeStartsOnTheDirectoryAndClientsReadTheSame(ReleaseRecord release) throws Exception {
+    release.unpack(data);
+    int port = Places.freePort();
+    Map<String, String> nodeFlags =
+        Map.of("data-dir", data.toString(), "node.port", "" + port, "wal.segment-bytes", "1mb");
+    Map<String, String> routerFlags =
+        Map.of("cluster.nodes", "1@127.0.0.1:" + port, "router.port", "0", "router.deadline", "5m");
+    try (Node node = Node.start(NodeConfig.read(null, Map.of(), nodeFlags))) {
+      Await.until(
+          "the node is ready at its new address",
+          Await.PATIENCE,
+          () -> node.isReady() && node.map().node(1).port() == port);
+      try (Router router = Router.start(RouterConfig.read(null, Map.of(), routerFlags))) {
+        Await.until("the router is ready", Await.PATIENCE, router::isReady);
+        assertIterableEquals(Files.readAllLines(release.contents()), Contents.read(router.port()));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void noCommandSettingFlagOrMetricHasDisappeared(ReleaseRecord release) throws Exception {
+    Set<String> missing = new TreeSet<>(Files.readAllLines(release.surface()));
+    assertFalse(missing.isEmpty());
+    missing.removeAll(Surface.names());
+    assertEquals(Set.of(), missing);
+  }
+}

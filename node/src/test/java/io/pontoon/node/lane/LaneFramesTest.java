@@ -79,4 +79,16 @@ class LaneFramesTest {
     leader.arrives(Frame.RAFT, body);
     assertEquals(1, node.lane(ODD).inboxSize(), "messages in a row are handed over together");
   }
+
+  @Test
+  void aLaneThatClosesReleasesTheFramesInItsInbox() {
+    ByteBuf own = Unpooled.buffer().writeInt(EVEN);
+    ByteBuf arrived = Unpooled.buffer().writeInt(EVEN);
+    Lane lane = node.lane(EVEN);
+    lane.tell(new LaneMessage.FromSelf(Frame.REPLY, own));
+    lane.tell(new LaneMessage.FrameArrived(node.router(ODD), null, Frame.REPLY, arrived));
+    lane.close();
+    assertEquals(0, own.refCnt());
+    assertEquals(0, arrived.refCnt());
+  }
 }

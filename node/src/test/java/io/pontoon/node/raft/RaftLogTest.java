@@ -1,6 +1,7 @@
 package io.pontoon.node.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,6 +62,19 @@ final class RaftLogTest {
       }
       check(log, model, applied);
     }
+  }
+
+  /** Otherwise no follower takes a new leader's no-op, and nothing is ever committed again. */
+  @Test
+  void uncommittedEntriesDoNotCountAgainstAFollowersBound() {
+    RaftLog log = logOf(BOUND, List.of());
+    for (int index = 1; index <= 3; index++) {
+      log.append(new Entry(1, index, Entry.Kind.COMMANDS, new byte[(int) BOUND]));
+    }
+    assertTrue(log.followerHasRoom());
+    log.commitTo(3);
+    log.takeCommitted();
+    assertFalse(log.followerHasRoom());
   }
 
   private static void check(RaftLog log, List<Entry> model, List<Entry> applied) {

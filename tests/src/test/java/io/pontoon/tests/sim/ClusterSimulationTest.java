@@ -121,22 +121,6 @@ final class ClusterSimulationTest {
     run(seed, Settings.narrow("disk-full,snapshot", 4));
   }
 
-  /** Seeds that once found a fault, see tests/docs/track-record.md, in worlds of full length. */
-  @ParameterizedTest
-  @ValueSource(longs = {4, 18, 111, 136, 5013, 20163, 30049, 40205, 110041})
-  void foundSeedsStayMended(long seed) {
-    String failure = Simulation.run(seed);
-    if (failure != null) {
-      fail(failure);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {1_795_298_996_651_045L, 1_795_303_986_601_060L, 1_795_310_837_765_101L})
-  void foundSeedsOfShortWorldsStayMended(long seed) {
-    run(seed, SETTINGS);
-  }
-
   /** In pipelines over keys that expire, while clocks are set. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
@@ -144,21 +128,6 @@ final class ClusterSimulationTest {
     Settings calm =
         new Settings(5, 2, 12, 4, SETTINGS.safetyNanos(), EnumSet.of(FaultKind.CLOCK_JUMP));
     run(seed, calm.withExpiring());
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {302_303, 501_043})
-  void foundSeedsOfASmallClusterStayMended(long seed) {
-    String failure = Simulation.run(seed, new Settings(3, 2, 8, 3, 0, FaultKind.borne())).failure();
-    if (failure != null) {
-      fail(failure);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {9_097})
-  void foundSeedsOfThreeNodesStayMended(long seed) {
-    run(seed, LEVELS_OF_THREE);
   }
 
   /** The map learns where they are, though it may need their votes for that. */

@@ -22,23 +22,36 @@ final class VariantsPage {
       number of seeds stated, and for a reason that fits the fault. That number is at least seven
       times the mean of what it takes: a seed draws other histories whenever the code changes, and
       so not one build in a thousand misses a fault by chance. All other code, and the simulation,
-      is as it is; and with nothing wrong in it, it is not caught. A build runs every twelfth of them,
-      in turns; `-Plong` runs all.
+      is as it is; and with nothing wrong in it, it is not caught.
+
+      `mvn verify` runs one in twelve of each table, and at least one; the build's seed decides which.
+      `-Plong` runs all.
 
       Where faults are named, only these may happen, for so many simulated seconds: what is wrong
       shows sooner than among all faults. Where none are, the simulation chooses.
 
-      This page was written by the test itself:
-      `mvn verify -Plong -Dtest=VariantsTest -Dpontoon.docs.write=true`.
+      The test writes this page: `mvn verify -Dtest=VariantsTest -Dpontoon.docs.write=true`, or
+      `-Dtest=VariantsTest#ofScriptsAreCaught` for one table. A mean is taken over up to eight catches
+      (`-Dvariants.catches`).
       """;
 
   private VariantsPage() {}
 
-  static void write(Map<String, List<Hunt.Result>> results) {
-    StringBuilder text = new StringBuilder(HEAD);
-    results.forEach((title, table) -> append(text, title, table));
+  /** Replaces the tables that have results, and keeps the others. */
+  static void write(List<String> titles, Map<String, List<Hunt.Result>> results) {
     Path page = Build.root().resolve("tests/docs/variants.md");
     try {
+      String before = Files.readString(page);
+      StringBuilder text = new StringBuilder(HEAD);
+      for (String title : titles) {
+        int start = before.indexOf("\n## " + title + "\n");
+        if (results.containsKey(title)) {
+          append(text, title, results.get(title));
+        } else if (start >= 0) {
+          int end = before.indexOf("\n## ", start + 1);
+          text.append(before, start, end < 0 ? before.length() : end);
+        }
+      }
       Files.writeString(page, text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.LevelledSimulation;
+import io.pontoon.tests.sim.NodeScenarios;
 import io.pontoon.tests.sim.Simulation;
 import io.pontoon.tests.sim.TransactionScenarios;
 import java.util.ArrayList;
@@ -33,10 +34,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Each variant is caught within the number of seeds that it states, and for its reason. They take
- * turns: a build runs one in so many, which ones the seed of its tests says; all run with {@code
- * -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs with {@code -Dvariant='part of its
- * name'}; with {@code -Dpontoon.docs.write=true} what was seen is written down in {@code
- * tests/docs/variants.md}.
+ * turns: a build runs one in so many and at least one of each table, which ones the seed of its
+ * tests says; all run with {@code -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs
+ * with {@code -Dvariant='part of its name'}; with {@code -Dpontoon.docs.write=true} what was seen
+ * is written down in {@code tests/docs/variants.md}.
  */
 @Tag("integration")
 class VariantsTest {
@@ -48,7 +49,7 @@ class VariantsTest {
       WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 12);
 
   /** Enough to tell how many seeds one takes, which is what bounds are set by. */
-  private static final int CATCHES = WRITE ? 8 : 1;
+  private static final int CATCHES = Integer.getInteger("variants.catches", WRITE ? 8 : 1);
 
   private static final String CORE = "The core of one group";
   private static final String MEMBERSHIP = "A group's change of who belongs to it";
@@ -60,24 +61,26 @@ class VariantsTest {
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
+  private static final String NODES = "The life of a node, in scenarios";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
-  /** By what runs them, in the order of the tables. */
+  /** In the order of the page. */
+  private static final List<String> TABLES =
+      List.of(
+          CORE,
+          MEMBERSHIP,
+          CLUSTER,
+          SLOTS,
+          TRANSACTIONS,
+          READS,
+          OVER_GROUPS,
+          MESSAGES,
+          SCRIPTS,
+          SCENARIOS,
+          NODES);
+
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
-      new TreeMap<>(
-          Comparator.comparing(
-              List.of(
-                      CORE,
-                      MEMBERSHIP,
-                      CLUSTER,
-                      SLOTS,
-                      TRANSACTIONS,
-                      READS,
-                      OVER_GROUPS,
-                      MESSAGES,
-                      SCRIPTS,
-                      SCENARIOS)
-                  ::indexOf));
+      new TreeMap<>(Comparator.comparing(TABLES::indexOf));
 
   private static Level level;
 
@@ -122,28 +125,43 @@ class VariantsTest {
     return hunts(READS, ReadVariants.SIMULATION, ReadVariants.ALL);
   }
 
-  @Tag("long")
   @TestFactory
   Stream<DynamicTest> ofScriptsAreCaught() {
     return hunts(SCRIPTS, ScriptVariants.SIMULATION, ScriptVariants.ALL);
   }
 
-  @Tag("long")
   @TestFactory
   Stream<DynamicTest> ofTransactionsOverGroupsAreCaught() {
     return hunts(OVER_GROUPS, TransactionVariants.SIMULATION, TransactionVariants.OVER_GROUPS);
   }
 
-  @Tag("long")
   @TestFactory
   Stream<DynamicTest> ofMessagesAreCaught() {
     return hunts(MESSAGES, MessageVariants.SIMULATION, MessageVariants.ALL);
   }
 
-  @Tag("long")
   @TestFactory
   Stream<DynamicTest> inScenariosAreCaught() {
     return hunts(SCENARIOS, TransactionVariants.SCENARIOS, TransactionVariants.IN_SCENARIOS);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofNodesAreCaught() {
+    return hunts(NODES, NodeVariants.SCENARIOS, NodeVariants.ALL);
+  }
+
+  /** These are regression tests, so all of them run in every build. */
+  @TestFactory
+  Stream<DynamicTest> theClusterPassesTheNodeScenarios() {
+    return NodeVariants.ALL.stream()
+        .map(Variant::faults)
+        .map(name -> DynamicTest.dynamicTest(name, () -> passNodeScenario(name)));
+  }
+
+  private static void passNodeScenario(String name) {
+    for (int seed = 1; seed <= Integer.getInteger("sim.worlds", 1); seed++) {
+      assertNull(NodeScenarios.run(seed, name, 0), name);
+    }
   }
 
   /** {@code -Dsim.worlds} plays each in more worlds. */
@@ -156,9 +174,11 @@ class VariantsTest {
     }
   }
 
+  /** One in {@link #TURNS}, and at least one of a short list. */
   private static List<Variant> inTurn(List<Variant> variants) {
+    int turns = Math.min(TURNS, variants.size());
     return IntStream.range(0, variants.size())
-        .filter(i -> Math.floorMod(TestSeed.VALUE + i, TURNS) == 0)
+        .filter(i -> Math.floorMod(TestSeed.VALUE + i, turns) == 0)
         .mapToObj(variants::get)
         .filter(variant -> variant.name().contains(ONLY))
         .toList();
@@ -209,7 +229,7 @@ class VariantsTest {
             .map(Hunt.Result::told)
             .collect(Collectors.joining("\n")));
     if (ONLY.isEmpty() && WRITE) {
-      VariantsPage.write(RESULTS);
+      VariantsPage.write(TABLES, RESULTS);
     }
   }
 
@@ -226,7 +246,8 @@ class VariantsTest {
             TransactionVariants.IN_SCENARIOS,
             ReadVariants.ALL,
             MessageVariants.ALL,
-            ScriptVariants.ALL)
+            ScriptVariants.ALL,
+            NodeVariants.ALL)
         .flatMap(List::stream)
         .forEach(variant -> variant.applyTo(Build.read(variant)));
   }

@@ -106,23 +106,6 @@ final class RaftSimulationTest {
         "seed " + seed + " differs from itself");
   }
 
-  /** Seeds that once found a fault; see the track record in node/docs/raft.md. */
-  @ParameterizedTest
-  @ValueSource(longs = {21, 23, 137, 174, 311, 1228, 1873, 4866, 5488})
-  void foundSeedsStayMended(long seed) {
-    run(seed);
-  }
-
-  /**
-   * Worlds in which a replica that took itself for a learner was the only one that could be elected
-   * any more.
-   */
-  @ParameterizedTest
-  @ValueSource(longs = {408, 2708})
-  void aDiskLostWhileVotersChangeLeavesAGroupThatFindsALeader(long seed) {
-    requireNoFailure(Outcome.of(SimWorld.of(seed, SimOptions.Focus.LOST_DISKS)));
-  }
-
   @Test
   void disksAreLostWhileVotersChangeInNewWorlds() {
     assumeTrue(System.getProperty("sim.seed") == null, "one seed is being replayed");
@@ -131,10 +114,6 @@ final class RaftSimulationTest {
         .mapToObj(seed -> Outcome.of(SimWorld.of(seed, SimOptions.Focus.LOST_DISKS)))
         .toList()
         .forEach(RaftSimulationTest::requireNoFailure);
-  }
-
-  private static void run(long seed) {
-    run(seed, false);
   }
 
   private static void run(long seed, boolean readsOfAll) {

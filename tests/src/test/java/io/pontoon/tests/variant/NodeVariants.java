@@ -1,0 +1,63 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** Bugs that a node once had, each with the scenario of {@code NodeScenarios} that detects it. */
+final class NodeVariants {
+  static final String SCENARIOS = "io.pontoon.tests.sim.NodeScenarios";
+
+  private static final String NODE = "node/src/main/java/io/pontoon/node/";
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "a snapshot whose file could not be created is finished",
+                  NODE + "lane/SnapshotTaker.java",
+                  "void finish(Task task) {\n    if (task.failed) {",
+                  "void finish(Task task) {\n    if (task.failed && task.writer != null) {",
+                  10,
+                  "NullPointerException")
+              .under("snapshot-not-created", 0),
+          Variant.of(
+                  "unreachable learners count as catching up",
+                  NODE + "lane/MembershipChanger.java",
+                  "&& follower.answering()\n          && ConfigSteps.isWanted",
+                  "&& ConfigSteps.isWanted",
+                  10,
+                  "lacks a replica on the node that is up")
+              .under("unreachable-learners", 0),
+          Variant.of(
+                  "a leadership transfer does not wake the group in its lane",
+                  NODE + "lane/Lanes.java",
+                  "    lane.prepare(replica);\n    replica.transferLeadership(toReplica);",
+                  "    replica.transferLeadership(toReplica);",
+                  10,
+                  "lacks the end of the transfer")
+              .under("transfer-while-hibernating", 0),
+          Variant.of(
+                  "the first refusal to join is final",
+                  NODE + "server/NodeIdentity.java",
+                  "repeatedRefusal.isFinal(text, clock.monotonicNanos())",
+                  "!text.isEmpty()",
+                  10,
+                  "may not join")
+              .under("quick-rejoin", 0),
+          Variant.of(
+                  "a wiped node that was removed keeps waiting",
+                  NODE + "server/NodeCore.java",
+                  "      stopIfRemoved(map);\n",
+                  "",
+                  10,
+                  "lacks the removed node's stop")
+              .under("removed-while-wiped", 0),
+          Variant.of(
+                  "a former replica's log is recovered into its successor",
+                  NODE + "server/GroupRecovery.java",
+                  "group.hasLog() ? group : null",
+                  "group",
+                  20,
+                  " after 0")
+              .under("log-of-former-replica", 0));
+
+  private NodeVariants() {}
+}

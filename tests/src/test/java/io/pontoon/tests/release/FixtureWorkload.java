@@ -226,6 +226,7 @@ final class FixtureWorkload implements AutoCloseable {
   }
 
   /** Splits at spaces, except within the parentheses of an ACL selector. */
+  @SuppressWarnings("AnnotateFormatMethod") // a template without values is not a format
   private static String[] words(String template, Object... values) {
     String text = values.length == 0 ? template : template.formatted(values);
     return text.split(text.contains("(") ? " (?![^(]*\\))" : " ", -1);

@@ -92,12 +92,11 @@ final class NodeDeparture {
         .name("stay")
         .start(
             () -> {
-              // Not while it starts: the first question over TLS takes a second of the processor.
               for (int waited = 0; waited < RETURN_MILLIS && !node.isReady(); waited += 1_000) {
                 pause(1_000);
               }
               pause(SETTLED_MILLIS);
-              pod.wanted(); // what it may ask now and not later has been taken away with the set
+              pod.wanted(); // logs a missing permission long before the answer is needed
               if (isLeaving()) {
                 log.info("node {} was leaving, and is wanted again", id());
                 ask("NODE", "RECOMMISSION", Integer.toString(id()));

@@ -16,7 +16,11 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -39,13 +43,15 @@ public final class Pod {
 
   private static final Pattern NAME = Pattern.compile("(.+)-([0-9]{1,5})");
   private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
   /**
    * A node that is not told takes its being scaled away for an ordinary stop, and stays a member.
    */
-  private static final int TRIES = 4;
+  private static final int TRIES = 6;
 
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int OK = 200;
 
@@ -53,9 +59,7 @@ public final class Pod {
   private final int ordinal;
   private final Path account;
   private final URI api;
-
-  /** Whether the API has answered once: what it refuses afterwards has been taken away. */
-  private volatile boolean answered;
+  private final Consumer<Duration> pause;
 
   /**
    * @param host the pod's host name, which is its own name
@@ -81,10 +85,12 @@ public final class Pod {
         name.group(1),
         Integer.parseInt(name.group(2)),
         account,
-        URI.create("https://" + (api.contains(":") ? "[" + api + "]" : api) + ":" + port));
+        URI.create("https://" + (api.contains(":") ? "[" + api + "]" : api) + ":" + port),
+        time -> LockSupport.parkNanos(time.toNanos()));
   }
 
-  private Pod(String set, int ordinal, Path account, URI api) {
+  Pod(String set, int ordinal, Path account, URI api, Consumer<Duration> pause) {
+    this.pause = pause;
     this.set = set;
     this.ordinal = ordinal;
     this.account = account;
@@ -108,11 +114,11 @@ public final class Pod {
       try {
         return ask();
       } catch (IOException | GeneralSecurityException | YamlEngineException failed) {
-        log.warn("the Kubernetes API does not answer: {}", failed.toString());
+        log.warn("cannot read the StatefulSet from the Kubernetes API: {}", failed.toString());
         if (tries == TRIES) {
           return OptionalInt.empty();
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
+        pause.accept(FIRST_PAUSE.multipliedBy(1L << (tries - 1)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return OptionalInt.empty();
@@ -120,27 +126,56 @@ public final class Pod {
     }
   }
 
+  /**
+   * Zero lets a node stop without waiting for a majority, so only the API's explicit statement
+   * gives zero. An error never does.
+   *
+   * @throws IOException when another try may succeed
+   */
   private OptionalInt ask() throws IOException, GeneralSecurityException, InterruptedException {
-    try (HttpClient client =
-        HttpClient.newBuilder().sslContext(trusting()).connectTimeout(PATIENCE).build()) {
-      HttpResponse<String> response = client.send(request(), HttpResponse.BodyHandlers.ofString());
-      if (response.statusCode() == OK) {
-        answered = true;
-        return OptionalInt.of(replicas(response.body()));
-      }
-      if (response.statusCode() == NOT_FOUND || answered) {
-        return OptionalInt.of(0); // the right to ask goes with the set
-      }
-      log.warn("the Kubernetes API answers {} to {}", response.statusCode(), request().uri());
+    HttpResponse<String> response = send();
+    int status = response.statusCode();
+    if (status == OK) {
+      return OptionalInt.of(replicas(response.body()));
+    }
+    if (status == NOT_FOUND && saysSetIsGone(response.body())) {
+      return OptionalInt.of(0);
+    }
+    if (status == UNAUTHORIZED || status == FORBIDDEN) {
+      // Usual during an uninstall, which deletes the role, but also while an API server restarts.
+      log.warn("the Kubernetes API answers {} to {}", status, response.uri());
       return OptionalInt.empty();
     }
+    throw new IOException("status " + status);
+  }
+
+  /** The time limit covers the body too, which that of a request does not. */
+  private HttpResponse<String> send()
+      throws IOException, GeneralSecurityException, InterruptedException {
+    HttpClient client = HttpClient.newBuilder().sslContext(trusting()).build();
+    try {
+      return client
+          .sendAsync(request(), HttpResponse.BodyHandlers.ofString())
+          .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException failed) {
+      throw new IOException(failed);
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  /** A proxy, or an API server that is still starting, answers 404 without naming the object. */
+  private boolean saysSetIsGone(String body) {
+    return new Load(LoadSettings.builder().build()).loadFromString(body) instanceof Map<?, ?> status
+        && "NotFound".equals(status.get("reason"))
+        && status.get("details") instanceof Map<?, ?> details
+        && set.equals(details.get("name"));
   }
 
   private HttpRequest request() throws IOException {
     String namespace = Files.readString(account.resolve("namespace")).strip();
     String path = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + set;
     return HttpRequest.newBuilder(api.resolve(path))
-        .timeout(PATIENCE)
         .header("Authorization", "Bearer " + Files.readString(account.resolve("token")).strip())
         .header("Accept", "application/json")
         .build();
@@ -170,8 +205,15 @@ public final class Pod {
     if (all instanceof Map<?, ?> object
         && object.get("metadata") instanceof Map<?, ?> metadata
         && object.get("spec") instanceof Map<?, ?> spec) {
-      boolean going = metadata.get("deletionTimestamp") != null;
-      return going ? 0 : spec.get("replicas") instanceof Integer count ? count : 1;
+      if (metadata.get("deletionTimestamp") != null) {
+        return 0;
+      }
+      if (!spec.containsKey("replicas")) {
+        return 1;
+      }
+      if (spec.get("replicas") instanceof Integer count && count >= 0) {
+        return count;
+      }
     }
     throw new YamlEngineException("no StatefulSet");
   }

@@ -71,6 +71,10 @@ annotations:
 {{- define "pontoon.settings" -}}
 {{- /* Nodes serve no clients here, and have no certificate for them. */}}
 {{- $config := eq .component "node" | ternary (omit .root.Values.config "tls.clients.auth" "tls.clients.user") .root.Values.config }}
+{{- /* An empty requirepass means no password here, and an empty variable would stop the start. */}}
+{{- if eq (get $config "requirepass" | toString) "" }}
+{{- $config = omit $config "requirepass" }}
+{{- end }}
 {{- range $name, $value := $config }}
 - name: PONTOON_{{ $name | upper | replace "." "_" | replace "-" "_" }}
   value: {{ kindIs "slice" $value | ternary (join (eq $name "user" | ternary "\n" ",") $value) (kindIs "float64" $value | ternary (printf "%v" (int64 ($value | toString | float64))) ($value | toString)) | quote }}

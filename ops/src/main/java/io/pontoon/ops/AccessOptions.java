@@ -22,7 +22,6 @@ final class AccessOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      defaultValue = "${env:" + USER + "}",
       scope = ScopeType.INHERIT,
       description = "Who logs in at the cluster (default: " + USER + ", or the default user).")
   private String user;
@@ -70,11 +69,12 @@ final class AccessOptions {
 
   Access access() throws StartupException {
     String password = passwordFile == null ? variable(PASSWORD) : firstLine(passwordFile);
-    if (user != null && password == null) {
+    String name = user == null ? variable(USER) : user;
+    if (name != null && password == null) {
       throw StartupException.configuration(
           "--user: give the password in " + PASSWORD + " or by --password-file");
     }
-    return new Access(tls("--", tls, authorities, certificate, key, serverName), user, password);
+    return new Access(tls("--", tls, authorities, certificate, key, serverName), name, password);
   }
 
   /** For the tools that run a cluster on this machine, and know its certificates themselves. */
@@ -109,7 +109,7 @@ final class AccessOptions {
   }
 
   private static String variable(String name) {
-    String value = System.getenv(name);
+    String value = ProcessText.environment().get(name);
     return value == null || value.isEmpty() ? null : value;
   }
 

@@ -95,7 +95,8 @@ final class DevCommand implements Callable<Integer> {
         CertsCommand.turnOn(data, settings);
       }
       TlsConfig tlsConfig =
-          RouterConfig.read(null, System.getenv(), new Settings(settings).of(RouterConfig.SCHEMA))
+          RouterConfig.read(
+                  null, ProcessText.environment(), new Settings(settings).of(RouterConfig.SCHEMA))
               .tls();
       tls = Tls.open(tlsConfig).watch();
       int routerPort = start(shutdown, out);
@@ -130,7 +131,8 @@ final class DevCommand implements Callable<Integer> {
       flags.put(NodeConfig.NODE_PORT.name(), Integer.toString(node.port()));
       flags.put(NodeConfig.DATA_DIR.name(), data.resolve("node" + node.id()).toString());
       flags.putIfAbsent(NodeConfig.CLIENT_PORT.name(), doors.removeFirst().toString());
-      NodeConfig config = NodeConfig.read(data.resolve(Layout.FILE), System.getenv(), flags);
+      NodeConfig config =
+          NodeConfig.read(data.resolve(Layout.FILE), ProcessText.environment(), flags);
       NodeConfig fitting = MemoryFit.fit(config, layout.nodes().size());
       parts.add(shutdown.closing(Components.node(fitting, tls, shutdown::fail)));
     }
@@ -140,10 +142,10 @@ final class DevCommand implements Callable<Integer> {
         RouterConfig.CLUSTER_NODES.name(),
         layout.nodes().stream().map(NodeAddress::toString).collect(Collectors.joining(",")));
     // One /metrics for all: on a free port, unless another was asked for.
-    if (!System.getenv().containsKey(RouterConfig.METRICS_PORT.environment())) {
+    if (!ProcessText.environment().containsKey(RouterConfig.METRICS_PORT.environment())) {
       flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
     }
-    RouterConfig config = RouterConfig.read(null, System.getenv(), flags);
+    RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
     Components.Part router = shutdown.closing(Components.router(config, tls));
     parts.add(router);
     if (config.get(RouterConfig.METRICS_PORT) != Components.OFF) {

@@ -125,7 +125,7 @@ final class ImportCommand implements Callable<Integer> {
     TlsClient tls =
         AccessOptions.tls("--from-", fromTls, fromAuthorities, fromCertificate, fromKey, fromName);
     return BackupCommand.endpoint(
-        "--from", from, new Access(tls, fromUser, System.getenv(FROM_PASSWORD)));
+        "--from", from, new Access(tls, fromUser, ProcessText.environment().get(FROM_PASSWORD)));
   }
 
   private void readFile(Destination target, TransferReport report) throws StartupException {

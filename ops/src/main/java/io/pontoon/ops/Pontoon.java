@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 public final class Pontoon {
   private Pontoon() {}
 
-  public static void main(String[] args) {
+  public static void main(String[] decoded) {
+    String[] args = ProcessText.arguments(decoded);
     for (Serving serving : Serving.values()) {
       if (args.length > 0 && args[0].equals(serving.title())) {
         PlainFlags flags = PlainFlags.of(serving, Arrays.asList(args).subList(1, args.length));

@@ -75,7 +75,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     try (Survivors survivors =
-        new Survivors(NodeConfig.read(settings, System.getenv(), Map.of()))) {
+        new Survivors(NodeConfig.read(settings, ProcessText.environment(), Map.of()))) {
       for (Path directory : directories) {
         survivors.add(directory);
       }

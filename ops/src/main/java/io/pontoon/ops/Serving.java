@@ -105,7 +105,7 @@ enum Serving {
     Shutdown shutdown = Shutdown.install(out);
     Started started;
     try {
-      started = start(file, System.getenv(), flags, shutdown);
+      started = start(file, ProcessText.environment(), flags, shutdown);
       out.println(title + " listens on port " + started.part.port());
       if (started.part.clientPort() != 0) {
         out.println("clients that know the slots: port " + started.part.clientPort());

@@ -58,9 +58,21 @@ final class ConfigReader {
     }
     reader.readEnvironment(environment);
     for (Map.Entry<String, String> flag : flags.entrySet()) {
-      reader.values = reader.values.with(flag.getKey(), flag.getValue(), "--" + flag.getKey());
+      reader.set(flag.getKey(), flag.getValue(), "--" + flag.getKey());
     }
     return reader.values;
+  }
+
+  /** From a variable or flag, where an empty password usually comes from an unset variable. */
+  private void set(String name, String text, String origin) throws StartupException {
+    if (text.indexOf('\ufffd') >= 0) {
+      throw StartupException.configuration(origin + ": not UTF-8 text");
+    }
+    if (text.isBlank() && AuthConfig.REQUIREPASS.equals(schema.find(name))) {
+      throw StartupException.configuration(
+          origin + ": the password is empty; give one, or leave this out to run without");
+    }
+    values = values.with(name, text, origin);
   }
 
   private void readEnvironment(Map<String, String> environment) throws StartupException {
@@ -71,7 +83,7 @@ final class ConfigReader {
         String variable = Setting.environmentName(name);
         String text = environment.get(variable);
         if (text != null) {
-          values = values.with(setting.name(), text, variable);
+          set(setting.name(), text, variable);
         }
       }
     }
@@ -79,12 +91,15 @@ final class ConfigReader {
 
   private void readFile(Path file) throws StartupException {
     Optional<Node> root;
+    YamlScalars scalars;
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw StartupException.configuration(
             file + ": larger than " + FILE_BYTES_MAX + " bytes, this is no configuration");
       }
-      root = compose(file, Files.readString(file));
+      String text = Files.readString(file);
+      scalars = new YamlScalars(file, text);
+      root = compose(file, text, scalars);
     } catch (NoSuchFileException e) {
       throw StartupException.configuration(file + ": no such file", e);
     } catch (CharacterCodingException e) {
@@ -105,14 +120,16 @@ final class ConfigReader {
       throw StartupException.configuration(
           place(file, root.get()) + ": expected lines of the form 'setting: value'");
     }
-    readMapping(file, "", mapping, new TreeMap<>());
+    readMapping(file, scalars, "", mapping, new TreeMap<>());
   }
 
   /** The depth is checked first: the library builds the tree by recursion, without a bound. */
-  private static Optional<Node> compose(Path file, String text) throws StartupException {
+  private static Optional<Node> compose(Path file, String text, YamlScalars scalars)
+      throws StartupException {
     LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
     int depth = 0;
     for (Event event : new Parse(settings).parseString(text)) {
+      scalars.check(event);
       if (event instanceof CollectionEndEvent) {
         depth--;
       } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
@@ -123,7 +140,8 @@ final class ConfigReader {
     return new Compose(settings).composeString(text);
   }
 
-  private void readMapping(Path file, String prefix, MappingNode mapping, Map<String, String> seen)
+  private void readMapping(
+      Path file, YamlScalars scalars, String prefix, MappingNode mapping, Map<String, String> seen)
       throws StartupException {
     for (NodeTuple tuple : mapping.getValue()) {
       String place = place(file, tuple.getKeyNode());
@@ -140,7 +158,7 @@ final class ConfigReader {
                       ? schema.unknown(name)
                       : name + " is no section, it must be " + schema.find(name).kind().allowed()));
         }
-        readMapping(file, name + ".", section, seen);
+        readMapping(file, scalars, name + ".", section, seen);
         continue;
       }
       Setting<?> setting = schema.find(name);
@@ -155,14 +173,15 @@ final class ConfigReader {
       values =
           values.with(
               setting.name(),
-              text(file, setting, tuple.getValueNode()),
+              text(file, scalars, setting, tuple.getValueNode()),
               place(file, tuple.getValueNode()));
     }
   }
 
-  private static String text(Path file, Setting<?> setting, Node node) throws StartupException {
+  private static String text(Path file, YamlScalars scalars, Setting<?> setting, Node node)
+      throws StartupException {
     if (node instanceof ScalarNode scalar) {
-      return scalar.getValue();
+      return scalars.text(setting, scalar);
     }
     List<String> elements = new ArrayList<>();
     if (setting.kind().isList() && node instanceof SequenceNode sequence) {
@@ -176,8 +195,9 @@ final class ConfigReader {
                   + setting.kind().allowed());
         }
         // One at a time first, so that the error names the element's own line.
-        setting.parse(scalar.getValue(), place(file, element));
-        elements.add(scalar.getValue());
+        String text = scalars.text(setting, scalar);
+        setting.parse(text, place(file, element));
+        elements.add(text);
       }
       return String.join("\n", elements);
     }

@@ -47,7 +47,7 @@ public final class NodeConfig {
   public static final Setting<String> CLUSTER_NAME =
       Setting.of(
           "cluster.name",
-          word(64),
+          ValueKind.name(64),
           "pontoon",
           "nodes and data directories of another name are refused");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =

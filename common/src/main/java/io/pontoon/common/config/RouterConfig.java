@@ -40,7 +40,8 @@ public final class RouterConfig {
           "threads that serve clients; 0: a quarter of the processors, at least one");
 
   public static final Setting<String> CLUSTER_NAME =
-      Setting.of("cluster.name", word(64), "pontoon", "nodes of another name are refused");
+      Setting.of(
+          "cluster.name", ValueKind.name(64), "pontoon", "nodes of another name are refused");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
               "cluster.nodes",

@@ -100,6 +100,13 @@ public record ValueKind<T>(
         false);
   }
 
+  /** As {@link #word}, and not empty. */
+  static ValueKind<String> name(int maxLength) {
+    ValueKind<String> word = word(maxLength);
+    return new ValueKind<>(
+        "", word.allowed, text -> word.reader.apply(known(text.isEmpty() ? null : text)), false);
+  }
+
   static ValueKind<String> host() {
     String allowed = "a host name or an address";
     return new ValueKind<>(

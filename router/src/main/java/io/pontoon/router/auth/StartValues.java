@@ -51,7 +51,12 @@ public record StartValues(SortedMap<String, List<String>> rules) {
     }
     List<String> users = config.get(AuthConfig.USER);
     for (int i = 0; i < users.size(); i++) {
-      add(rules, words(bytewise(users.get(i))), "user, line " + (i + 1));
+      List<String> words = words(bytewise(users.get(i)));
+      String place = "user, line " + (i + 1);
+      if (words.lastIndexOf(">") > 0) {
+        throw new AclException(place + ": the password after '>' is empty; give one, or nopass");
+      }
+      add(rules, words, place);
     }
     String password = bytewise(config.get(AuthConfig.REQUIREPASS));
     if (!password.isEmpty()) {

@@ -2,11 +2,15 @@ package io.pontoon.router.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.acl.AclException;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Switch;
+import io.pontoon.router.auth.StartValues;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LoginsTest {
@@ -73,5 +77,12 @@ class LoginsTest {
     String told = unknown.replies();
     assertFalse(told.isEmpty());
     assertEquals(told, known.replies());
+  }
+
+  @Test
+  void aStartValueWithAnEmptyPasswordIsRejected() {
+    RouterConfig config = RouterConfig.defaults().with(AuthConfig.USER, List.of("ann on > +@all"));
+    String message = assertThrows(AclException.class, () -> StartValues.read(config)).getMessage();
+    assertTrue(message.contains("is empty"), message);
   }
 }

@@ -495,4 +495,11 @@ class ChartTest {
         .forEachRemaining(known::add);
     assertEquals(settings, known);
   }
+
+  /** An empty variable would stop the start. */
+  @Test
+  void anEmptyPasswordSetsNoVariable() {
+    assertFalse(render("db", TODAY, Map.of("config.requirepass", "")).contains("REQUIREPASS"));
+    assertTrue(render("db", TODAY, Map.of("config.requirepass", 0)).contains("REQUIREPASS"));
+  }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
@@ -9,15 +11,19 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster that the version before has founded is upgraded process by process, under load and
+ * A cluster that an earlier version has founded is upgraded process by process, under load and
  * faults, while somebody says {@code UPGRADE FINISH} all the time: it is refused until nobody is
  * left who would not understand the others.
  */
+@ParameterizedClass
+@ValueSource(ints = {MixedVersionsTest.SCRIPTS_SINCE - 1, ClusterVersion.CURRENT - 1})
 final class MixedVersionsTest {
   private static final long SECOND = 1_000_000_000;
-  private static final int BEFORE = ClusterVersion.CURRENT - 1;
+  static final int SCRIPTS_SINCE = 5;
   private static final long ENDS = 7 * SECOND;
 
   private static final EnumSet<FaultKind> FAULTS =
@@ -30,22 +36,27 @@ final class MixedVersionsTest {
           FaultKind.SLOTS,
           FaultKind.LOSS);
 
-  private final SimWorld world = world();
-  private final SimClient operator =
-      new SimClient(world, world.plan().clients(), world.workload(), 0, SECOND);
+  private final int before;
+  private final SimWorld world;
+  private final SimClient operator;
   private final List<String> refusals = new ArrayList<>();
   private boolean finished;
+  private boolean executedBefore;
   private boolean tried;
 
-  private static SimWorld world() {
+  MixedVersionsTest(int before) {
+    this.before = before;
     Plan plan = Plan.draw(1, new Settings(3, 2, 4, 3, ENDS, FAULTS));
-    return new SimWorld(
-        plan.with(plan.nodeConfig().with(NodeConfig.CLUSTER_VERSION, BEFORE)), new Trace(false));
+    world =
+        new SimWorld(
+            plan.with(plan.nodeConfig().with(NodeConfig.CLUSTER_VERSION, before)),
+            new Trace(false));
+    operator = new SimClient(world, world.plan().clients(), world.workload(), 0, SECOND);
   }
 
   @Test
   void newCommandsWorkOnceAllProcessesKnowThem() {
-    world.processes().forEach(process -> process.knows(BEFORE));
+    world.processes().forEach(process -> process.knows(before));
     long at = SECOND;
     for (SimNode node : world.nodes()) {
       world.at(at += SECOND * 4 / 5, () -> upgrade(node));
@@ -64,7 +75,8 @@ final class MixedVersionsTest {
     assertTrue(
         refusals.stream().anyMatch(text -> text.contains("of an older version")),
         refusals::toString);
-    assertTrue(tried, "no new command was carried out");
+    assertTrue(tried, "no script was executed after the upgrade");
+    assertEquals(before >= SCRIPTS_SINCE, executedBefore, "scripts ran during the upgrade");
   }
 
   private static void upgrade(SimProcess process) {
@@ -107,11 +119,13 @@ final class MixedVersionsTest {
 
   private void tried(Reply reply) {
     boolean refused = reply.isError() && reply.text().contains("UPGRADE FINISH");
-    assertTrue(refused || finished, () -> "carried out: " + reply);
-    tried |= !refused;
+    assertTrue(refused || finished || before >= SCRIPTS_SINCE, () -> "executed: " + reply);
+    assertFalse(refused && before >= SCRIPTS_SINCE, () -> "rejected: " + reply);
+    executedBefore |= !finished && !reply.isError();
+    tried |= finished && !reply.isError();
   }
 
-  /** Something that came with the newest version: a script. */
+  /** Rejected below {@link #SCRIPTS_SINCE}; from there on it must work throughout an upgrade. */
   private static String[] newCommand() {
     return new String[] {"EVAL", "return redis.call('incr', KEYS[1])", "1", "new"};
   }

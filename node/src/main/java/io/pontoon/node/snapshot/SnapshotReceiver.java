@@ -60,6 +60,9 @@ public final class SnapshotReceiver implements Closeable {
       byte[] bytes = new byte[length];
       int n = file.read(ByteBuffer.wrap(bytes), check.position());
       try {
+        // After a failed sync these bytes may exist only in the page cache, marked clean.
+        file.write(ByteBuffer.wrap(bytes, 0, n), check.position());
+        file.sync();
         check.take(bytes, 0, n);
         if (n == length && check.position() < foundBytes) {
           return false;

@@ -47,6 +47,7 @@ public final class SnapshotStore {
         disk.delete(name);
       }
     }
+    disk.syncDirectory(); // the earlier run may have died between a rename and its sync
     return new SnapshotStore(disk, clusterId);
   }
 

@@ -32,6 +32,9 @@ final class Recovery {
   private long longest;
   private long end = -1;
 
+  /** The offset up to which the segment read last is known to have been synced. */
+  private long proven;
+
   Recovery(Disk disk, WalConfig config, GroupTable groups) {
     this.disk = disk;
     this.config = config;
@@ -133,8 +136,12 @@ final class Recovery {
         String refused;
         if (inCheckpoint) {
           inCheckpoint = reader.type != Record.CHECKPOINT_END;
+          proven = at + size;
           refused = first ? found.applyCheckpoint(reader) : found.compareCheckpoint(reader);
         } else {
+          if (reader.type == Record.SYNCED) {
+            proven = Math.clamp(reader.a, proven, at);
+          }
           refused = found.apply(reader, segment, parts.size(), at, size);
         }
         if (refused != null) {
@@ -169,18 +176,45 @@ final class Recovery {
   }
 
   /**
-   * Frees the blocks behind {@link #end}: the only thing that is written here. Whole records of the
-   * lost group commit are out of reach anyway, for the next segment's header will say where this
-   * one ends.
+   * Makes the last segment durable as it was read, before the next segment's header vouches for it,
+   * and frees the blocks behind {@link #end}. Whole records of the lost group commit are out of
+   * reach anyway, for that header will say where this segment ends.
    */
-  void cutTornTail() throws IOException {
-    if (!segments.isEmpty() && end < segments.getLast().size) {
-      try (DiskFile file = disk.open(segments.getLast().name)) {
-        file.truncate(end);
-        file.sync();
-      }
-      segments.getLast().size = end;
+  void sealTail() throws IOException {
+    if (segments.isEmpty()) {
+      return;
     }
+    Segment last = segments.getLast();
+    try (DiskFile file = disk.open(last.name)) {
+      rewriteUnproven(file);
+      if (end < last.size) {
+        file.truncate(end);
+      }
+      file.sync();
+      last.size = end;
+      RecordReader reader = new RecordReader(file, config.maxRecordBytes(), window);
+      reader.salt(parts.getLast().salt());
+      for (long at = proven; at < end; ) {
+        int size = reader.read(at, end);
+        if (size == 0) { // the kernel evicted a page between the two reads
+          throw new IOException(
+              "log file " + path(last.name) + " changed while it was read; start the node again");
+        }
+        at += size;
+      }
+    }
+  }
+
+  /**
+   * After a failed sync Linux keeps the pages in its cache but marks them clean. They read back
+   * intact, and no later sync writes them unless they are written again.
+   */
+  private void rewriteUnproven(DiskFile file) throws IOException {
+    for (long at = proven; at < end; at += window.capacity()) {
+      file.read(window.clear().limit((int) Math.min(window.capacity(), end - at)), at);
+      file.write(window.flip(), at);
+    }
+    window.clear();
   }
 
   private List<WalGroup> collect() throws IOException {

@@ -106,7 +106,7 @@ public final class Wal implements Closeable {
     GroupTable groups = new GroupTable();
     Recovery recovery = new Recovery(disk, config, groups);
     List<WalGroup> recovered = recovery.run();
-    recovery.cutTornTail();
+    recovery.sealTail();
     SpareSegments spareSegments = new SpareSegments(disk, config.segmentBytes());
     spareSegments.recover();
     Segments segments =

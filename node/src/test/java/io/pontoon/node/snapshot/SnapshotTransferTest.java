@@ -235,4 +235,21 @@ class SnapshotTransferTest {
     store.deleteBefore(5, ID.index() + 1);
     assertEquals(List.of(), there.list());
   }
+
+  @Test
+  void whatIsResumedAfterAFailedSyncSurvivesAPowerCut() throws IOException {
+    try (SnapshotReceiver first = receive()) {
+      there.failSyncsAfter(0);
+      assertThrows(IOException.class, () -> first.chunk(0, whole));
+    }
+    there.heal();
+    try (SnapshotReceiver second = receive()) {
+      int from = (int) second.position();
+      assertTrue(from > 0, "nothing was resumed");
+      second.chunk(from, Arrays.copyOfRange(whole, from, whole.length));
+      second.publish();
+    }
+    there.crash(SimDisk.Loss.EVERYTHING, () -> 0);
+    assertArrived();
+  }
 }

@@ -156,6 +156,23 @@ class WalTest {
   }
 
   @Test
+  void whatARestartReadsAfterAFailedSyncSurvivesAPowerCut() throws IOException {
+    WalRig rig = rig();
+    rig.write(rig.entry(1, 1, 1, 10));
+    disk.failSyncsAfter(0);
+    rig.submit(rig.entry(1, 2, 1, 700));
+    rig.wal.doWork();
+    assertNotNull(rig.wal.failure());
+    disk.crash(SimDisk.Loss.NOTHING, rig.randomness());
+    rig.reopen();
+    assertEquals(2, rig.acknowledged, "the page cache still had the entry");
+    rig.write(rig.entry(1, 3, 1, 10));
+    disk.crash(SimDisk.Loss.EVERYTHING, rig.randomness());
+    rig.reopen();
+    assertEquals(3, rig.acknowledged);
+  }
+
+  @Test
   void aFailedWriteKillsTheLogForGood() throws IOException {
     failAndProbe(() -> disk.failWritesAfter(0));
   }

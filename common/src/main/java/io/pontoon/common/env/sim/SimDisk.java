@@ -89,8 +89,8 @@ public final class SimDisk implements Disk {
   }
 
   /**
-   * From the given number of writes and syncs on (0: the next) every sync fails; the bytes may or
-   * may not be durable.
+   * From the given number of writes and syncs on (0: the next) every sync fails; the bytes stay
+   * readable until a power cut, but are not durable unless they are written again.
    */
   public void failSyncsAfter(long operations) {
     world.opsUntilFailure = operations;
@@ -392,7 +392,14 @@ public final class SimDisk implements Disk {
     @Override
     public void sync() throws IOException {
       checkAlive();
-      beforeSync(world, path);
+      try {
+        beforeSync(world, path);
+      } catch (IOException failed) {
+        if (!world.dark) {
+          file.syncFailed();
+        }
+        throw failed;
+      }
       if (!world.lies) {
         file.sync();
       }

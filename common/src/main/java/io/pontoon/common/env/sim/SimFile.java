@@ -48,6 +48,11 @@ final class SimFile {
     unsynced.clear();
   }
 
+  /** A sync has failed. As on Linux, the writes stay readable, and no later sync persists them. */
+  void syncFailed() {
+    unsynced.removeIf(write -> write.bytes != null);
+  }
+
   /** Bits rot where they lie: on the medium, and so in what is read from there. */
   void flip(int offset, int bit) {
     bytes[offset] ^= (byte) (1 << bit);

@@ -17,26 +17,29 @@ import java.lang.reflect.Method;
  */
 @ChannelHandler.Sharable
 public final class HalfClosure extends ChannelInboundHandlerAdapter {
-  private static final HalfClosure HANDLER = new HalfClosure();
+  /** Null when this Netty version has no such method. */
+  private static final HalfClosure HANDLER = using("setFlag");
 
-  private static final Method SET_FLAG;
+  private final Method setFlag;
 
-  static {
-    try {
-      SET_FLAG =
-          Class.forName("io.netty.channel.epoll.AbstractEpollChannel")
-              .getDeclaredMethod("setFlag", int.class);
-      SET_FLAG.setAccessible(true);
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
+  private HalfClosure(Method setFlag) {
+    this.setFlag = setFlag;
   }
 
-  private HalfClosure() {}
+  /** Null when Netty's channel has no method of this name. */
+  static HalfClosure using(String method) {
+    return PrivateMembers.method(
+            "io.netty.channel.epoll.AbstractEpollChannel",
+            method,
+            int.class,
+            "a client that closes its output early may lose replies that do not fit the socket")
+        .map(HalfClosure::new)
+        .orElse(null);
+  }
 
   /** For a channel that allows half-closure, after all else that goes to its pipeline's head. */
   public static void install(Channel channel) {
-    if (channel instanceof EpollSocketChannel) {
+    if (HANDLER != null && channel instanceof EpollSocketChannel) {
       channel.pipeline().addFirst(HANDLER);
     }
   }
@@ -45,7 +48,7 @@ public final class HalfClosure extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext context, Object event)
       throws ReflectiveOperationException {
     if (event == ChannelInputShutdownEvent.INSTANCE && context.channel().isOpen()) {
-      SET_FLAG.invoke(context.channel(), Native.EPOLLET);
+      setFlag.invoke(context.channel(), Native.EPOLLET);
     }
     context.fireUserEventTriggered(event);
   }

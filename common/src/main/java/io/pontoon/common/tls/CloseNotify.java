@@ -2,8 +2,9 @@ package io.pontoon.common.tls;
 
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
-import java.lang.invoke.MethodHandles;
+import io.pontoon.common.net.PrivateMembers;
 import java.lang.invoke.VarHandle;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -13,25 +14,24 @@ import javax.net.ssl.SSLEngine;
  * method tells it. Used on the channel's event loop.
  */
 final class CloseNotify {
-  private static final VarHandle RECEIVED_SHUTDOWN;
-
-  static {
-    try {
-      RECEIVED_SHUTDOWN =
-          MethodHandles.privateLookupIn(ReferenceCountedOpenSslEngine.class, MethodHandles.lookup())
-              .findVarHandle(
-                  ReferenceCountedOpenSslEngine.class, "receivedShutdown", boolean.class);
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
-  }
+  private static final Optional<VarHandle> RECEIVED_SHUTDOWN =
+      PrivateMembers.field(
+          ReferenceCountedOpenSslEngine.class,
+          "receivedShutdown",
+          boolean.class,
+          "TLS uses the JDK's slower engine");
 
   private CloseNotify() {}
+
+  /** Whether BoringSSL's engine can be made to keep its output open; else it must not be used. */
+  static boolean supportsBoringSsl() {
+    return RECEIVED_SHUTDOWN.isPresent();
+  }
 
   /** Before the engine's first use. */
   static void keepOutputOpen(SSLEngine engine) {
     if (engine instanceof ReferenceCountedOpenSslEngine boring) {
-      RECEIVED_SHUTDOWN.set(boring, true);
+      RECEIVED_SHUTDOWN.orElseThrow().set(boring, true);
     }
   }
 

@@ -60,7 +60,8 @@ final class Engines {
     boolean boring =
         config.get(TlsConfig.ENGINE) == TlsConfig.Engine.AUTO
             && suitsBoringSsl(own.certificate())
-            && OpenSsl.isAvailable();
+            && OpenSsl.isAvailable()
+            && CloseNotify.supportsBoringSsl();
     this.provider = boring ? SslProvider.OPENSSL : SslProvider.JDK;
     // Else the key is converted anew for each handshake.
     KeyManagerFactory keys =

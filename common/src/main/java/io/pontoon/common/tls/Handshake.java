@@ -38,6 +38,9 @@ final class Handshake {
   /** A peer without TLS waits to be greeted; one with TLS speaks at once. */
   private static final long PLAIN_PEER_SILENCE_MILLIS = 250;
 
+  /** A client with TLS sends its hello sooner than this. */
+  private static final long PLAIN_CLIENT_SILENCE_MILLIS = 1_000;
+
   private static final long LOOP_PATIENCE_MILLIS = 10;
 
   /**
@@ -91,11 +94,29 @@ final class Handshake {
 
   private void begin() {
     other = channel.remoteAddress();
-    layer.handshakes().begun(this);
-    boolean awaitsPlainPeer = !connects() && layer.use() == Use.PEERS && layer.allowsPlain();
-    timeout = after(layer.timeoutMillis(), this::timeOut);
-    if (awaitsPlainPeer) {
+    if (layer.use() == Use.CLIENTS && layer.allowsPlain()) {
+      // Until its first byte it may be an idle plain client, which has no handshake to time.
+      timeout = after(PLAIN_CLIENT_SILENCE_MILLIS, this::plainIfServerSpeaksFirst);
+      return;
+    }
+    startTimeout();
+    if (!connects() && layer.allowsPlain()) {
       after(PLAIN_PEER_SILENCE_MILLIS, this::plainIfSilent);
+    }
+  }
+
+  private void startTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+    layer.handshakes().begun(this);
+    timeout = after(layer.timeoutMillis(), this::timeOut);
+  }
+
+  /** A refusal or the text port's prompt cannot wait for a client that is itself waiting. */
+  private void plainIfServerSpeaksFirst() {
+    if (!gate.held.isEmpty()) {
+      plainIfSilent();
     }
   }
 
@@ -159,6 +180,9 @@ final class Handshake {
 
   private void onFirstByte(int first) {
     if (first == HANDSHAKE_RECORD || first == ALERT_RECORD) {
+      if (layer.use() == Use.CLIENTS && layer.allowsPlain()) {
+        startTimeout();
+      }
       if (!connects()) {
         startTls();
       }

@@ -181,6 +181,32 @@ class ClientsTest {
   }
 
   @Test
+  void whileTlsIsOptionalOnlyABegunHandshakeTimesOut() throws Exception {
+    Tls tls =
+        Pki.open(Pki.settings("tls.clients.mode", "optional", "tls.handshake-timeout", "100ms"));
+    try (Router both = cluster.startRouter(new Tls(tls.clients(), cluster.tls.peers()), Map.of());
+        RespConnection silent = RespConnection.open(both.port());
+        RespConnection stalled = RespConnection.open(both.port())) {
+      stalled.send(new byte[] {22, 3, 1, 2});
+      stalled.readToEnd();
+      assertEquals("PONG", silent.call("PING").text());
+      assertEquals(1, Pki.measured(tls, MetricName.TLS_HANDSHAKES, "clients,timeout"));
+    }
+  }
+
+  @Test
+  void whileTlsIsOptionalASilentClientTooManyIsRefused() throws Exception {
+    Tls tls = Pki.open(Pki.settings("tls.clients.mode", "optional"));
+    try (Router small = cluster.startRouter(tls, Map.of("maxclients", "1"));
+        RespConnection first = RespConnection.open(small.port())) {
+      assertEquals("PONG", first.call("PING").text());
+      try (RespConnection second = RespConnection.open(small.port())) {
+        assertEquals("-ERR max number of clients reached\r\n", second.readToEnd());
+      }
+    }
+  }
+
+  @Test
   void aHandshakeThatStallsLosesItsPlace() throws Exception {
     Tls tls = Pki.open(Pki.settings("tls.handshake-timeout", "100ms"));
     try (Router impatient = cluster.startRouter(new Tls(tls.clients(), null), Map.of());

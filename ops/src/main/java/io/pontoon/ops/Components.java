@@ -220,6 +220,7 @@ final class Components {
                     .with(RouterConfig.PORT, port == 0 ? Router.NO_PORT : port)
                     .with(config.tls())
                     .with(RouterConfig.LOOPS, config.lanes())
+                    .with(RouterConfig.WAL_FSYNC, config.get(NodeConfig.WAL_FSYNC))
                     .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
                     .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
                     .with(RouterConfig.CLUSTER_NODES, List.of(self))),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.FsyncPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import java.io.IOException;
@@ -331,5 +332,19 @@ class RouterTest {
             () -> Router.start(cluster.config().with(RouterConfig.PORT, router.port())));
     assertTrue(taken.getMessage().contains(":" + router.port()), taken.getMessage());
     assertEquals(1, taken.getMessage().lines().count());
+  }
+
+  @Test
+  void appendfsyncIsThatOfTheNodes() throws Exception {
+    try (Router own =
+            Router.start(
+                cluster
+                    .config()
+                    .with(RouterConfig.PORT, 0)
+                    .with(RouterConfig.WAL_FSYNC, FsyncPolicy.OS));
+        TestClient client = new TestClient(own.port())) {
+      own.ready().join();
+      assertEquals("[appendfsync no]", client.call("CONFIG", "GET", "appendfsync"));
+    }
   }
 }

@@ -167,6 +167,14 @@ public final class RouterConfig {
               "what the nodes' setting of this name is, for CONFIG GET and INFO")
           .alsoKnownAs("maxmemory-policy");
 
+  public static final Setting<FsyncPolicy> WAL_FSYNC =
+      Setting.of(
+              "wal.fsync",
+              NodeConfig.WAL_FSYNC.kind(),
+              "always",
+              "the nodes' setting of this name, for CONFIG GET appendfsync")
+          .alsoKnownAs("appendfsync");
+
   public static final Setting<Path> BACKUP_DIR =
       Setting.of(
           "backup.dir",
@@ -211,6 +219,7 @@ public final class RouterConfig {
                   CLIENT_OUTPUT_PAUSE,
                   MAXMEMORY_CLIENTS,
                   MEMORY_POLICY,
+                  WAL_FSYNC,
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT))

@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -255,6 +256,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       loop.paused(this);
     }
     chooseReading();
+  }
+
+  Channel channel() {
+    return context.channel();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.net.KeepAlive;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
@@ -26,6 +27,8 @@ import java.util.function.Predicate;
  * clients, with one write for each socket. Used on the loop's thread only.
  */
 final class RouterLoop implements TransactionLoop, MessageLoop {
+  private static final String KEEPALIVE = "tcp-keepalive";
+
   private static final int SCRATCH = 64 << 10;
   private static final int GATHER = 32 << 10;
   private static final int ARGS_KEPT = 4096;
@@ -45,6 +48,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private SlowCommands slowCommands;
   private ClientLimits limits;
   private long settingsRevision;
+  private long keepAliveSeconds = ClusterSettings.DEFAULTS.number(KEEPALIVE);
 
   private final List<ClientConnection> connections = new ArrayList<>();
   private List<ClientConnection> dirty = new ArrayList<>();
@@ -236,6 +240,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   ClientState joined(ClientConnection connection, Channel channel) {
     connection.place = connections.size();
     connections.add(connection);
+    KeepAlive.set(channel, keepAliveSeconds);
     counters.accepted().increment();
     now = clock.monotonicNanos();
     ClientState state =
@@ -438,6 +443,10 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       slowCommands.configure(settings);
       limits = ownLimits.loweredBy(settings);
       connections.forEach(connection -> connection.input().command().limits(limits.reader()));
+      if (settings.number(KEEPALIVE) != keepAliveSeconds) {
+        keepAliveSeconds = settings.number(KEEPALIVE);
+        connections.forEach(connection -> KeepAlive.set(connection.channel(), keepAliveSeconds));
+      }
     }
   }
 

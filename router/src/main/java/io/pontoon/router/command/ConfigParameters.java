@@ -41,7 +41,18 @@ final class ConfigParameters {
   }
 
   private String value(ConfigOption option) {
-    return facts.settings().get().find(option.name()).orElseGet(() -> ownValue(option).toString());
+    String value =
+        facts.settings().get().find(option.name()).orElseGet(() -> ownValue(option).toString());
+    return option.name().equals("appendfsync") ? fsync(value) : value;
+  }
+
+  /** Setting it has no effect, so it must never promise more durability than the nodes give. */
+  private String fsync(String set) {
+    return switch (facts.config().get(RouterConfig.WAL_FSYNC)) {
+      case ALWAYS -> set;
+      case EVERYSEC -> set.equals("always") ? "everysec" : set;
+      case OS -> "no";
+    };
   }
 
   /** What holds here as long as the cluster's settings say nothing. */

@@ -20,6 +20,7 @@ import io.pontoon.router.cluster.ClientSettings;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReadSettings;
 import io.pontoon.router.command.GossipHealth;
+import io.pontoon.router.command.IncreasingTime;
 import io.pontoon.router.command.RouterFacts;
 import io.pontoon.router.command.Statistics;
 import io.pontoon.router.limit.Limiter;
@@ -127,6 +128,7 @@ public final class RouterCore {
         node,
         0,
         clock,
+        new IncreasingTime(clock),
         runId,
         port,
         clock.monotonicNanos(),

@@ -1,12 +1,13 @@
 package io.pontoon.common.command;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
  * The arguments of the internal rows {@code run_script} and {@code run_script_ro}: a header (one
- * byte of flags, then the SHA1 in 40 hexadecimal digits, then the encoded permissions of a
- * restricted user), the function's name, the source, and from the number of keys on what the client
- * gave to EVAL.
+ * byte of flags, then the SHA1 in 40 hexadecimal digits, then with {@link #TIMED} the router's time
+ * in eight bytes, then the encoded permissions of a restricted user), the function's name, the
+ * source, and from the number of keys on what the client gave to EVAL.
  */
 public final class ScriptRequest {
   /** The index of the function's name; empty for EVAL. */
@@ -30,6 +31,12 @@ public final class ScriptRequest {
   /** The client's next commands do not wait for this one. */
   public static final int PIPELINED = 8;
 
+  /**
+   * The header has the router's time, and TIME has microseconds. Without this flag a script runs
+   * exactly as in cluster version 5.
+   */
+  public static final int TIMED = 16;
+
   private static final int HEADER = 41;
 
   private ScriptRequest() {}
@@ -39,9 +46,27 @@ public final class ScriptRequest {
     return ((char) flags + sha1 + permissions).getBytes(StandardCharsets.ISO_8859_1);
   }
 
+  /** The same with {@link #TIMED}. {@code micros}: Unix time. */
+  public static byte[] header(int flags, String sha1, long micros, String permissions) {
+    return ByteBuffer.allocate(HEADER + Long.BYTES + permissions.length())
+        .put(header(flags | TIMED, sha1, ""))
+        .putLong(micros)
+        .put(permissions.getBytes(StandardCharsets.ISO_8859_1))
+        .array();
+  }
+
   /** Whether argument 0 can be a header. */
   public static boolean hasHeader(Args args) {
-    return args.length(0) >= HEADER;
+    return args.length(0) >= HEADER && args.length(0) >= permissionsAt(args);
+  }
+
+  private static int permissionsAt(Args args) {
+    return has(args, TIMED) ? HEADER + Long.BYTES : HEADER;
+  }
+
+  /** With {@link #TIMED}: when the router sent the script, in microseconds of Unix time. */
+  public static long sentMicros(Args args) {
+    return ByteBuffer.wrap(args.array()).getLong(args.offset(0) + HEADER);
   }
 
   public static boolean has(Args args, int flag) {
@@ -54,7 +79,8 @@ public final class ScriptRequest {
 
   /** Empty when the script may call anything. */
   public static String permissions(Args args) {
-    return args.length(0) == HEADER ? "" : args.text(0).substring(HEADER);
+    int at = permissionsAt(args);
+    return args.length(0) == at ? "" : args.text(0).substring(at);
   }
 
   /** Whether the row is one of the two. */

@@ -8,6 +8,11 @@ public interface Clock {
   /** Milliseconds since 1970-01-01 UTC as this machine believes; may jump either way. */
   long wallMillis();
 
+  /** The same clock as {@link #wallMillis}, in microseconds as far as it has them. */
+  default long wallMicros() {
+    return wallMillis() * 1000;
+  }
+
   /** The machine's own clocks. */
   static Clock system() {
     return SystemClock.INSTANCE;

@@ -1,5 +1,7 @@
 package io.pontoon.common.env;
 
+import java.time.Instant;
+
 /** The machine's clocks: the one place in Pontoon that reads them. */
 enum SystemClock implements Clock {
   INSTANCE;
@@ -12,5 +14,11 @@ enum SystemClock implements Clock {
   @Override
   public long wallMillis() {
     return System.currentTimeMillis();
+  }
+
+  @Override
+  public long wallMicros() {
+    Instant now = Instant.now();
+    return now.getEpochSecond() * 1_000_000 + now.getNano() / 1000;
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.common.script;
 
+import io.pontoon.common.lua.code.Dialect;
 import io.pontoon.common.lua.code.FunctionCompiler;
 import io.pontoon.common.lua.library.Library;
 import io.pontoon.common.lua.syntax.Expression;
@@ -32,6 +33,7 @@ public final class Script {
   private final byte[] source;
   private final String sha1;
   private final Chunk chunk;
+  private final Dialect dialect;
   private final String libraryName;
   private final List<ScriptFunction> functions;
   private final Map<String, ScriptFunction> byName;
@@ -39,7 +41,9 @@ public final class Script {
   private final boolean declaresAllKeys;
   private final long heapBytes;
 
-  private Script(byte[] source, Chunk chunk, ScriptFunction body, boolean declaresAllKeys) {
+  private Script(
+      byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, boolean declaresAllKeys) {
+    this.dialect = dialect;
     this.source = source.clone();
     this.chunk = chunk;
     this.declaresAllKeys = declaresAllKeys;
@@ -51,14 +55,15 @@ public final class Script {
     heapBytes = source.length + chunk.bytes();
   }
 
-  private Script(byte[] source, Chunk chunk, String libraryName) {
+  private Script(byte[] source, Chunk chunk, Dialect dialect, String libraryName) {
+    this.dialect = dialect;
     this.source = source.clone();
     this.chunk = chunk;
     this.libraryName = libraryName;
     sha1 = sha1(source);
     declaresAllKeys = false;
     Meter meter = new Meter(LOAD_MEMORY_MAX);
-    Registrations loaded = load(chunk, meter);
+    Registrations loaded = load(chunk, dialect, meter);
     functions = List.copyOf(loaded.functions);
     byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     functions.forEach(function -> byName.putIfAbsent(function.name(), function));
@@ -72,13 +77,22 @@ public final class Script {
    * @throws ScriptException for a wrong shebang or a syntax error
    */
   public static Script compile(byte[] source) {
+    return compile(source, Dialect.STANDARD);
+  }
+
+  /** Compiles a script or a library for a log entry of cluster version 5 or earlier. */
+  public static Script ofVersion5(byte[] source, boolean isLibrary) {
+    return isLibrary ? library(source, Dialect.VERSION_5) : compile(source, Dialect.VERSION_5);
+  }
+
+  private static Script compile(byte[] source, Dialect dialect) {
     String text = new String(source, StandardCharsets.ISO_8859_1);
     ScriptFunction body = Shebang.ofScript(text);
     String name = "@user_script";
     try {
       Expression.Lambda tree = Parser.parse(Shebang.body(text));
-      Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree), source.length);
-      return new Script(source, chunk, body, KeyAnalysis.declaresAllKeys(tree));
+      Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree, dialect), source.length);
+      return new Script(source, chunk, dialect, body, KeyAnalysis.declaresAllKeys(tree));
     } catch (SyntaxException e) {
       throw new ScriptException(
           "Error compiling script (new function): " + Chunk.describe(name, e));
@@ -91,14 +105,20 @@ public final class Script {
    * @throws ScriptException for whatever FUNCTION LOAD refuses without looking at other libraries
    */
   public static Script library(byte[] source) {
+    return library(source, Dialect.STANDARD);
+  }
+
+  private static Script library(byte[] source, Dialect dialect) {
     String text = new String(source, StandardCharsets.ISO_8859_1);
     String libraryName = Shebang.libraryName(text);
     String name = "@user_function";
     try {
       Chunk chunk =
           new Chunk(
-              name, FunctionCompiler.compile(Parser.parse(Shebang.body(text))), source.length);
-      return new Script(source, chunk, libraryName);
+              name,
+              FunctionCompiler.compile(Parser.parse(Shebang.body(text)), dialect),
+              source.length);
+      return new Script(source, chunk, dialect, libraryName);
     } catch (SyntaxException e) {
       throw new ScriptException("Error compiling function: " + Chunk.describe(name, e));
     } catch (MemoryExceeded e) {
@@ -106,10 +126,10 @@ public final class Script {
     }
   }
 
-  private static Registrations load(Chunk chunk, Meter meter) {
+  private static Registrations load(Chunk chunk, Dialect dialect, Meter meter) {
     RunContext context = new RunContext();
     context.registrations = new Registrations();
-    Machine machine = new Machine(meter, Library.stringMetatable(), context);
+    Machine machine = new Machine(meter, Library.stringMetatable(), dialect, context);
     machine.start(Sandbox.LOADING, chunk.instantiate(meter));
     Machine.State state = machine.run(LOAD_STEPS_MAX);
     if (state != Machine.State.RETURNED) {
@@ -178,6 +198,10 @@ public final class Script {
    */
   public boolean declaresAllKeys() {
     return declaresAllKeys;
+  }
+
+  Dialect dialect() {
+    return dialect;
   }
 
   Chunk chunk() {

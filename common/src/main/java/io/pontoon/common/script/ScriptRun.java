@@ -66,7 +66,7 @@ public final class ScriptRun {
       throw new IllegalArgumentException("the script has no function '" + function + "'");
     }
     meter = new Meter(memoryMax);
-    machine = new Machine(meter, Library.stringMetatable(), context);
+    machine = new Machine(meter, Library.stringMetatable(), script.dialect(), context);
     try {
       keyTable = list(keys);
       argumentTable = list(argv);

@@ -48,6 +48,12 @@ public final class ClusterVersion {
   /** From here on commands that wait have tickets, and a part may ask for all its keys alone. */
   public static final int QUEUES = 5;
 
+  /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
+  public static final int TIMED_SCRIPTS = 6;
+
+  /** From here on routers hand out SCAN cursors of 46 bits. */
+  public static final int SHORT_CURSORS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -68,6 +68,9 @@ final class AppliedScript {
 
   private boolean mayGrow;
 
+  /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
+  private long lastTime;
+
   AppliedScript(Execution x, Commands commands, Invocation invocation) {
     this.x = x;
     this.random = new SplittableRandom(x.seed);
@@ -99,6 +102,9 @@ final class AppliedScript {
     }
     if (refusal == null) {
       x.keyspace.keep();
+      if (lastTime != 0) {
+        x.scriptClock().advance(x, lastTime);
+      }
     } else {
       x.keyspace.undo();
       x.events.rollBack(events);
@@ -152,10 +158,10 @@ final class AppliedScript {
     } else if (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER) {
       return callOnKeys(spec, args);
     } else if (spec.name().equals("time")) {
-      long millis = x.toUnix(x.now);
+      long micros = time();
       x.reply.array(2);
-      x.reply.bulk(Long.toString(millis / 1000));
-      x.reply.bulk(Long.toString(millis % 1000 * 1000));
+      x.reply.bulk(Long.toString(micros / 1_000_000));
+      x.reply.bulk(Long.toString(micros % 1_000_000));
     } else if (Publications.takes(spec) && !isResultUsed) {
       publications.add(spec, args);
       x.reply.integer(0);
@@ -163,6 +169,15 @@ final class AppliedScript {
       return ScriptRefusal.NOT_LOCAL;
     }
     return null;
+  }
+
+  private long time() {
+    if (!ScriptRequest.has(x.args, ScriptRequest.TIMED)) {
+      return x.toUnix(x.now) * 1000;
+    }
+    lastTime =
+        lastTime != 0 ? lastTime + 1 : x.scriptClock().first(x, ScriptRequest.sentMicros(x.args));
+    return lastTime;
   }
 
   private ScriptRefusal callOnKeys(CommandSpec spec, Args args) {

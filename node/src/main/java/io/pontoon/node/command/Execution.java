@@ -105,6 +105,7 @@ public final class Execution {
   private GroupSettings settings;
   private Execution nested;
   private ScriptSources sources = new ScriptSources();
+  private ScriptClock scriptClock = new ScriptClock();
   private boolean overMemory;
   private boolean calledByScript;
 
@@ -259,6 +260,15 @@ public final class Execution {
 
   ScriptSources sources() {
     return sources;
+  }
+
+  /** Sets the group's clock for scripts. */
+  public void scriptClock(ScriptClock ofGroup) {
+    scriptClock = ofGroup;
+  }
+
+  ScriptClock scriptClock() {
+    return scriptClock;
   }
 
   /**

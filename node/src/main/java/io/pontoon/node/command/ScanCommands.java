@@ -4,6 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Glob;
+import io.pontoon.common.command.GroupCursor;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.store.Numbers;
 
@@ -19,7 +20,7 @@ final class ScanCommands {
   static final int COUNT_MAX = 1 << 20;
 
   static final int COUNT_DEFAULT = 10;
-  private static final long CURSOR_MASK = (1L << 48) - 1;
+  private static final long CURSOR_MASK = (1L << GroupCursor.BITS) - 1;
 
   private ScanCommands() {}
 
@@ -77,16 +78,16 @@ final class ScanCommands {
   private static void page(Execution x, long cursor, int count, int pattern, int type) {
     x.forgetFound();
     String wantedType = type < 0 ? null : x.args.text(type);
-    long next =
-        x.keyspace.scan(
-            cursor,
-            count,
+    ScanPage page =
+        new ScanPage(
+            x,
             entry -> {
               if (wantedType == null
                   || KeyCommands.typeName(x.keyspace.type(entry)).equalsIgnoreCase(wantedType)) {
                 addIfWanted(x, entry, pattern);
               }
             });
+    long next = page.walk(cursor, count);
     x.reply.array(2);
     byte[] digits = x.scratch(Numbers.DIGITS_MAX);
     x.reply.bulk(digits, 0, Numbers.write(next, digits, 0));

@@ -24,6 +24,7 @@ final class ScriptCommands {
 
   private final Commands commands;
   private final ScriptCache compiled = new ScriptCache(COMPILED_BYTES_MAX);
+  private final ScriptCache compiledAsInVersion5 = new ScriptCache(COMPILED_BYTES_MAX);
 
   private ScriptCommands(Commands commands) {
     this.commands = commands;
@@ -73,7 +74,9 @@ final class ScriptCommands {
       x.reply.raw(ScriptRefusal.NO_SOURCE.reply());
       return;
     }
-    Script script = compile(sha1, source, ScriptRequest.has(args, ScriptRequest.LIBRARY));
+    boolean isVersion5 = !ScriptRequest.has(args, ScriptRequest.TIMED);
+    Script script =
+        compile(sha1, source, ScriptRequest.has(args, ScriptRequest.LIBRARY), isVersion5);
     ScriptFunction function =
         script == null ? null : script.function(args.text(ScriptRequest.FUNCTION));
     Permissions permissions = permissions(ScriptRequest.permissions(args));
@@ -103,15 +106,19 @@ final class ScriptCommands {
    * Null when the source does not compile, though a router has compiled it before. The source
    * decides and the SHA1 only finds it, so that replicas agree whatever each has cached.
    */
-  private Script compile(String sha1, byte[] source, boolean isLibrary) {
-    Script script = compiled.get(sha1);
+  private Script compile(String sha1, byte[] source, boolean isLibrary, boolean isVersion5) {
+    ScriptCache cache = isVersion5 ? compiledAsInVersion5 : compiled;
+    Script script = cache.get(sha1);
     if (script != null
         && script.isLibrary() == isLibrary
         && Arrays.equals(script.source(), source)) {
       return script;
     }
     try {
-      return compiled.add(isLibrary ? Script.library(source) : Script.compile(source));
+      if (isVersion5) {
+        return cache.add(Script.ofVersion5(source, isLibrary));
+      }
+      return cache.add(isLibrary ? Script.library(source) : Script.compile(source));
     } catch (ScriptException damaged) {
       return null;
     }

@@ -45,4 +45,9 @@ final class FaultyClock implements Clock {
   public long wallMillis() {
     return sound.wallMillis() + faults.now().clockOffsetMillis();
   }
+
+  @Override
+  public long wallMicros() {
+    return sound.wallMicros() + faults.now().clockOffsetMillis() * 1000;
+  }
 }

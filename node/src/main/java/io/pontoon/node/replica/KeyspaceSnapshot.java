@@ -22,9 +22,9 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   /**
    * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
-   * scripts.
+   * scripts, 6 their clock.
    */
-  private static final int VERSION_MAX = 5;
+  private static final int VERSION_MAX = 6;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;

@@ -24,6 +24,7 @@ import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.LockedKeys;
+import io.pontoon.node.command.ScriptClock;
 import io.pontoon.node.command.ScriptSources;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.message.EventBuffer;
@@ -88,6 +89,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final LateReplies lateReplies = new LateReplies(blocked);
   private final Transactions transactions = new Transactions();
   private final ScriptSources scripts = new ScriptSources();
+  private final ScriptClock scriptClock = new ScriptClock();
   private final LockedKeys lockedKeys;
   private final Mailboxes mailboxes;
   private final EventBuffer events;
@@ -179,6 +181,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     execution.settings(settings);
     execution.events(events);
     execution.sources(scripts);
+    execution.scriptClock(scriptClock);
   }
 
   public Keyspace keyspace() {
@@ -724,7 +727,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         transactions.isEmpty() ? new byte[0] : transactions.write(),
         settings.write(),
         mailboxes.write(),
-        scripts.write());
+        scripts.write(),
+        scriptClock.write());
   }
 
   @Override
@@ -780,6 +784,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       settings.read(loader.part(4));
       mailboxes.read(loader.part(5));
       scripts.read(loader.part(6));
+      scriptClock.read(loader.part(7));
       sessions.read(loader.sessions());
     }
   }

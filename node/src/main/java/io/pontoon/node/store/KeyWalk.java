@@ -6,6 +6,9 @@ import io.pontoon.common.ring.Slots;
 final class KeyWalk {
   private static final int PICKS_BY_CHANCE = 256;
 
+  /** A client's scan does not stop within a slot that has at most so many keys. */
+  private static final int WHOLE_SLOT_KEYS = 512;
+
   private final Keyspace keyspace;
 
   KeyWalk(Keyspace keyspace) {
@@ -41,6 +44,15 @@ final class KeyWalk {
       }
     }
     return position >= KeyIndex.KEYS_END ? 0 : position;
+  }
+
+  /** See {@link Keyspace#alignScan}. */
+  long align(KeyIndex index, long cursor, long step, Keyspace.EntryVisitor visitor) {
+    boolean isSmall = index.slotSize((int) (cursor >>> KeyIndex.HASH_BITS)) <= WHOLE_SLOT_KEYS;
+    long unit = isSmall ? 1L << KeyIndex.HASH_BITS : step;
+    long aligned = Math.ceilDiv(cursor, unit) * unit;
+    index.walk().visitRange(cursor, aligned, visitor);
+    return aligned >= KeyIndex.KEYS_END ? 0 : aligned;
   }
 
   /** The position, or where the next slot begins that is not hidden. */

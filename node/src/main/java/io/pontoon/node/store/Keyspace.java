@@ -702,6 +702,15 @@ public final class Keyspace implements AutoCloseable {
     return walk.scan(index, hidden, cursor, count, visitor);
   }
 
+  /**
+   * Continues from a cursor that {@link #scan} has just returned to the next multiple of {@code
+   * step}, a power of two below 2^34. In a small slot it continues to the slot's end, since only
+   * the order of slots is the same on all replicas. Returns that cursor, or 0 at the end.
+   */
+  public long alignScan(long cursor, long step, EntryVisitor visitor) {
+    return walk.align(index, cursor, step, visitor);
+  }
+
   /** As {@link #scan}, within one slot: 0 begins, and 0 is answered at its end. */
   public long scanSlot(int slot, long cursor, int count, EntryVisitor visitor) {
     return walk.scanSlot(index, slot, cursor, count, visitor);

@@ -52,6 +52,22 @@ final class SlotWalk {
     return position;
   }
 
+  /** Visits all entries from {@code position} up to {@code end}, which are within one slot. */
+  void visitRange(long position, long end, Keyspace.EntryVisitor visitor) {
+    int slot = (int) (position >>> KeyIndex.HASH_BITS);
+    while (position < end && index.slotSize(slot) > 0) {
+      long hash = position << 64 - KeyIndex.HASH_BITS;
+      long table = index.table(slot, hash);
+      int depth = BucketTable.depth(table);
+      position = behindTable(position);
+      int to =
+          position <= end
+              ? 1 << BucketTable.TAG_BITS
+              : BucketTable.tag(end << 64 - KeyIndex.HASH_BITS, depth);
+      visit(table, BucketTable.tag(hash, depth), to, visitor);
+    }
+  }
+
   /**
    * Visits entries whose time is up in the table at {@code position}, and learns anew when its next
    * one is due. Returns how many entries it looked at.

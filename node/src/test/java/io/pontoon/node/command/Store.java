@@ -23,7 +23,7 @@ final class Store implements AutoCloseable {
   private static final Commands COMMANDS = new Commands(TABLE);
   private static final CommandReplies ABOUT_COMMANDS = new CommandReplies(TABLE);
 
-  final Keyspace keyspace = new Keyspace();
+  final Keyspace keyspace;
   long now = 1_700_000_000_000L;
   long seed = 42;
   boolean resp3;
@@ -36,6 +36,11 @@ final class Store implements AutoCloseable {
   }
 
   Store(Limits limits) {
+    this(limits, new Keyspace());
+  }
+
+  Store(Limits limits, Keyspace keyspace) {
+    this.keyspace = keyspace;
     execution =
         new Execution(
             keyspace, reply, limits, new Watches(), new BlockedCommands(), new Transactions());

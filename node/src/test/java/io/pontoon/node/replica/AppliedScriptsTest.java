@@ -19,6 +19,8 @@ class AppliedScriptsTest {
   private static final String OVER_BUDGET =
       new String(ScriptRefusal.OVER_BUDGET.reply(), StandardCharsets.ISO_8859_1);
 
+  private static final String TIME = "local t = redis.call('time') return t[1] * 1e6 + t[2]";
+
   private final TwoReplicas group = new TwoReplicas();
 
   @AfterEach
@@ -35,6 +37,75 @@ class AppliedScriptsTest {
         bytes(source),
         bytes("1"),
         bytes("k"));
+  }
+
+  /** The same from a router of cluster version 6, whose clock shows {@code micros}. */
+  private static byte[] timed(String row, long micros, String source) {
+    return PartCommand.encode(
+        TABLE.internal(row),
+        ScriptRequest.header(0, Script.sha1(bytes(source)), micros, ""),
+        bytes(""),
+        bytes(source),
+        bytes("1"),
+        bytes("k"));
+  }
+
+  private long time(long routerMicros) {
+    return Long.parseLong(group.write(timed("run_script", routerMicros, TIME)).substring(1));
+  }
+
+  @Test
+  void timeIncreasesWithinOneMillisecondAndAcrossASnapshot() {
+    long entry = group.now * 1000;
+    String store = "redis.call('set', 'k', (function() " + TIME + " end)()) " + TIME;
+    assertEquals(":" + (entry + 1), group.write(timed("run_script", 0, store)));
+    group.restore();
+    assertEquals(":" + (entry + 3), group.write(timed("run_script", 0, store)));
+    group.now += 5;
+    assertEquals(entry + 5_000, time(0));
+  }
+
+  @Test
+  void theRoutersClockGivesTheMicrosecondsButCannotMoveTimeFar() {
+    long entry = group.now * 1000;
+    assertEquals(entry + 432, time(entry + 432));
+    assertEquals(entry + 433, time(entry + 17));
+    assertEquals(entry + 10_000, time(entry + 3_600_000_000L));
+  }
+
+  @Test
+  void readOnlyAndRefusedScriptsLeaveTheReplicatedClockAlone() {
+    long first = time(0);
+    assertEquals(":" + (first + 1), group.read(timed("run_script_ro", 0, TIME)));
+    assertEquals(":" + (first + 2), group.read(timed("run_script_ro", 0, TIME)));
+    assertEquals(
+        OVER_BUDGET, group.write(timed("run_script", 0, "while true do redis.call('time') end")));
+    assertEquals(first + 1, time(0));
+  }
+
+  @Test
+  void timeFollowsWallClocksThatAreSetBack() {
+    long first = time(0);
+    group.unixAhead = -60_000;
+    assertEquals(":" + (first - 60_000_000), group.read(timed("run_script_ro", 0, TIME)));
+  }
+
+  @Test
+  void entriesOfClusterVersion5KeepTheirTimeInMilliseconds() {
+    time(0);
+    assertEquals(":" + group.now * 1000, group.write(script("redis.call('time') " + TIME)));
+  }
+
+  @Test
+  void entriesOfClusterVersion5KeepTheirOrderOfAssignment() {
+    String direct =
+        "local t, s = {}, 1 local function f() s = 2 end t.x, t[s] = 0, 0, f() return t[2] and 2 or"
+            + " 1";
+    for (String source : List.of(direct, "return loadstring('" + direct + "')()")) {
+      assertEquals(":1", group.write(script(source)));
+      assertEquals(":2", group.write(timed("run_script", 0, source)));
+      assertEquals(":1", group.write(script(source)));
+    }
   }
 
   @Test

@@ -133,6 +133,7 @@ final class Dispatcher {
       case ROUTER ->
           switch (spec.name()) {
             case "ping" -> ping(byRouter(spec));
+            case "time" -> afterEarlier(byRouter(spec));
             case "consistency" -> (client, at, row, args, reply) -> levels.run(client, args, reply);
             case "wait" -> (client, at, row, args, reply) -> levels.await(client, args, reply);
             case "waitaof" ->
@@ -616,6 +617,18 @@ final class Dispatcher {
       } else {
         withArgument.run(client, session, spec, args, pendingReply);
       }
+    };
+  }
+
+  /** Waits for the client's earlier commands, unless it is part of a script or a transaction. */
+  private static Handler afterEarlier(Handler command) {
+    return (client, session, spec, args, pendingReply) -> {
+      if (pendingReply.whole() != pendingReply) {
+        command.run(client, session, spec, args, pendingReply);
+        return;
+      }
+      Args own = args.copy();
+      client.afterAll(pendingReply, () -> command.run(client, session, spec, own, pendingReply));
     };
   }
 

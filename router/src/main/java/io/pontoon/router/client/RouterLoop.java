@@ -467,6 +467,11 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     return clock.wallMillis();
   }
 
+  /** Unix time, microseconds. */
+  long wallMicros() {
+    return clock.wallMicros();
+  }
+
   /** Bytes of unfinished commands. */
   long queryBytes() {
     return queryBytes;

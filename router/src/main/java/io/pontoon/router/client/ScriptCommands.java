@@ -150,11 +150,7 @@ final class ScriptCommands {
     void pipeline(Invocation found) {
       invocation = found;
       dispatcher.start(
-          client,
-          session,
-          routing.row(found),
-          ScriptRouting.request(found, args, ScriptRequest.PIPELINED, client.state().permissions()),
-          part());
+          client, session, routing.row(found), request(ScriptRequest.PIPELINED), part());
     }
 
     /** Goes on when the commands before it have their replies; those behind it wait for its own. */
@@ -182,13 +178,13 @@ final class ScriptCommands {
         return;
       }
       endings.sendCommits();
-      dispatcher.send(
-          client,
-          session,
-          group,
-          routing.row(invocation),
-          ScriptRouting.request(invocation, args, flags, client.state().permissions()),
-          part());
+      dispatcher.send(client, session, group, routing.row(invocation), request(flags), part());
+    }
+
+    private Args request(int flags) {
+      int version = loop.clusterClient().table().map().version();
+      return ScriptRouting.request(
+          invocation, args, flags, client.state().permissions(), version, loop.wallMicros());
     }
 
     private PendingReply part() {
@@ -328,6 +324,8 @@ final class ScriptCommands {
           args,
           found -> then.accept(procedure(found, database, result)),
           error -> then.accept(failing(error)));
+    } else if (spec.name().equals("time")) {
+      then.accept((planner, reply) -> result.runAtRouter(spec, args, reply));
     } else if (!spec.hasWholeKeys(args.count())) {
       then.accept(failing(CommandErrors.wrongArity(spec)));
     } else {

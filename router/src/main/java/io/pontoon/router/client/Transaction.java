@@ -36,7 +36,7 @@ final class Transaction {
   private int selected = -1;
 
   /** Those for the groups of their keys. */
-  private final CommandList commands = new CommandList();
+  private CommandList commands = new CommandList();
 
   private final List<Beside> besides = new ArrayList<>();
   private long besideBytes;
@@ -150,6 +150,35 @@ final class Transaction {
     }
     besides.add(new Beside(count++, spec, args.copy()));
     return true;
+  }
+
+  /**
+   * Moves each TIME to its place among scripts, which may read the same clock. Returns false when
+   * there is no room.
+   */
+  boolean placeTimesAmongScripts() {
+    if (!hasScripts || besides.isEmpty()) {
+      return true;
+    }
+    CommandList all = new CommandList();
+    boolean fits = true;
+    int copied = 0;
+    for (int i = 0; i < besides.size(); i++) {
+      Beside beside = besides.get(i);
+      if (isTime(beside)) {
+        all.addAll(commands, copied, beside.place - i);
+        copied = beside.place - i;
+        fits &= all.add(beside.spec, 0, beside.args);
+      }
+    }
+    all.addAll(commands, copied, commands.count());
+    commands = all;
+    besides.removeIf(Transaction::isTime);
+    return fits;
+  }
+
+  private static boolean isTime(Beside beside) {
+    return beside.spec.name().equals("time");
   }
 
   List<Beside> besides() {

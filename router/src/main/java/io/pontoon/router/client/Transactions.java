@@ -314,6 +314,11 @@ final class Transactions {
       client.fail(pendingReply, error);
       return;
     }
+    if (!transaction.placeTimesAmongScripts()) {
+      end(client);
+      client.fail(pendingReply, TOO_LARGE);
+      return;
+    }
     PendingReply whole = pendingReply;
     if (!transaction.besides().isEmpty() || transaction.watch() != null) {
       whole = new Results(client, session, pendingReply).part();

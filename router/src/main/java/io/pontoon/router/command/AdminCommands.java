@@ -170,10 +170,10 @@ public final class AdminCommands {
   }
 
   private void time(RespWriter to) {
-    long millis = facts.clock().wallMillis();
+    long micros = facts.time().next();
     to.array(2);
-    to.bulk(Long.toString(millis / 1000));
-    to.bulk(Long.toString(millis % 1000 * 1000));
+    to.bulk(Long.toString(micros / 1_000_000));
+    to.bulk(Long.toString(micros % 1_000_000));
   }
 
   private static void select(Args args, CommandCaller client, RespWriter to) {

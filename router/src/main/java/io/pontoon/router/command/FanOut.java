@@ -231,25 +231,30 @@ public final class FanOut {
       sink.onReply("*2\r\n$1\r\n0\r\n*0\r\n".getBytes(StandardCharsets.US_ASCII), 0, 15);
       return;
     }
-    ScanCursor cursor = ScanCursor.of(args.text(0), groups);
+    ScanCursor cursor =
+        ScanCursor.of(args, groups, submitter.clusterClient().table().map().version());
     if (cursor == null) {
       sink.onError("ERR invalid cursor");
       return;
     }
     Args given = args.copy();
+    int[] asked = cursor.groups();
     PartialReplies partialReplies =
         new PartialReplies(
             submitter,
             sink,
-            1,
-            replies -> scanned(replies[0], cursor, sink),
+            asked.length,
+            replies -> scanned(replies, cursor, sink),
             () -> submitter.clusterClient().later(() -> scan(spec, given, submitter, sink)));
-    partialReplies.send(0, cursor.group(), spec, cursor.argsForGroup(args));
+    Args its = cursor.argsForGroups();
+    for (int i = 0; i < asked.length; i++) {
+      partialReplies.send(i, asked[i], spec, its);
+    }
   }
 
-  private void scanned(byte[] reply, ScanCursor cursor, ReplySink sink) {
+  private void scanned(byte[][] replies, ScanCursor cursor, ReplySink sink) {
     writer.truncate(0);
-    cursor.write(reply, writer);
+    cursor.write(Arrays.asList(replies), writer);
     answer(sink);
   }
 

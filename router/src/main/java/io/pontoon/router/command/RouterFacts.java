@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  *
  * @param node the node with this client port; 0 for a router process
  * @param lane the lane of that node on whose thread its clients are served
+ * @param time what TIME replies
  * @param runId forty hexadecimal digits, new at each start
  * @param port the client port
  * @param startedNanos monotonic
@@ -42,6 +43,7 @@ public record RouterFacts(
     int node,
     int lane,
     Clock clock,
+    IncreasingTime time,
     String runId,
     IntSupplier port,
     long startedNanos,
@@ -71,6 +73,7 @@ public record RouterFacts(
             node,
             other,
             clock,
+            time,
             runId,
             () -> port.getAsInt() + other,
             startedNanos,

@@ -1,29 +1,60 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.command.Args;
+import io.pontoon.common.command.GroupCursor;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * Where a SCAN over all groups goes on: one group after the other by id. As a number it holds the
- * group in its upper 16 bits and the group's own cursor in the lower 48; a removed group is
- * skipped.
+ * Where a SCAN over all groups goes on: one group after the other by id; a removed group is
+ * skipped. As a number it holds the group in its upper 16 bits and the significant bits of the
+ * {@link GroupCursor} in the lower 30. So it has at most 14 digits, which Lua's {@code tostring}
+ * and {@code cjson} keep. Up to cluster version 5 it holds all 48 bits of the group's cursor; both
+ * forms are read.
  *
- * @param own the cursor of the group
- * @param following the next group; 0 when this is the last one
+ * <p>A call that begins a group asks the following groups too, so that small groups fill one page
+ * together.
  */
-public record ScanCursor(int group, long own, int following) {
-  private static final int BITS = 48;
-  private static final long OWN = (1L << BITS) - 1;
+public final class ScanCursor {
+  private static final int SHORT_BITS = GroupCursor.BITS - GroupCursor.ZERO_BITS;
+  private static final long OWN = (1L << GroupCursor.BITS) - 1;
+  private static final int COUNT_DEFAULT = 10;
+
+  /** Pages behind the first full one are dropped, so a large COUNT asks fewer groups at once. */
+  private static final int KEYS_AT_ONCE = 1 << 16;
+
+  private static final int GROUPS_AT_ONCE_MIN = 16;
+  private static final int GROUPS_AT_ONCE_MAX = 1024;
+
+  private final Args args;
+  private final int[] groups;
+  private final int first;
+  private final long own;
+  private final long count;
+  private final boolean isShort;
+
+  private ScanCursor(Args args, int[] groups, int first, long own, boolean isShort) {
+    this.args = args.copy();
+    this.groups = groups;
+    this.first = first;
+    this.own = own;
+    this.count = count(args);
+    this.isShort = isShort;
+  }
 
   /**
-   * Reads the number that a client has sent; null when it is none. At the end of the last group
-   * there is nothing more to find.
+   * Reads the arguments of a client's SCAN; null when its cursor is no number. At the end of the
+   * last group there is nothing more to find.
    *
    * @param groups ascending, at least one
+   * @param version the cluster version
    */
-  public static ScanCursor of(String text, int[] groups) {
+  public static ScanCursor of(Args args, int[] groups, int version) {
+    String text = args.text(0);
     if (!text.matches("([-+]?[0-9]+)?")) {
       return null;
     }
@@ -34,40 +65,92 @@ public record ScanCursor(int group, long own, int following) {
       return null;
     }
     cursor = text.startsWith("-") ? -cursor : cursor; // as strtoul reads it
-    int wanted = (int) (cursor >>> BITS);
-    int index = 0;
-    while (index < groups.length && groups[index] < wanted) {
-      index++;
+    if (cursor >>> GroupCursor.BITS == 0) {
+      cursor <<= GroupCursor.ZERO_BITS; // the long form never has group 0
     }
-    if (index == groups.length) {
-      return new ScanCursor(groups[index - 1], OWN, 0);
-    }
-    long own = groups[index] == wanted ? cursor & OWN : 0;
-    return new ScanCursor(groups[index], own, index + 1 < groups.length ? groups[index + 1] : 0);
+    int found = Arrays.binarySearch(groups, (int) (cursor >>> GroupCursor.BITS));
+    int index = found >= 0 ? found : -found - 1;
+    boolean isShort = version >= ClusterVersion.SHORT_CURSORS;
+    return index == groups.length
+        ? new ScanCursor(args, groups, index - 1, OWN, isShort)
+        : new ScanCursor(args, groups, index, found >= 0 ? cursor & OWN : 0, isShort);
   }
 
-  /** The arguments of SCAN as this group is to get them. */
-  public Args argsForGroup(Args args) {
-    byte[] cursor = Long.toString(own).getBytes(StandardCharsets.US_ASCII);
-    byte[] array = Arrays.copyOf(cursor, cursor.length + args.array().length);
-    System.arraycopy(args.array(), 0, array, cursor.length, args.array().length);
-    Args its = new Args();
-    its.reset(array);
-    its.add(0, cursor.length);
+  /** The groups reply with the error when it is not valid. */
+  private static long count(Args args) {
+    long count = COUNT_DEFAULT;
+    for (int i = 1; i + 1 < args.count(); i += 2) {
+      if (args.is(i, "COUNT")) {
+        count = Math.max(1, AdminCommands.number(args, i + 1).orElse(COUNT_DEFAULT));
+      }
+    }
+    return count;
+  }
+
+  /** The groups that this call asks, ascending. */
+  public int[] groups() {
+    return Arrays.copyOfRange(groups, first, end());
+  }
+
+  /** Whether the group is one of {@link #groups}. */
+  public boolean asks(int group) {
+    return Arrays.binarySearch(groups, first, end(), group) >= 0;
+  }
+
+  private int end() {
+    int most = Math.clamp(KEYS_AT_ONCE / count, GROUPS_AT_ONCE_MIN, GROUPS_AT_ONCE_MAX);
+    return Math.min(groups.length, first + (own == 0 ? most : 1));
+  }
+
+  /** The arguments of SCAN as each of these groups is to get them. */
+  public Args argsForGroups() {
+    List<byte[]> words = new ArrayList<>();
+    words.add(Long.toString(own).getBytes(StandardCharsets.US_ASCII));
     for (int i = 1; i < args.count(); i++) {
-      its.add(cursor.length + args.offset(i), args.length(i));
+      words.add(args.bytes(i));
     }
-    return its;
+    return Args.of(words);
   }
 
-  /** Writes what the group has answered, with the cursor for all groups in the place of its own. */
-  public void write(byte[] reply, RespWriter to) {
-    int cursorAt = ReplyScan.afterLine(reply, 0);
-    int keysAt = ReplyScan.after(reply, cursorAt);
-    long next = ReplyScan.number(reply, ReplyScan.afterLine(reply, cursorAt) - 1);
+  /**
+   * Writes one page of what the groups have replied: up to the first group that has more keys, or
+   * until there are COUNT of them.
+   */
+  public void write(List<byte[]> replies, RespWriter to) {
+    int used = 0;
+    int keys = 0;
+    long next = 0;
+    while (used < replies.size() && next == 0 && (keys < count || isEmptyEnd(replies.get(used)))) {
+      byte[] reply = replies.get(used++);
+      next = nextOf(reply);
+      keys += (int) ReplyScan.number(reply, keysAt(reply));
+    }
+    int index = next == 0 ? first + used : first + used - 1;
     to.array(2);
-    long cursor = next != 0 ? (long) group << BITS | next : (long) following << BITS;
-    to.bulk(Long.toUnsignedString(cursor));
-    to.raw(reply, keysAt, reply.length - keysAt);
+    to.bulk(index == groups.length ? "0" : Long.toUnsignedString(encode(groups[index], next)));
+    to.array(keys);
+    for (byte[] reply : replies.subList(0, used)) {
+      int at = ReplyScan.afterLine(reply, keysAt(reply));
+      to.raw(reply, at, reply.length - at);
+    }
+  }
+
+  /** Bits are never dropped: a scan that went back with each call might not end. */
+  private long encode(int group, long next) {
+    return isShort && Long.numberOfTrailingZeros(next) >= GroupCursor.ZERO_BITS
+        ? (long) group << SHORT_BITS | next >>> GroupCursor.ZERO_BITS
+        : (long) group << GroupCursor.BITS | next;
+  }
+
+  private static boolean isEmptyEnd(byte[] reply) {
+    return nextOf(reply) == 0 && ReplyScan.number(reply, keysAt(reply)) == 0;
+  }
+
+  private static long nextOf(byte[] reply) {
+    return ReplyScan.number(reply, ReplyScan.afterLine(reply, ReplyScan.afterLine(reply, 0)) - 1);
+  }
+
+  private static int keysAt(byte[] reply) {
+    return ReplyScan.after(reply, ReplyScan.afterLine(reply, 0));
   }
 }

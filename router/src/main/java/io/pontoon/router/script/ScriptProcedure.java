@@ -228,6 +228,9 @@ public final class ScriptProcedure implements Procedure {
         publish(spec, args);
       } else if (AT_ROUTER.contains(spec.name().split("\\|", 2)[0])
           && !spec.has(CommandSpec.Flag.ADMIN)) {
+        if (spec.name().equals("time")) {
+          planner.readsClock();
+        }
         caller.runAtRouter(
             spec, args, reply -> reply(script.resp3() ? reply : withoutFormat(reply)));
       } else {

@@ -8,6 +8,7 @@ import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.RouteTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -128,9 +129,16 @@ public final class ScriptRouting {
    *
    * @param command those of the client's EVAL or FCALL
    * @param flags {@link ScriptRequest#STORE}, {@link ScriptRequest#PIPELINED} or 0
+   * @param version the cluster version
+   * @param micros the router's Unix time
    */
   public static Args request(
-      Invocation invocation, Args command, int flags, Permissions permissions) {
+      Invocation invocation,
+      Args command,
+      int flags,
+      Permissions permissions,
+      int version,
+      long micros) {
     Script script = invocation.script();
     boolean isStored = flags == 0 && !invocation.readOnly() && script.source().length > INLINE_MAX;
     int all =
@@ -139,7 +147,10 @@ public final class ScriptRouting {
             | (script.isLibrary() ? ScriptRequest.LIBRARY : 0);
     List<byte[]> words = new ArrayList<>(command.count() + 2);
     String restrictions = permissions.isUnrestricted() ? "" : permissions.encoded();
-    words.add(ScriptRequest.header(all, script.sha1(), restrictions));
+    words.add(
+        version >= ClusterVersion.TIMED_SCRIPTS
+            ? ScriptRequest.header(all, script.sha1(), micros, restrictions)
+            : ScriptRequest.header(all, script.sha1(), restrictions));
     words.add(invocation.function().name().getBytes(StandardCharsets.ISO_8859_1));
     words.add(isStored ? new byte[0] : script.source());
     for (int i = 1; i < command.count(); i++) {

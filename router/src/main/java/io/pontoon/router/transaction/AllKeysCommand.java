@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * A command of a transaction that names no keys and concerns those of all groups: DBSIZE, FLUSHALL,
- * SCAN. Each group carries it out, or for SCAN one of them, and of the replies one is made.
+ * SCAN. Each group carries it out, or for SCAN some of them, and of the replies one is made.
  *
  * @param place among the transaction's commands
  * @param flags of {@code CommandCodec}: they tell the database
@@ -21,12 +21,13 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
   private static final byte[] NO_CURSOR = {'x'};
 
   /** {@code groups}: those that are to carry it out, ascending. */
-  static AllKeysCommand of(int place, CommandSpec spec, int flags, Args args, int[] groups) {
+  static AllKeysCommand of(
+      int place, CommandSpec spec, int flags, Args args, int[] groups, int version) {
     if (!spec.name().equals("scan") || args.count() == 0) {
       return new AllKeysCommand(place, spec, flags, args.copy(), null);
     }
-    ScanCursor cursor = ScanCursor.of(args.text(0), groups);
-    Args its = cursor == null ? Args.of(List.of(NO_CURSOR)) : cursor.argsForGroup(args);
+    ScanCursor cursor = ScanCursor.of(args, groups, version);
+    Args its = cursor == null ? Args.of(List.of(NO_CURSOR)) : cursor.argsForGroups();
     return new AllKeysCommand(place, spec, flags, its, cursor);
   }
 
@@ -36,13 +37,13 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
 
   /** Whether this group carries it out. */
   boolean isFor(int group, int first) {
-    return !isScan() || group == (cursor == null ? first : cursor.group());
+    return !isScan() || (cursor == null ? group == first : cursor.asks(group));
   }
 
   /** Writes one reply; none of these is an error. */
   void write(List<byte[]> replies, Randomness randomness, RespWriter to) {
     if (cursor != null) {
-      cursor.write(replies.getFirst(), to);
+      cursor.write(replies, to);
     } else if (spec.name().equals("randomkey")) {
       List<byte[]> keys = new ArrayList<>(replies);
       keys.removeIf(key -> key[0] == '_' || key[1] == '-');

@@ -50,10 +50,7 @@ public final class CommandList {
     int at = bytes.extend(CommandCodec.sizeBound(args));
     int end = CommandCodec.write(bytes.array(), at, spec.id(), flags, args);
     bytes.truncate(end);
-    if (count == ends.length) {
-      ends = Arrays.copyOf(ends, Math.max(8, 2 * count));
-    }
-    ends[count++] = end;
+    endCommand();
     writes |= spec.isWrite();
     changesReadKeys |= spec.changesReadKeys();
     return true;
@@ -67,6 +64,25 @@ public final class CommandList {
       from = CommandCodec.readArgs(bytes.array(), from, ends[i], args);
       visitor.accept(spec, args.copy());
     }
+  }
+
+  /** Adds another list's commands from index {@code from} up to, not including, {@code to}. */
+  public void addAll(CommandList other, int from, int to) {
+    for (int i = from; i < to; i++) {
+      int begin = i == 0 ? 0 : other.ends[i - 1];
+      int at = bytes.extend(other.ends[i] - begin);
+      System.arraycopy(other.bytes.array(), begin, bytes.array(), at, other.ends[i] - begin);
+      endCommand();
+    }
+    writes |= other.writes;
+    changesReadKeys |= other.changesReadKeys;
+  }
+
+  private void endCommand() {
+    if (count == ends.length) {
+      ends = Arrays.copyOf(ends, Math.max(8, 2 * count));
+    }
+    ends[count++] = bytes.length();
   }
 
   /** Takes back what was added last. */

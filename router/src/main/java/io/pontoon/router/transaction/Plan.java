@@ -240,4 +240,9 @@ final class Plan {
     return calls == 0
         || calls == 1 && !writes && groups.firstEntry().getValue().time != Conditions.NOW;
   }
+
+  /** Whether one of its commands is a write. */
+  boolean writes() {
+    return writes;
+  }
 }

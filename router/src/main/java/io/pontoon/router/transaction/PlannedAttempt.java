@@ -54,6 +54,8 @@ final class PlannedAttempt {
   private long number;
 
   private Runnable onGiveUp = () -> {};
+  private boolean readsClock;
+  private boolean isLong;
   private boolean prepares;
   private boolean over;
 
@@ -76,6 +78,10 @@ final class PlannedAttempt {
 
   void onGiveUp(Runnable action) {
     onGiveUp = action;
+  }
+
+  void readsClock() {
+    readsClock = true;
   }
 
   boolean isOverMemory() {
@@ -181,6 +187,10 @@ final class PlannedAttempt {
   private void prepare() {
     if (plan.needsAllKeys() && !batch.locksAll()) {
       giveUp(batch::lockAll); // only now that it is known to end
+      return;
+    }
+    if (readsClock && !isLong && plan.writes() && batch.lockForClock(plan.keys())) {
+      giveUp(batch::beginAgain);
       return;
     }
     prepares = true;
@@ -298,6 +308,7 @@ final class PlannedAttempt {
 
   /** See {@link Planner#detach}. */
   boolean detach() {
+    isLong = true;
     if (batch.members().size() > 1) {
       fail("BUSY a long script holds its keys; not executed");
     } else {

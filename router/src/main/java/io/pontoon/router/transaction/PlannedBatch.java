@@ -32,6 +32,7 @@ final class PlannedBatch {
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
+  private boolean lockedForClock;
   private boolean overMemory;
   private int conflicts;
 
@@ -105,6 +106,21 @@ final class PlannedBatch {
   /** A procedure has called a command that concerns all keys. */
   void lockAll() {
     locksAll = true;
+    retry(0, CONFLICTS);
+  }
+
+  /**
+   * A procedure that writes has read the clock. Only under the locks of its keys is that time later
+   * than the times of those who wrote them before. Returns whether it must run again with these
+   * locks: once at most, since a key's name may be made of the time.
+   */
+  boolean lockForClock(Set<ByteBuffer> keys) {
+    boolean isFirst = !lockedForClock;
+    lockedForClock = true;
+    return isFirst && !locksAll && locks.addAll(keys);
+  }
+
+  void beginAgain() {
     retry(0, CONFLICTS);
   }
 

@@ -97,6 +97,11 @@ public final class Planner {
     return attempt.detach();
   }
 
+  /** The procedure reads the router's clock, so its place among other writers matters. */
+  public void readsClock() {
+    attempt.readsClock();
+  }
+
   /** Sets what is done should the run be given up, in place of what was set before. */
   public void onGiveUp(Runnable action) {
     attempt.onGiveUp(action);

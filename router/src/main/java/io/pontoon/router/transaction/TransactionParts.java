@@ -216,7 +216,8 @@ public final class TransactionParts {
       eventOrder.add(spec, args);
     }
     if (spec.isOfAllKeys()) {
-      AllKeysCommand command = AllKeysCommand.of(place, spec, flags, args, groups);
+      AllKeysCommand command =
+          AllKeysCommand.of(place, spec, flags, args, groups, table.map().version());
       ofAllKeys.add(command);
       addOfAllKeys(command);
       return 0;

@@ -9,8 +9,10 @@ import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -282,5 +284,83 @@ class ScriptsTest {
     assertEquals("y", eval("return redis.call('brpoplpush', 'a', 'b', 0)").text());
     assertTrue(eval("return redis.call('blpop', KEYS[1], 0)", "a").isNil());
     assertTrue(eval("return redis.call('bzpopmin', 'a', 'c', 0)").isNil());
+  }
+
+  private static long micros(Reply time) {
+    List<String> parts = time.texts();
+    return Long.parseLong(parts.getFirst()) * 1_000_000 + Long.parseLong(parts.getLast());
+  }
+
+  private static void assertIncreasing(List<Long> times) {
+    assertEquals(times.stream().distinct().sorted().toList(), times);
+  }
+
+  @Test
+  void timeIncreasesFromCallToCallInPipelinesAndTransactions() {
+    String time = "return redis.call('time')";
+    eval(time, "k");
+    List<Long> applied = new ArrayList<>();
+    List<Long> plain = new ArrayList<>();
+    IntStream.range(0, 50).forEach(i -> client.send("EVAL", time, "1", "k"));
+    IntStream.range(0, 50).forEach(i -> client.send("TIME"));
+    IntStream.range(0, 50).forEach(i -> applied.add(micros(client.read())));
+    IntStream.range(0, 50).forEach(i -> plain.add(micros(client.read())));
+    assertIncreasing(applied);
+    assertIncreasing(plain);
+
+    client.call("MULTI");
+    for (int i = 0; i < 3; i++) {
+      client.call("TIME");
+      client.call("ECHO", "between");
+      client.call("EVAL", time, "1", "k");
+      client.call("INCR", "k");
+    }
+    List<Reply> replies = client.call("EXEC").parts();
+    assertEquals("between", replies.get(9).text());
+    assertEquals(3, replies.get(11).number());
+    assertIncreasing(IntStream.range(0, 6).mapToObj(i -> micros(replies.get(2 * i))).toList());
+  }
+
+  @Test
+  void plannedScriptsWriteTheirTimesInOrder(Target target) {
+    // The slow one reads the clock first, and the quick one overtakes it.
+    String push =
+        "local t = redis.call('time') for i = 1, tonumber(ARGV[1]) do end"
+            + " redis.call('rpush', 'times', t[1] .. ('%06d'):format(t[2]))";
+    try (RespConnection other = target.connect()) {
+      for (int i = 0; i < 10; i++) {
+        client.send("EVAL", push, "0", "1000000");
+        other.call("EVAL", push, "0", "0");
+        client.read();
+      }
+    }
+    List<String> times = client.call("LRANGE", "times", "0", "-1").texts();
+    assertEquals(20, times.size());
+    assertIncreasing(times.stream().map(Long::valueOf).toList());
+  }
+
+  @Test
+  void aScanCursorSurvivesTostringAndCjson() {
+    IntStream.range(0, 100).forEach(i -> client.send("SET", "key" + i, "1"));
+    IntStream.range(0, 100).forEach(i -> client.read());
+    String count =
+        "local cursor, n = 0, 0 repeat local page = redis.call('scan', tostring(cursor))"
+            + " cursor, n = cjson.decode(cjson.encode(tonumber(page[1]))), n + #page[2]"
+            + " until cursor == 0 return n";
+    assertEquals(100, eval(count).number());
+  }
+
+  @Test
+  void oneScanReturnsAllOfASmallDatabase() {
+    client.call("MSET", "a", "1", "b", "1", "c", "1");
+    client.call("MULTI");
+    client.call("SCAN", "0");
+    Reply inMulti = client.call("EXEC").parts().getFirst();
+    for (Reply page :
+        List.of(inMulti, client.call("SCAN", "0"), eval("return redis.call('scan', 0)"))) {
+      assertEquals("0", page.parts().getFirst().text());
+      assertEquals(
+          List.of("a", "b", "c"), page.parts().getLast().texts().stream().sorted().toList());
+    }
   }
 }

@@ -35,8 +35,10 @@ final class ExpressionCompiler {
   private static final int ITEMS_PER_BATCH = 50;
 
   private final Assembler out;
+  private final Dialect dialect;
 
-  ExpressionCompiler(Assembler out) {
+  ExpressionCompiler(Assembler out, Dialect dialect) {
+    this.dialect = dialect;
     this.out = out;
   }
 
@@ -69,7 +71,10 @@ final class ExpressionCompiler {
           out.at(global.line()).emit(Opcode.GET_GLOBAL, target, Operand.ofConstant(global.name()));
       case Varargs _ -> out.emit(Opcode.VARARGS, target, 0, results);
       case Lambda function ->
-          out.emit(Opcode.CLOSURE, target, Operand.ofConstant(FunctionCompiler.compile(function)));
+          out.emit(
+              Opcode.CLOSURE,
+              target,
+              Operand.ofConstant(FunctionCompiler.compile(function, dialect)));
       case Unary unary -> unary(unary, target);
       case Logical logical -> logical(logical, target);
       case Concat concat -> concat(concat, target);

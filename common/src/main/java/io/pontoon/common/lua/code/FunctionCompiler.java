@@ -22,20 +22,24 @@ import java.util.function.Function;
  */
 public final class FunctionCompiler {
   private final Assembler out = new Assembler();
-  private final ExpressionCompiler expressions = new ExpressionCompiler(out);
+  private final Dialect dialect;
+  private final ExpressionCompiler expressions;
 
   /** For each open loop, innermost first, the jumps that leave it. */
   private final ArrayDeque<List<Integer>> exits = new ArrayDeque<>();
 
-  private FunctionCompiler() {}
+  private FunctionCompiler(Dialect dialect) {
+    this.dialect = dialect;
+    this.expressions = new ExpressionCompiler(out, dialect);
+  }
 
   /**
    * Compiles a function and those within it.
    *
    * @throws SyntaxException when one needs too many registers
    */
-  public static Prototype compile(Lambda function) {
-    FunctionCompiler compiler = new FunctionCompiler();
+  public static Prototype compile(Lambda function, Dialect dialect) {
+    FunctionCompiler compiler = new FunctionCompiler(dialect);
     compiler.block(function.parameters(), function.body());
     compiler.returnValues(List.of());
     return compiler.out.finish(function);
@@ -110,15 +114,25 @@ public final class FunctionCompiler {
       expressions.push(value);
       out.redirectLast(variable.slot());
     } else {
-      place(target, expressions::operand, line).accept(expressions.operand(value));
+      List<Operand> parts = new ArrayList<>();
+      place(target, expressions::operand, parts, line).accept(expressions.operand(value));
     }
   }
 
-  /** Tables and keys are copied first, since the statement may also assign to their variables. */
+  /**
+   * Stores from right to left. As in Lua, a local variable that is a target's table or key is read
+   * at the store, unless a target further right assigns to it.
+   */
   private void assignSeveral(Statement.Assign assign) {
     List<Consumer<Operand>> places = new ArrayList<>();
+    List<Operand> parts = new ArrayList<>();
+    Function<Expression, Operand> evaluate =
+        dialect == Dialect.VERSION_5 ? expressions::push : expressions::operand;
     for (Expression target : assign.targets()) {
-      places.add(place(target, expressions::push, assign.line()));
+      if (target instanceof Local(Variable variable)) {
+        copyIfUsed(variable, parts);
+      }
+      places.add(place(target, evaluate, parts, assign.line()));
     }
     int first = out.top();
     expressions.pushExactly(assign.values(), places.size());
@@ -127,9 +141,21 @@ public final class FunctionCompiler {
     }
   }
 
-  /** Evaluates the parts of a target; returns what emits the store into it. */
+  /** Replaces the variable by a copy of its present value wherever it is among the parts. */
+  private void copyIfUsed(Variable variable, List<Operand> parts) {
+    for (int i = 0; i < parts.size(); i++) {
+      Operand part = parts.get(i);
+      if (part.register() == variable.slot()) {
+        int copy = out.reserve();
+        out.move(copy, part);
+        parts.set(i, Operand.ofRegister(copy, part.origin()));
+      }
+    }
+  }
+
+  /** Evaluates a target's table and key into {@code parts}; returns what emits the store. */
   private Consumer<Operand> place(
-      Expression target, Function<Expression, Operand> evaluate, int line) {
+      Expression target, Function<Expression, Operand> evaluate, List<Operand> parts, int line) {
     return switch (target) {
       case Local(Variable variable) ->
           value ->
@@ -139,10 +165,14 @@ public final class FunctionCompiler {
           value ->
               out.at(line).emit(Opcode.SET_GLOBAL, 0, Operand.ofConstant(global.name()), value);
       case Index index -> {
-        Operand table = evaluate.apply(index.table());
-        Operand key = evaluate.apply(index.key());
-        yield value ->
-            out.at(line).emit(Opcode.SET_TABLE, out.inRegister(table), key, value, table.origin());
+        int at = parts.size();
+        parts.add(evaluate.apply(index.table()));
+        parts.add(evaluate.apply(index.key()));
+        yield value -> {
+          Operand table = parts.get(at);
+          Operand key = parts.get(at + 1);
+          out.at(line).emit(Opcode.SET_TABLE, out.inRegister(table), key, value, table.origin());
+        };
       }
       default -> throw new IllegalArgumentException("not a target of an assignment");
     };

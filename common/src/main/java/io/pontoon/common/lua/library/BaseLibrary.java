@@ -13,6 +13,7 @@ import io.pontoon.common.lua.vm.Forward;
 import io.pontoon.common.lua.vm.LuaError;
 import io.pontoon.common.lua.vm.LuaFunction;
 import io.pontoon.common.lua.vm.LuaTable;
+import io.pontoon.common.lua.vm.Machine;
 import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.lua.vm.Task;
 import io.pontoon.common.lua.vm.Values;
@@ -42,7 +43,7 @@ final class BaseLibrary {
         .function("load", Load::new)
         .function(
             "loadstring",
-            args -> compile(args.meter(), args.string(1), args.string(2, args.string(1))))
+            args -> compile(args.machine(), args.string(1), args.string(2, args.string(1))))
         .function("pairs", args -> Values.of(NEXT, args.table(1), null))
         .function("pcall", args -> new ProtectedCall(args.machine(), args.any(1), args.from(2)))
         .function("rawequal", args -> Values.same(args.meter(), args.any(1), args.any(2)))
@@ -190,13 +191,18 @@ final class BaseLibrary {
   }
 
   /** Only source text is accepted, never bytecode. */
-  private static Object compile(Meter meter, String source, String name) {
+  private static Object compile(Machine machine, String source, String name) {
+    Meter meter = machine.meter();
     meter.charge((long) STEPS_PER_COMPILED_BYTE * (source.length() + Meter.OBJECT));
     meter.allocateString(name.length());
     String shown = Ascii.untilZero(name);
     try {
       Chunk chunk =
-          new Chunk(meter, shown, FunctionCompiler.compile(Parser.parse(source)), source.length());
+          new Chunk(
+              meter,
+              shown,
+              FunctionCompiler.compile(Parser.parse(source), machine.dialect()),
+              source.length());
       meter.allocate(chunk.bytes());
       return chunk.instantiate(meter);
     } catch (SyntaxException e) {
@@ -257,7 +263,7 @@ final class BaseLibrary {
     protected Object returned(Object results) {
       Object piece = Values.first(results);
       if (piece == null || piece.equals("")) {
-        return compile(meter, source.toString(), name);
+        return compile(machine, source.toString(), name);
       }
       if (!Values.isText(piece)) {
         throw LuaError.ofLibrary("reader function must return a string");

@@ -1,5 +1,6 @@
 package io.pontoon.common.lua.vm;
 
+import io.pontoon.common.lua.code.Dialect;
 import io.pontoon.common.lua.code.Opcode;
 import io.pontoon.common.lua.code.Origin;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class Machine {
 
   private final Meter meter;
   private final LuaTable stringMetatable;
+  private final Dialect dialect;
   private final Object host;
   private final Arguments arguments = new Arguments(this);
   private final List<Object> libraryStates = new ArrayList<>();
@@ -59,9 +61,10 @@ public final class Machine {
    * {@code host} is whatever the host's own builtins need; it is counted if it is {@link
    * Traceable}.
    */
-  public Machine(Meter meter, LuaTable stringMetatable, Object host) {
+  public Machine(Meter meter, LuaTable stringMetatable, Dialect dialect, Object host) {
     this.meter = meter;
     this.stringMetatable = stringMetatable;
+    this.dialect = dialect;
     this.host = host;
   }
 
@@ -71,6 +74,11 @@ public final class Machine {
 
   public Object host() {
     return host;
+  }
+
+  /** In which source is compiled that the program loads while it runs. */
+  public Dialect dialect() {
+    return dialect;
   }
 
   /** The running coroutine; null in the main program. */

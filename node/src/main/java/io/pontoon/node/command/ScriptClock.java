@@ -1,0 +1,73 @@
+package io.pontoon.node.command;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * TIME for the scripts of one group. A script's first call returns the time of its log entry,
+ * refined by the microseconds of the router that sent it, and every call returns more than the one
+ * before it, also when that was in another script.
+ *
+ * <p>The last time that a writing script has seen is replicated state. Read-only scripts run on one
+ * replica, so what they have seen is kept apart. Owned by the lane of its group.
+ */
+@NullMarked
+public final class ScriptClock {
+  /** A router with a wrong clock moves TIME at most this far ahead of the entry's time. */
+  private static final long ROUTER_AHEAD_MAX_MICROS = 10_000;
+
+  /** When Unix time falls behind the log's by so much more, the wall clocks were set back. */
+  private static final long SET_BACK_MILLIS = 1_000;
+
+  /**
+   * A time that a script has seen.
+   *
+   * @param micros Unix time
+   * @param unixAhead how far Unix time was ahead of the log's then, ms
+   */
+  private record Reading(long micros, long unixAhead) {
+    static final Reading NONE = new Reading(0, 0);
+
+    /** The least time that may follow. Like Redis, TIME follows a clock that is set back. */
+    long successor(long unixAheadNow) {
+      return unixAhead - unixAheadNow >= SET_BACK_MILLIS ? 0 : micros + 1;
+    }
+  }
+
+  private Reading ofWrites = Reading.NONE;
+  private Reading ofReads = Reading.NONE;
+
+  /** The first TIME of the current script, which a router sent at {@code sentMicros}. */
+  long first(Execution x, long sentMicros) {
+    long ofEntry = x.toUnix(x.now) * 1000;
+    long time = Math.clamp(sentMicros, ofEntry, ofEntry + ROUTER_AHEAD_MAX_MICROS);
+    time = Math.max(time, ofWrites.successor(x.unixAhead()));
+    return x.spec().isWrite() ? time : Math.max(time, ofReads.successor(x.unixAhead()));
+  }
+
+  /** The current script has ended, and {@code micros} was its last TIME. */
+  void advance(Execution x, long micros) {
+    Reading reading = new Reading(micros, x.unixAhead());
+    if (x.spec().isWrite()) {
+      ofWrites = reading;
+    } else {
+      ofReads = reading;
+    }
+  }
+
+  /** Encodes the replicated state; no bytes until a writing script has called TIME. */
+  public byte[] write() {
+    return ofWrites.equals(Reading.NONE)
+        ? new byte[0]
+        : ByteBuffer.allocate(2 * Long.BYTES)
+            .putLong(ofWrites.micros())
+            .putLong(ofWrites.unixAhead())
+            .array();
+  }
+
+  /** Replaces the replicated state by what {@link #write} encoded. */
+  public void read(byte[] encoded) {
+    ByteBuffer from = ByteBuffer.wrap(encoded);
+    ofWrites = from.hasRemaining() ? new Reading(from.getLong(), from.getLong()) : Reading.NONE;
+  }
+}

@@ -1,0 +1,68 @@
+package io.pontoon.node.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.command.GroupCursor;
+import io.pontoon.node.store.Keyspace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ScanPageTest {
+  private final Store store = new Store(Limits.STANDARD, new Keyspace(1));
+  private final Store otherReplica = new Store(Limits.STANDARD, new Keyspace(2));
+
+  @AfterEach
+  void close() {
+    store.close();
+    otherReplica.close();
+  }
+
+  /** Scans to the end, with each call at the next of the replicas; returns the keys, sorted. */
+  private static List<String> scan(Store... replicas) {
+    List<String> keys = new ArrayList<>();
+    long cursor = 0;
+    int calls = 0;
+    do {
+      String reply = replicas[calls++ % replicas.length].run("SCAN", Long.toString(cursor));
+      List<String> words = List.of(reply.split(" "));
+      cursor = Long.parseLong(words.get(2));
+      assertTrue(Long.numberOfTrailingZeros(cursor) >= GroupCursor.ZERO_BITS, reply);
+      assertTrue(words.size() < 2 * 100, "the page is far larger than COUNT");
+      words.stream().filter(word -> word.startsWith("{")).forEach(keys::add);
+    } while (cursor != 0);
+    return keys.stream().sorted().toList();
+  }
+
+  @Test
+  void aLargeSlotIsScannedWithShortCursorsAndEachKeyOnce() {
+    List<String> keys = IntStream.range(0, 30_000).mapToObj(i -> "{tag}" + i).sorted().toList();
+    keys.forEach(key -> store.run("SET", key, "1"));
+    assertEquals(keys, scan(store));
+  }
+
+  @Test
+  void aScanContinuesAtAnotherReplica() {
+    List<String> keys =
+        IntStream.range(0, 2_000).mapToObj(i -> "{" + i % 50 + "}" + i).sorted().toList();
+    for (String key : keys) {
+      store.run("SET", key, "1");
+      otherReplica.run("SET", key, "1");
+    }
+    assertEquals(keys, scan(store, otherReplica));
+  }
+
+  @Test
+  void keysOfOtherDatabasesDoNotCount() {
+    for (int i = 0; i < 1_000; i++) {
+      store.run("SET", "other" + i, "1");
+      store.run("MOVE", "other" + i, "1");
+    }
+    assertEquals("*2 $1 0 *0", store.run("SCAN", "0"));
+    store.run("SET", "k", "1");
+    assertEquals("*2 $1 0 *1 $1 k", store.run("SCAN", "0", "COUNT", "1"));
+  }
+}

@@ -162,7 +162,12 @@ class ClusterCommandsTest {
         first.matches("\\[\\[:0 :[0-9]+ \\[127.0.0.1 :710[123] [0-9a-f]{40} \\[\\]\\]"), first);
     assertTrue(slots.contains(" :16383 [127.0.0.1 :710"), slots);
     List<String> nodes = client.call("CLUSTER", "NODES").lines().toList();
-    assertEquals(3, nodes.size());
+    assertEquals(4, nodes.size());
+    assertTrue(
+        nodes
+            .getLast()
+            .matches(id + " 127.0.0.1:" + router.port() + "@0 myself - 0 [0-9]{13} 1 connected"),
+        nodes.getLast());
     assertTrue(
         nodes
             .get(0)
@@ -171,7 +176,7 @@ class ClusterCommandsTest {
                     + " [0-9][0-9 -]*"),
         nodes.get(0));
     int covered = 0;
-    for (String node : nodes) {
+    for (String node : nodes.subList(0, 3)) {
       for (String range : node.replaceFirst(".* connected ", "").split(" ")) {
         String[] ends = range.split("-");
         covered += Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
@@ -180,7 +185,7 @@ class ClusterCommandsTest {
     assertEquals(16_384, covered);
     String info = client.call("CLUSTER", "INFO");
     assertTrue(info.startsWith("cluster_state:ok\r\ncluster_slots_assigned:16384\r\n"), info);
-    assertTrue(info.contains("cluster_known_nodes:3\r\ncluster_size:3\r\n"), info);
+    assertTrue(info.contains("cluster_known_nodes:4\r\ncluster_size:3\r\n"), info);
     String shards = client.call("CLUSTER", "SHARDS");
     assertTrue(
         shards.matches(

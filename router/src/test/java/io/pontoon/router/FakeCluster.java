@@ -43,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The node side of the wire over maps in memory, without Raft: one state for each group, which
@@ -61,6 +62,8 @@ public final class FakeCluster implements AutoCloseable {
   /** {@code router.deadline} for routers of which a test wants to see what they say at the end. */
   public static final int IMPATIENT = 500;
 
+  private static final NodeData DATA = new NodeData(5, 4, 3, 2, 1 << 20, 4 << 20, 1, 64 << 20);
+
   private final NettyLoops loops = new NettyLoops(1, "fake");
   private final List<PeerNetwork.Listener> servers = new ArrayList<>();
   private final List<PeerChannel> routers = new ArrayList<>();
@@ -70,6 +73,7 @@ public final class FakeCluster implements AutoCloseable {
   private final FakeChanges changes = new FakeChanges();
   private volatile boolean silent;
   private volatile int mute;
+  private final Map<Integer, NodeData> data = new ConcurrentHashMap<>();
   private volatile boolean checksumsAskedFor;
   private final CommandTable table = CommandTable.standard();
   private final CompoundCommand compound = new CompoundCommand(table);
@@ -78,6 +82,11 @@ public final class FakeCluster implements AutoCloseable {
   private final RespWriter replies = new RespWriter(64 << 10);
   private byte[] commands = new byte[64 << 10];
   private final byte[] head = new byte[5];
+
+  /** From now on the node reports this in its status. */
+  public void report(int node, NodeData its) {
+    data.put(node, its);
+  }
 
   /** One group's state and leader. */
   private static final class Group {
@@ -96,6 +105,11 @@ public final class FakeCluster implements AutoCloseable {
   private record Key(String text) {}
 
   public FakeCluster(int nodeCount, int shards) {
+    this(nodeCount, shards, nodeCount);
+  }
+
+  /** Only the first {@code withPorts} nodes have client ports. */
+  public FakeCluster(int nodeCount, int shards, int withPorts) {
     for (int id = 1; id <= nodeCount; id++) {
       int node = id;
       PeerNetwork.Listener server =
@@ -110,7 +124,7 @@ public final class FakeCluster implements AutoCloseable {
               id,
               "127.0.0.1",
               server.port(),
-              new ClientPorts(CLIENT_PORTS + id, 1),
+              id <= withPorts ? new ClientPorts(CLIENT_PORTS + id, 1) : ClientPorts.NONE,
               "zone" + id,
               NodeInfo.UNKNOWN,
               NodeInfo.State.ACTIVE));
@@ -242,7 +256,7 @@ public final class FakeCluster implements AutoCloseable {
       }
       List<ReplicaStatus> replicas = new ArrayList<>();
       groups.forEach((group, state) -> replicas.add(FakeStatus.of(group, id, state.leader, nodes)));
-      new NodeStatus(id, 1_500, 4_096, 1, new NodeData(5, 4, 3, 2, 1 << 20, 4 << 20), replicas)
+      new NodeStatus(id, 1_500, 4_096, 1, data.getOrDefault(id, DATA), replicas)
           .frames(request.id(), ByteBufAllocator.DEFAULT, from::send);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.protocol.NodeData;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,54 @@ class InfoTest {
       assertTrue(client.call("MEMORY", "MALLOC-STATS").contains("used=1048576,max=4194304"));
       assertTrue(client.call("MEMORY", "STATS").contains("total.allocated"));
     }
+  }
+
+  private static NodeData hits(long hits, long run) {
+    return new NodeData(hits, 0, 0, 0, 1 << 20, 4 << 20, run, 64 << 20);
+  }
+
+  @Test
+  void aSilentNodeCountsWithWhatItHasLastReported() throws IOException {
+    Map<String, String> before = fields(info("stats", "memory", "replication"));
+    cluster.mute(2);
+    Map<String, String> after = fields(info("stats", "memory", "replication"));
+    for (String name :
+        List.of(
+            "keyspace_hits",
+            "keyspace_misses",
+            "expired_keys",
+            "evicted_keys",
+            "used_memory",
+            "used_memory_dataset",
+            "maxmemory",
+            "master_repl_offset")) {
+      assertEquals(before.get(name), after.get(name), name);
+    }
+  }
+
+  @Test
+  void countersGoOnAfterARestartAndFallOnlyByResetstat() throws IOException {
+    assertEquals("15", fields(info("stats")).get("keyspace_hits"));
+    cluster.report(2, hits(7, 2));
+    assertEquals("22", fields(info("stats")).get("keyspace_hits"));
+    for (NodeData stale : List.of(hits(6, 2), hits(5, 1), hits(7, 2))) {
+      cluster.report(2, stale);
+      assertEquals("22", fields(info("stats")).get("keyspace_hits"));
+    }
+    try (TestClient client = new TestClient(router.port())) {
+      assertEquals("+OK", client.call("CONFIG", "RESETSTAT"));
+    }
+    cluster.report(2, hits(1, 3));
+    assertEquals("1", fields(info("stats")).get("keyspace_hits"));
+  }
+
+  @Test
+  void systemMemoryIsThatOfTheNodesMachinesAndHoldsTheirBounds() throws IOException {
+    assertEquals(Integer.toString(64 << 20), fields(info("memory")).get("total_system_memory"));
+    cluster.report(2, new NodeData(5, 4, 3, 2, 70 << 20, 80 << 20, 1, 100 << 20));
+    Map<String, String> memory = fields(info("memory"));
+    assertEquals(Integer.toString(88 << 20), memory.get("maxmemory"));
+    assertEquals(memory.get("maxmemory"), memory.get("total_system_memory"));
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.pontoon.common.metrics;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,6 +17,13 @@ public final class ProcessMemory {
   public static void measure(Metrics process) {
     process.gauge(MetricName.HEAP_BYTES, ProcessMemory::heapBytes);
     process.gauge(MetricName.RESIDENT_BYTES, ProcessMemory::residentBytes);
+  }
+
+  /** Memory of the machine, or the limit of the container; 0 where the JVM does not tell it. */
+  public static long machineBytes() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        ? system.getTotalMemorySize()
+        : 0;
   }
 
   public static long heapBytes() {

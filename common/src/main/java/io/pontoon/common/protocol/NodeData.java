@@ -9,12 +9,27 @@ package io.pontoon.common.protocol;
  * @param evicted keys that were evicted there
  * @param usedBytes memory of all its data
  * @param maxBytes how much that may be; 0: not bounded
+ * @param run differs after each start of the node; 0 from a build that does not tell it
+ * @param machineBytes memory of the node's machine or container; 0: not known
  */
 public record NodeData(
-    long hits, long misses, long expired, long evicted, long usedBytes, long maxBytes) {
+    long hits,
+    long misses,
+    long expired,
+    long evicted,
+    long usedBytes,
+    long maxBytes,
+    long run,
+    long machineBytes) {
   public static final NodeData NONE = new NodeData(0, 0, 0, 0, 0, 0);
 
-  /** This and another's together. */
+  /** Without a run and a machine. */
+  public NodeData(
+      long hits, long misses, long expired, long evicted, long usedBytes, long maxBytes) {
+    this(hits, misses, expired, evicted, usedBytes, maxBytes, 0, 0);
+  }
+
+  /** This and another's together, with the run and the machine of this one. */
   public NodeData and(NodeData other) {
     return new NodeData(
         hits + other.hits,
@@ -22,6 +37,8 @@ public record NodeData(
         expired + other.expired,
         evicted + other.evicted,
         usedBytes + other.usedBytes,
-        maxBytes + other.maxBytes);
+        maxBytes + other.maxBytes,
+        run,
+        machineBytes);
   }
 }

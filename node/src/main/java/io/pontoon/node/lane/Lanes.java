@@ -32,14 +32,18 @@ public final class Lanes {
   private final Lane[] array;
   private final LeaderBroadcast leaderBroadcast;
   private final Supplier<byte[]> map;
+  private final long startedMicros;
+  private final long machineBytes;
   private volatile ClusterMap told;
 
   /** {@code map}: null until this node knows a map that it may send to others. */
-  public Lanes(List<Lane> lanes, Supplier<byte[]> map) {
+  public Lanes(List<Lane> lanes, Supplier<byte[]> map, long machineBytes) {
     this.lanes = List.copyOf(lanes);
     this.array = lanes.toArray(Lane[]::new);
     this.map = map;
     LaneContext parts = array[0].parts();
+    this.startedMicros = parts.clock().wallMicros();
+    this.machineBytes = machineBytes;
     this.leaderBroadcast = parts.leaderBroadcast();
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
@@ -108,7 +112,8 @@ public final class Lanes {
     long oldest = now;
     List<ReplicaStatus> replicas = new ArrayList<>();
     MemoryLimit memory = array[0].parts().memory();
-    NodeData data = new NodeData(0, 0, 0, 0, memory.usedBytes(), memory.max());
+    NodeData data =
+        new NodeData(0, 0, 0, 0, memory.usedBytes(), memory.max(), startedMicros, machineBytes);
     for (Lane lane : array) {
       LaneReport report = lane.report();
       replicas.addAll(report.replicas());

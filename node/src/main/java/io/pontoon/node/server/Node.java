@@ -11,6 +11,7 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.net.LocalNetwork;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
@@ -104,7 +105,8 @@ public final class Node implements AutoCloseable {
                 new StartupThreads(
                     Runtime.getRuntime().availableProcessors(),
                     work -> daemon(work, name + "-start")),
-                AtomixMembership::join));
+                AtomixMembership::join,
+                ProcessMemory.machineBytes()));
     NodeCore opened = null;
     try {
       opened = new NodeCore(config, ports);
@@ -139,7 +141,8 @@ public final class Node implements AutoCloseable {
             sound.files(),
             sound.log(),
             sound.workers(),
-            sound.membership());
+            sound.membership(),
+            sound.machineBytes());
     faults.start(sound.files());
     return faulty;
   }

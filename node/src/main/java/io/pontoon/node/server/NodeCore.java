@@ -105,7 +105,9 @@ public final class NodeCore {
       List<PeerLinks> links = makeLinks();
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
-      lanes = new Lanes(makeLanes(snapshots, links, heartbeat), this::mapForOthers);
+      lanes =
+          new Lanes(
+              makeLanes(snapshots, links, heartbeat), this::mapForOthers, ports.machineBytes());
       if (nodeIdentity.isMember()) {
         replicaLoader.openAll(maps.map(), lanes, wal, ports.workers());
       }

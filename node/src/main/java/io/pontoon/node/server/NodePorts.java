@@ -19,6 +19,7 @@ import java.util.List;
  * @param log who writes what a lane does not write itself
  * @param workers who reads back what the disk holds
  * @param membership how it becomes a member of the cluster
+ * @param machineBytes memory of its machine or container; 0: not known
  */
 public record NodePorts(
     Clock clock,
@@ -30,8 +31,24 @@ public record NodePorts(
     Scheduler files,
     WalDriver log,
     StartupWorkers workers,
-    Membership.Factory membership) {
+    Membership.Factory membership,
+    long machineBytes) {
   public NodePorts {
     loops = List.copyOf(loops);
+  }
+
+  /** On a machine whose memory is not known. */
+  public NodePorts(
+      Clock clock,
+      Randomness randomness,
+      Disk disk,
+      PeerNetwork network,
+      ByteBufAllocator allocator,
+      List<Scheduler> loops,
+      Scheduler files,
+      WalDriver log,
+      StartupWorkers workers,
+      Membership.Factory membership) {
+    this(clock, randomness, disk, network, allocator, loops, files, log, workers, membership, 0);
   }
 }

@@ -152,7 +152,7 @@ public final class AdminCommands {
           .askStatus(
               cluster -> {
                 RespWriter own = new RespWriter(1024).protocol(resp3);
-                reply.accept(new MemoryReport(cluster, facts.evictionPolicy()), own);
+                reply.accept(new MemoryReport(cluster, facts), own);
                 sink.onReply(own.array(), 0, own.length());
               });
       return false;

@@ -69,7 +69,10 @@ final class ClusterCommands {
           yield AdminCommands.withoutSubcommand(spec);
         }
         String subcommand = spec.name().substring("cluster|".length());
-        yield local((args, cluster, to) -> redis.run(subcommand, args, cluster, to));
+        yield Writing.handler(
+            (args, client, to) ->
+                redis.run(
+                    subcommand, args, Topology.of(client.clusterClient()), client.state(), to));
       }
     };
   }

@@ -28,9 +28,10 @@ final class ClusterInfo {
   /**
    * See https://redis.io/docs/latest/commands/info/. Offsets are entries, over all groups; {@code
    * lag} is the age of the node's status in seconds.
+   *
+   * @param end this router's offset
    */
-  void replication(StringBuilder to, String replicationId) {
-    long end = groups.stream().mapToLong(GroupView::last).sum();
+  void replication(StringBuilder to, String replicationId, long end) {
     line(to, "role", "master");
     StringBuilder slaves = new StringBuilder();
     int count = 0;

@@ -3,17 +3,18 @@ package io.pontoon.router.command;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
+import io.pontoon.router.command.ClusterMasters.Master;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * CLUSTER and its subcommands in Redis's formats, see
@@ -25,63 +26,53 @@ import java.util.Objects;
  * without CLUSTER shows the groups and their replicas.
  */
 final class ClusterReplies {
-  /** One lane of a node: a master. */
-  private record Master(NodeInfo node, int lane) {
-    int port() {
-      return node.clients().ofLane(lane);
-    }
-
-    String hex(ClusterMap map) {
-      return NodeNames.hex(map, node.id(), lane);
-    }
-  }
-
   private final RouterFacts facts;
 
   ClusterReplies(RouterFacts facts) {
     this.facts = facts;
   }
 
-  void run(String subcommand, Args args, Topology cluster, RespWriter to) {
+  void run(String subcommand, Args args, Topology cluster, ClientState client, RespWriter to) {
+    Supplier<ClusterMasters> masters =
+        () -> new ClusterMasters(cluster, facts, client.localAddress());
     switch (subcommand) {
-      case "slots" -> ReplyValue.write(to, slots(cluster));
-      case "shards" -> ReplyValue.write(to, shards(cluster));
-      case "nodes" -> to.verbatim("txt", nodes(cluster));
-      case "info" -> to.verbatim("txt", info(cluster));
+      case "slots" -> ReplyValue.write(to, slots(cluster.map(), masters.get()));
+      case "shards" -> ReplyValue.write(to, shards(cluster, masters.get()));
+      case "nodes" -> to.verbatim("txt", nodes(cluster, masters.get()));
+      case "info" -> to.verbatim("txt", info(cluster, masters.get()));
       case "keyslot" -> to.integer(Slots.of(args.array(), args.offset(1), args.length(1)));
-      case "myid", "myshardid" -> to.bulk(self(cluster.map()));
+      case "myid", "myshardid" -> to.bulk(ClusterMasters.selfId(cluster.map(), facts));
       case "links" -> to.array(0);
       case "saveconfig" -> to.ok();
-      case "replicas", "slaves" -> replicas(args.text(1), cluster, to);
+      case "replicas", "slaves" -> replicas(args.text(1), masters.get(), to);
       default -> throw new AssertionError(subcommand);
     }
   }
 
-  private String self(ClusterMap map) {
-    return facts.node() == 0 ? facts.runId() : NodeNames.hex(map, facts.node(), facts.lane());
+  /** The masters, and the process that was asked if it is none of them. */
+  private static Set<Master> known(ClusterMasters masters) {
+    Set<Master> known = new LinkedHashSet<>(masters.all());
+    known.add(masters.self());
+    return known;
   }
 
-  private static void replicas(String id, Topology cluster, RespWriter to) {
-    for (Master master : all(cluster.map())) {
-      if (master.hex(cluster.map()).equals(id)) {
-        to.array(0);
-        return;
-      }
+  private static void replicas(String id, ClusterMasters masters, RespWriter to) {
+    if (known(masters).stream().anyMatch(master -> master.id().equals(id))) {
+      to.array(0);
+    } else {
+      to.error("ERR Unknown node " + id);
     }
-    to.error("ERR Unknown node " + id);
   }
 
-  private static List<Object> slots(Topology cluster) {
-    ClusterMap map = cluster.map();
+  private static List<Object> slots(ClusterMap map, ClusterMasters masters) {
     List<Object> entries = new ArrayList<>();
-    Map<Integer, Master> masters = masters(cluster);
     int first = 0;
     for (int slot = 1; slot <= SlotOwners.SLOTS; slot++) {
-      Master before = masters.get(map.slots().of(slot - 1));
-      if (slot == SlotOwners.SLOTS || !Objects.equals(masters.get(map.slots().of(slot)), before)) {
+      Master before = masters.of(map.slots().of(slot - 1));
+      if (slot == SlotOwners.SLOTS || !Objects.equals(masters.of(map.slots().of(slot)), before)) {
         List<Object> entry = new ArrayList<>(List.of(first, slot - 1));
         if (before != null) {
-          entry.add(List.of(before.node.host(), before.port(), before.hex(map), Map.of()));
+          entry.add(List.of(before.host(), before.port(), before.id(), Map.of()));
         }
         entries.add(entry);
         first = slot;
@@ -90,47 +81,22 @@ final class ClusterReplies {
     return entries;
   }
 
-  private static List<Master> all(ClusterMap map) {
-    List<Master> all = new ArrayList<>();
-    for (NodeInfo node : map.nodes()) {
-      for (int lane = 0; lane < node.clients().count(); lane++) {
-        all.add(new Master(node, lane));
-      }
-    }
-    return all;
-  }
-
-  /** The master shown for each group's slots; none when no node has a replica of the group. */
-  private static Map<Integer, Master> masters(Topology cluster) {
-    Map<Integer, Master> masters = new HashMap<>();
-    for (GroupInfo group : cluster.groups()) {
-      NodeInfo node = cluster.master(group);
-      if (node != null) {
-        int lane = ClientPorts.lane(group.id(), node.clients().count());
-        masters.put(group.id(), new Master(node, lane));
-      }
-    }
-    return masters;
-  }
-
-  private static List<Object> shards(Topology cluster) {
-    Map<Integer, Master> masters = masters(cluster);
+  private static List<Object> shards(Topology cluster, ClusterMasters masters) {
     List<Object> shards = new ArrayList<>();
-    for (Master master : all(cluster.map())) {
+    for (Master master : masters.all()) {
       List<Object> ends = new ArrayList<>();
-      for (Topology.Range range : cluster.ranges(owner -> master.equals(masters.get(owner)))) {
+      for (Topology.Range range : cluster.ranges(owner -> master.equals(masters.of(owner)))) {
         ends.add(range.first());
         ends.add(range.last());
       }
       Map<String, Object> entry = ReplyValue.map();
-      entry.put("id", master.hex(cluster.map()));
+      entry.put("id", master.id());
       entry.put("port", master.port());
-      entry.put("ip", master.node.host());
-      entry.put("endpoint", master.node.host());
+      entry.put("ip", master.host());
+      entry.put("endpoint", master.host());
       entry.put("role", "master");
       entry.put("replication-offset", 0);
-      entry.put(
-          "health", cluster.clusterClient().nodes().isUp(master.node.id()) ? "online" : "failed");
+      entry.put("health", master.isUp() ? "online" : "failed");
       Map<String, Object> shard = ReplyValue.map();
       shard.put("slots", ends);
       shard.put("nodes", List.of(entry));
@@ -139,30 +105,35 @@ final class ClusterReplies {
     return shards;
   }
 
-  private String nodes(Topology cluster) {
-    ClusterMap map = cluster.map();
-    Map<Integer, Master> masters = masters(cluster);
+  private String nodes(Topology cluster, ClusterMasters masters) {
     StringBuilder text = new StringBuilder();
-    for (Master master : all(map)) {
-      NodeInfo node = master.node;
-      boolean up = cluster.clusterClient().nodes().isUp(node.id());
-      text.append(master.hex(map))
+    for (Master master : known(masters)) {
+      boolean up = master.isUp();
+      text.append(master.id())
           .append(' ')
-          .append(NodeNames.inClusterNodes(node, master.port()))
-          .append(
-              node.id() == facts.node() && master.lane == facts.lane()
-                  ? " myself,master"
-                  : " master")
+          .append(master.address())
+          .append(' ')
+          .append(flags(master, masters))
           .append(up ? "" : ",fail?")
           .append(" - 0 ")
           .append(up ? facts.clock().wallMillis() : 0)
           .append(' ')
-          .append(map.epoch())
+          .append(cluster.map().epoch())
           .append(up ? " connected" : " disconnected");
-      appendSlots(text, cluster.ranges(owner -> master.equals(masters.get(owner))));
+      appendSlots(text, cluster.ranges(owner -> master.equals(masters.of(owner))));
       text.append('\n');
     }
     return text.toString();
+  }
+
+  /**
+   * A router beside the nodes is no master: clients that ask all masters would count keys twice.
+   */
+  private static String flags(Master master, ClusterMasters masters) {
+    if (!master.equals(masters.self())) {
+      return "master";
+    }
+    return masters.all().contains(master) ? "myself,master" : "myself";
   }
 
   private static void appendSlots(StringBuilder text, List<Topology.Range> ranges) {
@@ -174,21 +145,20 @@ final class ClusterReplies {
     }
   }
 
-  private String info(Topology cluster) {
+  private String info(Topology cluster, ClusterMasters masters) {
     ClusterMap map = cluster.map();
     int served = 0;
     for (GroupInfo group : cluster.groups()) {
       served += cluster.leader(group.id()) == 0 ? 0 : map.slots().count(group.id());
     }
-    long leaders = masters(cluster).values().stream().distinct().count();
     StringBuilder text = new StringBuilder();
     line(text, "cluster_state", served == SlotOwners.SLOTS ? "ok" : "fail");
     line(text, "cluster_slots_assigned", SlotOwners.SLOTS);
     line(text, "cluster_slots_ok", served);
     line(text, "cluster_slots_pfail", SlotOwners.SLOTS - served);
     line(text, "cluster_slots_fail", 0);
-    line(text, "cluster_known_nodes", all(map).size());
-    line(text, "cluster_size", leaders);
+    line(text, "cluster_known_nodes", known(masters).size());
+    line(text, "cluster_size", masters.serving());
     line(text, "cluster_current_epoch", map.epoch());
     line(text, "cluster_my_epoch", map.epoch());
     line(text, "cluster_stats_messages_sent", 0);

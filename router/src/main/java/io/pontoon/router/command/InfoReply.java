@@ -3,7 +3,6 @@ package io.pontoon.router.command;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.protocol.NodeData;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
 import java.lang.management.ManagementFactory;
@@ -91,14 +90,17 @@ final class InfoReply {
    */
   String text(Set<String> sections, long[] keys, ClusterStatus cluster) {
     ClusterInfo info = cluster == null ? null : new ClusterInfo(cluster);
-    MemoryReport memory = cluster == null ? null : new MemoryReport(cluster, policy());
     StringBuilder text = new StringBuilder(2048);
     section(text, sections, "server", this::server);
     section(text, sections, "clients", this::clients);
-    section(text, sections, "memory", to -> memory(to, memory));
+    section(text, sections, "memory", to -> memory(to, new MemoryReport(cluster, facts)));
     section(text, sections, "persistence", this::persistence);
-    section(text, sections, "stats", to -> stats(to, memory.data));
-    section(text, sections, "replication", to -> info.replication(to, replicationId));
+    section(text, sections, "stats", to -> stats(to, cluster));
+    section(
+        text,
+        sections,
+        "replication",
+        to -> info.replication(to, replicationId, facts.statistics().history.offset(cluster)));
     section(text, sections, "cpu", InfoReply::cpu);
     section(text, sections, "modules", to -> {});
     section(text, sections, "commandstats", this::commandStats);
@@ -163,7 +165,7 @@ final class InfoReply {
     line(to, "process_id", ProcessHandle.current().pid());
     line(to, "run_id", facts.runId());
     line(to, "tcp_port", facts.port().getAsInt());
-    line(to, "server_time_usec", facts.clock().wallMillis() * 1000);
+    line(to, "server_time_usec", facts.clock().wallMicros());
     line(to, "uptime_in_seconds", up);
     line(to, "uptime_in_days", up / 86_400);
     line(to, "hz", facts.settings().get().text("hz"));
@@ -188,9 +190,9 @@ final class InfoReply {
   }
 
   private void memory(StringBuilder to, MemoryReport report) {
-    long used = report.data.usedBytes();
+    long used = report.usedBytes;
     long set = facts.settings().get().number("maxmemory");
-    long peak = facts.statistics().peakBytes(used);
+    long peak = report.peakBytes;
     size(to, "used_memory", used);
     size(to, "used_memory_rss", used);
     size(to, "used_memory_peak", peak);
@@ -204,11 +206,8 @@ final class InfoReply {
     line(to, "allocator_allocated", used);
     line(to, "allocator_active", used);
     line(to, "allocator_resident", used);
-    if (ManagementFactory.getOperatingSystemMXBean()
-        instanceof com.sun.management.OperatingSystemMXBean system) {
-      size(to, "total_system_memory", system.getTotalMemorySize());
-    }
-    size(to, "maxmemory", set > 0 ? set : report.data.maxBytes());
+    size(to, "total_system_memory", report.systemBytes);
+    size(to, "maxmemory", set > 0 ? set : report.maxBytes);
     line(to, "maxmemory_policy", policy().word());
     line(
         to,
@@ -237,9 +236,9 @@ final class InfoReply {
     line(to, "rdb_last_save_time", facts.clock().wallMillis() / 1000);
   }
 
-  private void stats(StringBuilder to, NodeData data) {
+  private void stats(StringBuilder to, ClusterStatus cluster) {
     Statistics statistics = facts.statistics();
-    statistics.totals(data).forEach((name, count) -> line(to, name, count));
+    statistics.totals(cluster).forEach((name, count) -> line(to, name, count));
     facts.messages().statsFields((name, value) -> line(to, name, value));
     line(to, "instantaneous_ops_per_sec", statistics.sum(loop -> loop.rate().commands()));
     line(

@@ -1,12 +1,19 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Memory of the cluster's data in Redis's terms: all nodes are one server, whose data set is what
@@ -19,30 +26,63 @@ final class MemoryReport {
   private final ClusterStatus cluster;
   private final EvictionPolicy policy;
 
-  /** Of all nodes that replied. */
-  final NodeData data;
+  /** Of all nodes; one that is silent counts with what it has last reported. */
+  final long usedBytes;
 
-  /** Keys and memory of the leaders. */
+  final long peakBytes;
+
+  /** The nodes' bounds together; 0 when one of them has none. */
+  final long maxBytes;
+
+  /** Memory of the nodes' machines together. */
+  final long systemBytes;
+
+  /** Keys and memory of one replica of each group. */
   final long keys;
 
   final long datasetBytes;
 
-  MemoryReport(ClusterStatus cluster, EvictionPolicy policy) {
+  MemoryReport(ClusterStatus cluster, RouterFacts facts) {
     this.cluster = cluster;
-    this.policy = policy;
+    this.policy = facts.evictionPolicy();
+    Map<String, NodeData> byHost = new HashMap<>();
     NodeData sum = NodeData.NONE;
+    boolean bounded = true;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
-      sum = answer.status() == null ? sum : sum.and(answer.status().data());
-    }
-    data = sum;
-    List<GroupView.Member> leaders = new ArrayList<>();
-    for (GroupView group : GroupView.of(cluster)) {
-      if (group.leader() != null) {
-        leaders.add(group.leader());
+      NodeData its = facts.statistics().history.latest(answer);
+      if (!its.equals(NodeData.NONE)) {
+        byHost.merge(answer.node().host(), its, NodeData::and);
+        sum = sum.and(its);
+        bounded &= its.maxBytes() > 0;
       }
     }
-    keys = leaders.stream().mapToLong(leader -> leader.status().keys()).sum();
-    datasetBytes = leaders.stream().mapToLong(leader -> leader.status().dataBytes()).sum();
+    usedBytes = sum.usedBytes();
+    peakBytes = facts.statistics().peakBytes(usedBytes);
+    maxBytes = bounded ? sum.maxBytes() : 0;
+    systemBytes = byHost.values().stream().mapToLong(MemoryReport::machineBytes).sum();
+    List<ReplicaStatus> replicas =
+        GroupView.of(cluster).stream().flatMap(group -> newest(group).stream()).toList();
+    keys = replicas.stream().mapToLong(ReplicaStatus::keys).sum();
+    datasetBytes = Math.min(usedBytes, replicas.stream().mapToLong(ReplicaStatus::dataBytes).sum());
+  }
+
+  /**
+   * Nodes with one address share a machine. In containers each knows only its own limit, so the
+   * machine is taken to hold at least what they may use together.
+   */
+  private static long machineBytes(NodeData ofHost) {
+    long told = ofHost.machineBytes() > 0 ? ofHost.machineBytes() : ProcessMemory.machineBytes();
+    return Math.max(told, Math.max(ofHost.maxBytes(), ofHost.usedBytes()));
+  }
+
+  /** The leader, or else the replica that has applied the most. */
+  private static Optional<ReplicaStatus> newest(GroupView group) {
+    return group.leader() != null
+        ? Optional.of(group.leader().status())
+        : group.members().stream()
+            .map(GroupView.Member::status)
+            .filter(Objects::nonNull)
+            .max(Comparator.comparingLong(ReplicaStatus::applied));
   }
 
   static String mebibytes(long bytes) {
@@ -55,10 +95,10 @@ final class MemoryReport {
 
   /** MEMORY STATS, with Redis's names; what Redis has and Pontoon has not is 0. */
   void stats(RespWriter to) {
-    long used = data.usedBytes();
+    long used = usedBytes;
     long overhead = Math.max(0, used - datasetBytes);
     to.map(27);
-    number(to, "peak.allocated", used);
+    number(to, "peak.allocated", peakBytes);
     number(to, "total.allocated", used);
     for (String none :
         List.of(
@@ -77,7 +117,7 @@ final class MemoryReport {
     number(to, "keys.bytes-per-key", keys == 0 ? 0 : used / keys);
     number(to, "dataset.bytes", datasetBytes);
     fraction(to, "dataset.percentage", 100 * part(datasetBytes, used));
-    fraction(to, "peak.percentage", 100);
+    fraction(to, "peak.percentage", peakBytes == 0 ? 100 : 100 * part(used, peakBytes));
     number(to, "allocator.allocated", used);
     number(to, "allocator.active", used);
     number(to, "allocator.resident", used);

@@ -22,11 +22,6 @@ final class NodeNames {
     return new HostPort(node.host(), port).toString();
   }
 
-  /** As CLUSTER NODES has it, where Redis writes no brackets: {@code ::1:6379@7001}. */
-  static String inClusterNodes(NodeInfo node, int clientPort) {
-    return node.host() + ":" + clientPort + "@" + node.port();
-  }
-
   /** The node's client address if it has a client port, else its cluster address. */
   static String address(NodeInfo node) {
     return host(node, node.clients().isNone() ? node.port() : node.clients().first());

@@ -40,10 +40,10 @@ final class ServerCommands {
       case "config|resetstat" ->
           withStatus(
               (status, to) -> {
-                statistics.reset(new MemoryReport(status, facts.evictionPolicy()).data);
+                statistics.reset(status);
                 to.ok();
               });
-      case "role" -> withStatus(ServerCommands::role);
+      case "role" -> withStatus(this::role);
       case "save", "config|rewrite" -> Writing.handler((args, client, to) -> to.ok());
       case "bgsave" -> Writing.handler((args, client, to) -> backgroundSave(args, to));
       case "bgrewriteaof" ->
@@ -70,8 +70,8 @@ final class ServerCommands {
   }
 
   /** No replicas are named: a client would try to read from them. */
-  private static void role(ClusterStatus status, RespWriter to) {
-    long offset = GroupView.of(status).stream().mapToLong(GroupView::last).sum();
+  private void role(ClusterStatus status, RespWriter to) {
+    long offset = statistics.history.offset(status);
     ReplyValue.write(to, List.of("master", offset, List.of()));
   }
 

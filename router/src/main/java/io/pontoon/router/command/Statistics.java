@@ -4,6 +4,7 @@ import io.pontoon.common.acl.Denial.Reason;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.router.cluster.ClusterStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class Statistics {
   final SlowLog slowLog = new SlowLog();
   final LatencyMonitor latency = new LatencyMonitor();
 
+  final NodeHistory history = new NodeHistory();
   private final CommandTable table;
   private final List<CommandCounters> loops;
   private final AtomicLong peakBytes = new AtomicLong();
@@ -32,9 +34,8 @@ public final class Statistics {
     this.loops = loops;
   }
 
-  /** {@code nodes}: what they have counted together. */
-  void reset(NodeData nodes) {
-    baseline = new Baseline(allTotals(nodes), allErrors(), allCommands());
+  void reset(ClusterStatus cluster) {
+    baseline = new Baseline(allTotals(cluster), allErrors(), allCommands());
     peakBytes.set(0);
   }
 
@@ -49,8 +50,8 @@ public final class Statistics {
   }
 
   /** The counters of {@code INFO stats}, by their names there. */
-  Map<String, Long> totals(NodeData nodes) {
-    return since(baseline.totals, allTotals(nodes));
+  Map<String, Long> totals(ClusterStatus cluster) {
+    return since(baseline.totals, allTotals(cluster));
   }
 
   /** Errors by their first words. */
@@ -69,13 +70,13 @@ public final class Statistics {
     return commands;
   }
 
-  /** Never below 0, though a node that has started again has counted less than before. */
   private static Map<String, Long> since(Map<String, Long> before, Map<String, Long> now) {
-    now.replaceAll((name, count) -> Math.max(0, count - before.getOrDefault(name, 0L)));
+    now.replaceAll((name, count) -> count - before.getOrDefault(name, 0L));
     return now;
   }
 
-  private Map<String, Long> allTotals(NodeData nodes) {
+  private Map<String, Long> allTotals(ClusterStatus cluster) {
+    NodeData nodes = history.counters(cluster);
     Map<String, Long> totals = new LinkedHashMap<>();
     totals.put("total_connections_received", sum(loop -> loop.accepted().value()));
     totals.put("total_commands_processed", sum(CommandCounters::allCalls));

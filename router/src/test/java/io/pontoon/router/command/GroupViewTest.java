@@ -87,7 +87,7 @@ class GroupViewTest {
     assertTrue(shown.toString().contains("checksums=differ,checksum_index=20,compared=3"));
     shown.setLength(0);
     new ClusterInfo(cluster(List.of(AT_20), List.of(OTHER_AT_20), List.of(AT_20)))
-        .replication(shown, "id");
+        .replication(shown, "id", 200);
     assertTrue(shown.toString().contains("pontoon_groups_checksums_differ:1\r\n"));
   }
 
@@ -98,7 +98,7 @@ class GroupViewTest {
     assertEquals(FakeStatus.LAST, group.last());
     assertEquals(10, group.lag(group.members().get(memberOf(group, 3))));
     StringBuilder shown = new StringBuilder();
-    new ClusterInfo(cluster(null, List.of(), List.of())).replication(shown, "id");
+    new ClusterInfo(cluster(null, List.of(), List.of())).replication(shown, "id", 200);
     assertTrue(shown.toString().contains("pontoon_groups_without_leader:2\r\n"), shown.toString());
     assertTrue(shown.toString().contains("connected_slaves:2\r\n"));
   }
@@ -151,7 +151,7 @@ class GroupViewTest {
   void beforeThereIsAMapNothingIsClaimed() {
     StringBuilder shown = new StringBuilder();
     ClusterInfo info = new ClusterInfo(new ClusterStatus(null, List.of()));
-    info.replication(shown, "id");
+    info.replication(shown, "id", 200);
     info.raft(shown);
     assertTrue(shown.toString().startsWith("role:master\r\nconnected_slaves:0\r\n"));
   }

@@ -123,6 +123,25 @@ class ClientPortsTest {
   }
 
   @Test
+  void lettuceTakesTheRouterAsItsSeedAndCountsEachKeyOnce() {
+    awaitLeadersStay();
+    RedisClusterClient client =
+        RedisClusterClient.create(
+            RedisURI.builder()
+                .withHost("127.0.0.1")
+                .withPort(cluster.port())
+                .withTimeout(SOON)
+                .build());
+    try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
+      assertEquals("OK", connection.sync().mset(Map.of("a", "1", "b", "2", "c", "3")));
+      assertEquals("2", connection.sync().get("b"));
+      assertEquals(3, connection.sync().dbsize());
+    } finally {
+      client.shutdown(0, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
   void lettuceSeesEveryNodeAsAMasterOfItsSlots() {
     awaitLeadersStay();
     RedisClusterClient client =

@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A command whose keys are spread over several groups, which Pontoon refuses: RENAME, SUNIONSTORE
- * and the like. It is carried out in several steps, if need be on copies of its keys in one slot.
+ * A command whose keys may be in several groups: RENAME, SUNIONSTORE and the like. If the cluster
+ * answers CROSSSLOT, it is executed in several steps, if need be on copies of its keys in one slot.
  * That is right as long as nobody else writes.
  */
 final class SpreadCommand {

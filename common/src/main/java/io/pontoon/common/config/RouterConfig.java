@@ -130,7 +130,10 @@ public final class RouterConfig {
 
   public static final Setting<Long> PROTO_MAX_BULK_LEN =
       Setting.of(
-          "proto-max-bulk-len", size("1mb", "2047mb"), "512mb", "longest argument of a command; a whole command is limited to 16 MiB whatever this is");
+          "proto-max-bulk-len",
+          size("1mb", "2047mb"),
+          "512mb",
+          "longest argument of a command; a whole command is limited to 16 MiB whatever this is");
   public static final Setting<Long> CLIENT_QUERY_BUFFER_LIMIT =
       Setting.of(
           "client-query-buffer-limit",

@@ -1,28 +1,55 @@
 package io.pontoon.common.metrics;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import static io.netty.handler.codec.http.HttpResponseStatus.BAD_REQUEST;
+import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
+import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+import static io.netty.handler.codec.http.HttpResponseStatus.UNAUTHORIZED;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.http.HttpEndpoint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.BindException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * {@code GET /metrics} over HTTP, and beside it {@code /health}, which answers as long as the
  * process does, and {@code /ready}, which tells whether it should get work. These two answer
- * anybody, since probes have no password, and tell a stranger no more than yes or no. Has one
- * thread of its own, which also reads the gauges.
+ * anybody, since probes have no password, and tell a stranger no more than yes or no. One worker
+ * thread checks passwords and reads the gauges, so that neither delays a probe.
  */
 public final class MetricsServer implements AutoCloseable {
-  private static final int BACKLOG = 16;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int QUEUED_MAX = 256;
   private static final Set<String> PATHS = Set.of("/metrics", "/health", "/ready");
 
-  /** Who may read the metrics, and why a process is not ready. Asked on the server's thread. */
+  /** Who may read the metrics, and why a process is not ready. Asked on the worker thread. */
   @FunctionalInterface
   public interface Readers {
     Readers ANYBODY = (host, authorization) -> true;
@@ -31,17 +58,26 @@ public final class MetricsServer implements AutoCloseable {
     boolean admits(String host, String authorization);
   }
 
-  private final HttpServer server;
+  private final HttpEndpoint endpoint;
   private final List<Metrics> sources;
   private final Supplier<String> unready;
   private final Readers readers;
+  private final ExecutorService worker =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(QUEUED_MAX),
+          Thread.ofPlatform().name("metrics").daemon().factory());
 
   private MetricsServer(
-      HttpServer server, List<Metrics> sources, Supplier<String> unready, Readers readers) {
+      InetSocketAddress address, List<Metrics> sources, Supplier<String> unready, Readers readers)
+      throws IOException {
     this.readers = readers;
-    this.server = server;
     this.sources = sources;
     this.unready = unready;
+    this.endpoint = HttpEndpoint.listen(address, TIMEOUT, this::answer);
   }
 
   /**
@@ -57,69 +93,95 @@ public final class MetricsServer implements AutoCloseable {
   public static MetricsServer start(
       String bind, int port, List<Metrics> sources, Supplier<String> unready, Readers readers)
       throws StartupException {
+    InetSocketAddress address = new InetSocketAddress(bind, port);
+    if (address.isUnresolved()) {
+      throw new StartupException("metrics.bind: there is no host '" + bind + "'");
+    }
     try {
-      InetSocketAddress address = new InetSocketAddress(bind, port);
-      if (address.isUnresolved()) {
-        throw new StartupException("metrics.bind: there is no host '" + bind + "'");
-      }
-      MetricsServer server =
-          new MetricsServer(
-              HttpServer.create(address, BACKLOG), List.copyOf(sources), unready, readers);
-      server.server.createContext("/", server::answer);
-      server.server.start();
-      return server;
-    } catch (BindException e) {
+      return new MetricsServer(address, List.copyOf(sources), unready, readers);
+    } catch (IOException e) {
       throw new StartupException(
           "metrics.port: cannot listen on " + bind + ":" + port + ": " + e.getMessage(), e);
-    } catch (IOException e) {
-      throw new StartupException("metrics.port: " + e.getMessage(), e);
     }
   }
 
   public int port() {
-    return server.getAddress().getPort();
+    return endpoint.port();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      String path = exchange.getRequestURI().getPath();
-      String missing = path.equals("/ready") ? unready.get() : null;
-      if (!PATHS.contains(path)) {
-        exchange.sendResponseHeaders(404, -1);
-      } else if (!exchange.getRequestMethod().equals("GET")) {
-        exchange.sendResponseHeaders(405, -1);
-      } else if (missing != null) {
-        say(exchange, 503, admits(exchange) ? "not ready: " + missing : "not ready");
-      } else if (!path.equals("/metrics")) {
-        say(exchange, 200, "ok");
-      } else if (!admits(exchange)) {
-        exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"pontoon\"");
-        say(exchange, 401, "NOAUTH a user who may call INFO, and its password, are required");
-      } else {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        Exposition.write(sources, text);
-        exchange.getResponseHeaders().set("Content-Type", Exposition.CONTENT_TYPE);
-        exchange.sendResponseHeaders(200, text.size());
-        text.writeTo(exchange.getResponseBody());
-      }
+  private CompletionStage<FullHttpResponse> answer(String host, HttpRequest request) {
+    String path;
+    try {
+      path = String.valueOf(new URI(request.uri()).getPath());
+    } catch (URISyntaxException malformed) {
+      return completedStage(empty(BAD_REQUEST));
+    }
+    if (!PATHS.contains(path)) {
+      return completedStage(empty(NOT_FOUND));
+    }
+    if (!request.method().equals(HttpMethod.GET)) {
+      return completedStage(empty(METHOD_NOT_ALLOWED));
+    }
+    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+    BooleanSupplier admitted = () -> readers.admits(host, authorization);
+    if (path.equals("/metrics")) {
+      return onWorker(() -> admitted.getAsBoolean() ? metrics() : unauthorized());
+    }
+    String missing = path.equals("/ready") ? unready.get() : null;
+    if (missing == null) {
+      return completedStage(say(OK, "ok"));
+    }
+    return onWorker(
+        () ->
+            say(
+                SERVICE_UNAVAILABLE,
+                "not ready" + (admitted.getAsBoolean() ? ": " + missing : "")));
+  }
+
+  private CompletionStage<FullHttpResponse> onWorker(Supplier<FullHttpResponse> slow) {
+    try {
+      return CompletableFuture.supplyAsync(slow, worker);
+    } catch (RejectedExecutionException full) {
+      return completedStage(say(SERVICE_UNAVAILABLE, "BUSY too many requests are queued; retry"));
     }
   }
 
-  private boolean admits(HttpExchange exchange) {
-    return readers.admits(
-        exchange.getRemoteAddress().getAddress().getHostAddress(),
-        exchange.getRequestHeaders().getFirst("Authorization"));
+  private FullHttpResponse metrics() {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      Exposition.write(sources, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return response(OK, Exposition.CONTENT_TYPE, text.toByteArray());
   }
 
-  private static void say(HttpExchange exchange, int status, String line) throws IOException {
-    byte[] text = (line + "\n").getBytes(StandardCharsets.UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-    exchange.sendResponseHeaders(status, text.length);
-    exchange.getResponseBody().write(text);
+  private static FullHttpResponse unauthorized() {
+    FullHttpResponse response =
+        say(UNAUTHORIZED, "NOAUTH a user who may call INFO, and its password, are required");
+    response.headers().set("WWW-Authenticate", "Basic realm=\"pontoon\"");
+    return response;
+  }
+
+  private static FullHttpResponse say(HttpResponseStatus status, String line) {
+    return response(
+        status, "text/plain; charset=utf-8", (line + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static FullHttpResponse empty(HttpResponseStatus status) {
+    return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+  }
+
+  private static FullHttpResponse response(HttpResponseStatus status, String type, byte[] body) {
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+    response.headers().set("Content-Type", type);
+    return response;
   }
 
   @Override
   public void close() {
-    server.stop(0);
+    endpoint.close();
+    worker.shutdownNow();
   }
 }

@@ -1,0 +1,117 @@
+package io.pontoon.common.http;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.pontoon.common.net.AcceptFailures;
+import io.pontoon.common.net.HalfClosure;
+import io.pontoon.common.net.Transport;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** One HTTP port, served by an event loop of its own. */
+@NullMarked
+public final class HttpEndpoint implements AutoCloseable {
+  /** Fits the file descriptors that a process reserves for everything but its clients. */
+  static final int CONNECTIONS_MAX = 128;
+
+  private static final int BODY_BYTES_MAX = 16 << 10;
+  private static final int BACKLOG = 511;
+
+  /** Answers requests. Called on the event loop, so slow work belongs on another thread. */
+  @FunctionalInterface
+  public interface Handler {
+    /** {@code host}: the client's address. */
+    CompletionStage<FullHttpResponse> handle(String host, HttpRequest request);
+  }
+
+  private final EventLoopGroup loop;
+  private final Channel server;
+
+  private HttpEndpoint(EventLoopGroup loop, Channel server) {
+    this.loop = loop;
+    this.server = server;
+  }
+
+  /**
+   * Starts listening.
+   *
+   * @param timeout how long a client may take to send a request, and to read its response
+   * @throws IOException when the address is in use or not this machine's
+   */
+  public static HttpEndpoint listen(InetSocketAddress address, Duration timeout, Handler handler)
+      throws IOException {
+    EventLoopGroup loop = Transport.eventLoops(1, "http");
+    SequencedSet<HttpConnection> connections = new LinkedHashSet<>();
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(Transport.serverChannel())
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            // A pooled allocator would reserve a whole chunk for this thread.
+            .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .handler(new AcceptFailures())
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    makeRoom(connections);
+                    channel
+                        .pipeline()
+                        .addLast(
+                            new HttpServerCodec(),
+                            new HttpObjectAggregator(BODY_BYTES_MAX, true),
+                            new HttpConnection(channel, connections, timeout, handler));
+                    HalfClosure.install(channel);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    HttpEndpoint endpoint = new HttpEndpoint(loop, bound.channel());
+    if (!bound.isSuccess()) {
+      endpoint.close();
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+    return endpoint;
+  }
+
+  /**
+   * At the limit an old connection is closed, preferably one without a complete request. Rejecting
+   * the new one instead would let stalled clients lock out the probes.
+   */
+  private static void makeRoom(SequencedSet<HttpConnection> connections) {
+    if (connections.size() >= CONNECTIONS_MAX) {
+      connections.stream()
+          .filter(connection -> !connection.isServing())
+          .findFirst()
+          .orElseGet(connections::getFirst)
+          .close();
+    }
+  }
+
+  public int port() {
+    return ((InetSocketAddress) server.localAddress()).getPort();
+  }
+
+  /** Closes the port and all connections. */
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

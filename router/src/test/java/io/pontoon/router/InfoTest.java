@@ -173,12 +173,15 @@ class InfoTest {
   }
 
   @Test
-  void systemMemoryIsThatOfTheNodesMachinesAndHoldsTheirBounds() throws IOException {
+  void systemMemoryIsThatOfTheNodesMachinesAndBoundsTheOtherFields() throws IOException {
     assertEquals(Integer.toString(64 << 20), fields(info("memory")).get("total_system_memory"));
-    cluster.report(2, new NodeData(5, 4, 3, 2, 70 << 20, 80 << 20, 1, 100 << 20));
+    cluster.report(2, new NodeData(5, 4, 3, 2, 1 << 20, 60 << 20, 1, 64 << 20));
     Map<String, String> memory = fields(info("memory"));
-    assertEquals(Integer.toString(88 << 20), memory.get("maxmemory"));
-    assertEquals(memory.get("maxmemory"), memory.get("total_system_memory"));
+    assertEquals(Integer.toString(64 << 20), memory.get("total_system_memory"));
+    assertEquals(Integer.toString(64 << 20), memory.get("maxmemory"));
+    cluster.report(2, new NodeData(5, 4, 3, 2, 70 << 20, 80 << 20, 1, 100 << 20));
+    memory = fields(info("memory"));
+    assertEquals(memory.get("used_memory"), memory.get("total_system_memory"));
   }
 
   @Test

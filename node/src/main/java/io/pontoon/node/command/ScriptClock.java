@@ -4,17 +4,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * TIME for the scripts of one group. A script's first call returns the time of its log entry,
- * refined by the microseconds of the router that sent it, and every call returns more than the one
- * before it, also when that was in another script.
+ * TIME for the scripts of one group. A script's first call returns the time at which its router
+ * sent it, so that it agrees with that router's own TIME and with scripts in other groups. Every
+ * call returns more than the one before it, also when that was in another script.
  *
  * <p>The last time that a writing script has seen is replicated state. Read-only scripts run on one
  * replica, so what they have seen is kept apart. Owned by the lane of its group.
  */
 @NullMarked
 public final class ScriptClock {
-  /** A router with a wrong clock moves TIME at most this far ahead of the entry's time. */
-  private static final long ROUTER_AHEAD_MAX_MICROS = 10_000;
+  /**
+   * A router's wrong clock, or a long wait, moves TIME at most this far from the entry's time, by
+   * which keys expire. That time itself can be some tens of milliseconds off after a start.
+   */
+  private static final long SKEW_MAX_MICROS = 250_000;
 
   /** When Unix time falls behind the log's by so much more, the wall clocks were set back. */
   private static final long SET_BACK_MILLIS = 1_000;
@@ -40,7 +43,7 @@ public final class ScriptClock {
   /** The first TIME of the current script, which a router sent at {@code sentMicros}. */
   long first(Execution x, long sentMicros) {
     long ofEntry = x.toUnix(x.now) * 1000;
-    long time = Math.clamp(sentMicros, ofEntry, ofEntry + ROUTER_AHEAD_MAX_MICROS);
+    long time = Math.clamp(sentMicros, ofEntry - SKEW_MAX_MICROS, ofEntry + SKEW_MAX_MICROS);
     time = Math.max(time, ofWrites.successor(x.unixAhead()));
     return x.spec().isWrite() ? time : Math.max(time, ofReads.successor(x.unixAhead()));
   }

@@ -58,19 +58,21 @@ class AppliedScriptsTest {
   void timeIncreasesWithinOneMillisecondAndAcrossASnapshot() {
     long entry = group.now * 1000;
     String store = "redis.call('set', 'k', (function() " + TIME + " end)()) " + TIME;
-    assertEquals(":" + (entry + 1), group.write(timed("run_script", 0, store)));
+    assertEquals(":" + (entry + 1), group.write(timed("run_script", entry, store)));
     group.restore();
-    assertEquals(":" + (entry + 3), group.write(timed("run_script", 0, store)));
+    assertEquals(":" + (entry + 3), group.write(timed("run_script", entry, store)));
     group.now += 5;
-    assertEquals(entry + 5_000, time(0));
+    assertEquals(entry + 5_000, time(entry + 5_000));
   }
 
   @Test
   void theRoutersClockGivesTheMicrosecondsButCannotMoveTimeFar() {
     long entry = group.now * 1000;
+    assertEquals(entry - 250_000, time(0));
+    assertEquals(entry - 40_000, time(entry - 40_000));
     assertEquals(entry + 432, time(entry + 432));
     assertEquals(entry + 433, time(entry + 17));
-    assertEquals(entry + 10_000, time(entry + 3_600_000_000L));
+    assertEquals(entry + 250_000, time(entry + 3_600_000_000L));
   }
 
   @Test

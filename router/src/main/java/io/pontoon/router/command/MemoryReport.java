@@ -31,7 +31,9 @@ final class MemoryReport {
 
   final long peakBytes;
 
-  /** The nodes' bounds together; 0 when one of them has none. */
+  /**
+   * The nodes' bounds together, as far as their machines hold that; 0 when one of them has none.
+   */
   final long maxBytes;
 
   /** Memory of the nodes' machines together. */
@@ -58,7 +60,11 @@ final class MemoryReport {
     }
     usedBytes = sum.usedBytes();
     peakBytes = facts.statistics().peakBytes(usedBytes);
-    maxBytes = bounded ? sum.maxBytes() : 0;
+    long bounds =
+        byHost.values().stream()
+            .mapToLong(host -> Math.min(host.maxBytes(), machineBytes(host)))
+            .sum();
+    maxBytes = bounded ? bounds : 0;
     systemBytes = byHost.values().stream().mapToLong(MemoryReport::machineBytes).sum();
     List<ReplicaStatus> replicas =
         GroupView.of(cluster).stream().flatMap(group -> newest(group).stream()).toList();
@@ -68,11 +74,11 @@ final class MemoryReport {
 
   /**
    * Nodes with one address share a machine. In containers each knows only its own limit, so the
-   * machine is taken to hold at least what they may use together.
+   * machine is taken to hold at least what they use together.
    */
   private static long machineBytes(NodeData ofHost) {
     long told = ofHost.machineBytes() > 0 ? ofHost.machineBytes() : ProcessMemory.machineBytes();
-    return Math.max(told, Math.max(ofHost.maxBytes(), ofHost.usedBytes()));
+    return Math.max(told, ofHost.usedBytes());
   }
 
   /** The leader, or else the replica that has applied the most. */

@@ -75,7 +75,7 @@ final class MixedVersionsTest {
     assertTrue(
         refusals.stream().anyMatch(text -> text.contains("of an older version")),
         refusals::toString);
-    assertTrue(tried, "no script was executed after the upgrade");
+    assertTrue(tried, "no script saw TIME advance after the upgrade");
     assertEquals(before >= SCRIPTS_SINCE, executedBefore, "scripts ran during the upgrade");
   }
 
@@ -121,13 +121,28 @@ final class MixedVersionsTest {
     boolean refused = reply.isError() && reply.text().contains("UPGRADE FINISH");
     assertTrue(refused || finished || before >= SCRIPTS_SINCE, () -> "executed: " + reply);
     assertFalse(refused && before >= SCRIPTS_SINCE, () -> "rejected: " + reply);
-    executedBefore |= !finished && !reply.isError();
-    tried |= finished && !reply.isError();
+    if (reply.isError()) {
+      return;
+    }
+    boolean timeStandsStill = Boolean.parseBoolean(reply.text());
+    if (world.nodes().stream().anyMatch(node -> node.knows() == before)) {
+      assertTrue(timeStandsStill, "old replicas would compute another TIME");
+      executedBefore = true;
+    }
+    tried |= finished && !timeStandsStill;
   }
 
-  /** Rejected below {@link #SCRIPTS_SINCE}; from there on it must work throughout an upgrade. */
+  /**
+   * Rejected below {@link #SCRIPTS_SINCE}; from there on it must work throughout an upgrade.
+   * Returns whether two calls of TIME are equal, as they are below version 6.
+   */
   private static String[] newCommand() {
-    return new String[] {"EVAL", "return redis.call('incr', KEYS[1])", "1", "new"};
+    return new String[] {
+      "EVAL",
+      "redis.call('incr', KEYS[1]) return tostring(redis.call('time')[2] == redis.call('time')[2])",
+      "1",
+      "new"
+    };
   }
 
   private static final class Question extends PendingCommand {

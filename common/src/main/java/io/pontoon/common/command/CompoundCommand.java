@@ -28,6 +28,12 @@ public final class CompoundCommand {
    */
   public static final int BLOCK_ID_WITH_TICKET = BLOCK_ID + Long.BYTES;
 
+  /**
+   * The same with one reserved byte behind them. Routers send this form from cluster version 6 on;
+   * it selects that version's rules for the wait.
+   */
+  public static final int BLOCK_ID_REVISED = BLOCK_ID_WITH_TICKET + 1;
+
   private final CommandTable table;
   private final CommandSpec transaction;
   private final CommandSpec ofReads;
@@ -200,7 +206,7 @@ public final class CompoundCommand {
       return length == WriteNumber.LENGTH;
     }
     return spec == block
-        ? length == BLOCK_ID || length == BLOCK_ID_WITH_TICKET
+        ? length == BLOCK_ID || length == BLOCK_ID_WITH_TICKET || length == BLOCK_ID_REVISED
         : length == 0 || length == WATCH_ID;
   }
 

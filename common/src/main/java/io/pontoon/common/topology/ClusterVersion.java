@@ -14,8 +14,8 @@ package io.pontoon.common.topology;
  *    eviction
  * 4  transactions over several groups
  * 5  scripts, messages, settings of the whole cluster, users
- * 6  cancelled waits return their elements, moves wait for their source only, TIME in scripts has
- *    microseconds
+ * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
+ *    has microseconds
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -53,6 +53,9 @@ public final class ClusterVersion {
 
   /** From here on routers hand out SCAN cursors of 46 bits. */
   public static final int SHORT_CURSORS = 6;
+
+  /** From here on only its source wakes a blocked move, and groups drop lost routers' replies. */
+  public static final int REVISED_WAITS = 6;
 
   private ClusterVersion() {}
 

@@ -4,17 +4,15 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -24,7 +22,8 @@ import java.util.function.Predicate;
  *
  * <p>A router loop that its leader cannot reach is <em>held</em>: nothing is given to its clients,
  * which may be gone, until it is heard again. After {@link #HELD_MILLIS} its commands are
- * forgotten; should it return, it sends them anew.
+ * forgotten; should it return, it sends them anew. Its late replies are kept longer, because they
+ * hold popped elements; then the leader {@linkplain #drop drops} them too.
  *
  * <p>Commands that wait for a transaction's keys are here, too, until their routers have the
  * replies. They name no keys: it is {@code LockTable} that knows when their turn comes, and they
@@ -40,6 +39,13 @@ public final class BlockedCommands {
   private static final int OVERHEAD = 300;
 
   private static final long HELD_MILLIS = 10_000;
+
+  /** How long the late replies of a held router loop are kept. */
+  private static final long LOST_MILLIS = 60_000;
+
+  /** With more bytes of replies than this, they are kept only for {@link #HELD_MILLIS}. */
+  private static final int LOST_BYTES_MAX = BYTES_MAX / 8;
+
   private static final long EXPECTED_MILLIS = 500;
   private static final long REPLY_MILLIS = 10 * 60_000;
   private static final long NOT_HELD = -1;
@@ -53,10 +59,10 @@ public final class BlockedCommands {
   /** Stands before one of these, with the ticket behind it. */
   private static final int TICKET = 3;
 
+  /** Precedes all of these for a command that was sent at cluster version 6 or later. */
+  private static final int REVISED = 4;
+
   private static final int TICKETS_PER_MILLI = 1_000;
-  private static final Comparator<Command> IN_TURN =
-      Comparator.<Command>comparingLong(command -> command.ticket)
-          .thenComparingLong(command -> command.arrival);
 
   /** One event loop of a router, whose clients wait. */
   public static final class RouterLoop {
@@ -66,6 +72,12 @@ public final class BlockedCommands {
 
     /** Whether it is held only since a new leader has yet to hear it: nobody passes its clients. */
     private boolean expected;
+
+    /** What its late replies count for. */
+    private int replyBytes;
+
+    /** How many of its commands are {@link Command#revised}. */
+    private int revised;
 
     RouterLoop(long id) {
       this.id = id;
@@ -77,6 +89,16 @@ public final class BlockedCommands {
 
     public boolean isHeld() {
       return heldSince != NOT_HELD;
+    }
+
+    boolean isExpected() {
+      return expected;
+    }
+
+    /** Whether it has been unreachable for so long that the leader is to {@link #drop} it. */
+    public boolean isLost(long now) {
+      long kept = replyBytes > LOST_BYTES_MAX ? HELD_MILLIS : LOST_MILLIS;
+      return revised > 0 && isHeld() && !expected && now - heldSince >= kept;
     }
 
     /** Whether it has been expected in vain. */
@@ -116,11 +138,47 @@ public final class BlockedCommands {
     /** What the reply counts for. */
     private int charge;
 
-    Command(long id, RouterLoop from, List<ByteBuffer> keys, byte[] encoded) {
+    /**
+     * Whether it was sent at cluster version 6 or later. Before that version a push to a move's
+     * destination woke it too, and such log entries must replay as they did.
+     */
+    private final boolean revised;
+
+    private final WaitKind kind;
+    private final boolean waitsForFirstKeyOnly;
+    private final ByteBuffer consumerGroup;
+
+    Command(long id, RouterLoop from, List<ByteBuffer> keys, byte[] encoded, boolean revised) {
       this.id = id;
       this.from = from;
       this.keys = keys;
       this.encoded = encoded;
+      this.revised = revised;
+      this.kind = keys.isEmpty() ? WaitKind.NONE : WaitKind.of(encoded);
+      this.waitsForFirstKeyOnly = revised && WaitKind.isMove(encoded);
+      this.consumerGroup = kind == WaitKind.STREAM ? StreamReads.group(encoded) : null;
+    }
+
+    /** What in this key wakes it. */
+    WaitKind kindAt(ByteBuffer key) {
+      return waitsForFirstKeyOnly && !key.equals(keys.getFirst()) ? WaitKind.NONE : kind;
+    }
+
+    /** Null unless it reads streams for a consumer group. */
+    ByteBuffer consumerGroup() {
+      return consumerGroup;
+    }
+
+    long ticket() {
+      return ticket;
+    }
+
+    long arrival() {
+      return arrival;
+    }
+
+    boolean hasTurn() {
+      return turn != null;
     }
 
     public long id() {
@@ -173,7 +231,7 @@ public final class BlockedCommands {
   private final LinkedHashMap<Long, Command> commands = new LinkedHashMap<>();
 
   /** Those that wait, in the order in which they came. */
-  private final LinkedHashMap<ByteBuffer, TreeSet<Command>> waiting = new LinkedHashMap<>();
+  private final LinkedHashMap<ByteBuffer, WaitQueue> waiting = new LinkedHashMap<>();
 
   private int bytes;
   private long arrivals;
@@ -182,7 +240,7 @@ public final class BlockedCommands {
   private long expireAt = Long.MAX_VALUE;
 
   /** Keys with waiting commands that have changed since those were last tried. */
-  private final ArrayDeque<ByteBuffer> changed = new ArrayDeque<>();
+  private final LinkedHashSet<ByteBuffer> changed = new LinkedHashSet<>();
 
   /** What has got its reply since {@link #takeReplied}. */
   private List<Command> replied = new ArrayList<>();
@@ -237,18 +295,20 @@ public final class BlockedCommands {
   long nextTicket(List<ByteBuffer> keys, long now) {
     long ticket = now * TICKETS_PER_MILLI;
     for (ByteBuffer key : keys) {
-      TreeSet<Command> of = waiting.get(key);
-      ticket = of == null ? ticket : Math.max(ticket, of.last().ticket + 1);
+      WaitQueue of = waiting.get(key);
+      ticket = of == null ? ticket : Math.max(ticket, of.all().last().ticket + 1);
     }
     return ticket;
   }
 
   /** Has a command wait for its keys; returns false when too many do. */
-  boolean add(long id, long loop, List<ByteBuffer> keys, byte[] encoded, long ticket) {
+  boolean add(
+      long id, long loop, List<ByteBuffer> keys, byte[] encoded, long ticket, boolean revised) {
     if (commands.size() >= COMMANDS_MAX || bytes >= BYTES_MAX || commands.containsKey(id)) {
       return false;
     }
-    Command command = new Command(id, loops.computeIfAbsent(loop, RouterLoop::new), keys, encoded);
+    RouterLoop from = loops.computeIfAbsent(loop, RouterLoop::new);
+    Command command = new Command(id, from, keys, encoded, revised);
     command.ticket = ticket;
     put(command);
     return true;
@@ -258,10 +318,12 @@ public final class BlockedCommands {
     command.arrival = ++arrivals;
     commands.put(command.id, command);
     command.from.commands.put(command.id, command);
+    command.from.replyBytes += command.charge;
+    command.from.revised += command.revised ? 1 : 0;
     bytes += command.bytes();
     if (command.reply == null) {
       for (ByteBuffer key : command.keys) {
-        waiting.computeIfAbsent(key, none -> new TreeSet<>(IN_TURN)).add(command);
+        waiting.computeIfAbsent(key, WaitQueue::new).add(command);
       }
     }
   }
@@ -276,6 +338,8 @@ public final class BlockedCommands {
     stopWaiting(command);
     passOn(command);
     bytes -= command.bytes();
+    command.from.replyBytes -= command.charge;
+    command.from.revised -= command.revised ? 1 : 0;
     commands.remove(command.id);
     command.from.commands.remove(command.id);
     if (command.from.commands.isEmpty()) {
@@ -287,7 +351,17 @@ public final class BlockedCommands {
   private void passOn(Command command) {
     if (command.turn != null) {
       command.turn = null;
+      reindex(command);
       command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
+    }
+  }
+
+  private void reindex(Command command) {
+    for (ByteBuffer key : command.keys) {
+      WaitQueue of = waiting.get(key);
+      if (of != null) {
+        of.update(command);
+      }
     }
   }
 
@@ -297,6 +371,7 @@ public final class BlockedCommands {
    */
   void turn(Command command, byte[] told) {
     command.turn = told;
+    reindex(command);
     replied.add(command);
   }
 
@@ -307,7 +382,7 @@ public final class BlockedCommands {
 
   private void stopWaiting(Command command) {
     for (ByteBuffer key : command.keys) {
-      TreeSet<Command> of = waiting.get(key);
+      WaitQueue of = waiting.get(key);
       if (of != null) {
         of.remove(command);
         if (of.isEmpty()) {
@@ -326,6 +401,7 @@ public final class BlockedCommands {
   void reply(Command command, byte[] reply, int charge, long now) {
     stopWaiting(command);
     bytes += charge;
+    command.from.replyBytes += charge - command.charge;
     command.charge = charge;
     command.reply = reply;
     passOn(command);
@@ -369,41 +445,19 @@ public final class BlockedCommands {
 
   /** The next key that has changed; null when there is none. */
   ByteBuffer nextChanged() {
-    return changed.poll();
+    return changed.isEmpty() ? null : changed.removeFirst();
   }
 
-  /**
-   * The first command of these that waits for a key and is not held; null when there is none, or
-   * when the key holds no more than is left to those before it.
-   *
-   * @param items how many things the key holds
-   */
-  Command next(ByteBuffer key, long items, Predicate<Command> which) {
-    TreeSet<Command> of = waiting.get(key);
-    Iterator<Command> each = of == null ? Collections.emptyIterator() : of.iterator();
-    for (long left = items; left > 0 && each.hasNext(); ) {
-      Command command = each.next();
-      if (command.from.expected && which.test(command)) {
-        return null;
-      }
-      if (!command.from.isHeld() && which.test(command)) {
-        if (command.turn == null) {
-          return command;
-        }
-        left--;
-      }
-    }
-    return null;
+  /** See {@link WaitQueue#next}. */
+  Command next(ByteBuffer key, WaitKind kind, long elements, LockTable locks) {
+    WaitQueue of = waiting.get(key);
+    return of == null ? null : of.next(kind, elements, locks);
   }
 
   /** How many commands wait for a key whose turn it is. */
   int turns(ByteBuffer key) {
-    TreeSet<Command> of = waiting.get(key);
-    int turns = 0;
-    for (Command command : of == null ? List.<Command>of() : of) {
-      turns += command.turn == null ? 0 : 1;
-    }
-    return turns;
+    WaitQueue of = waiting.get(key);
+    return of == null ? 0 : of.turns();
   }
 
   /** The keys for which commands wait. */
@@ -411,10 +465,12 @@ public final class BlockedCommands {
     return waiting.keySet();
   }
 
-  /** All commands that wait for a key and are not held, in the order in which they came. */
-  List<Command> waitingFor(ByteBuffer key) {
-    TreeSet<Command> of = waiting.get(key);
-    return of == null ? List.of() : of.stream().filter(command -> !command.from.isHeld()).toList();
+  /** See {@link WaitQueue#visitReaders}. */
+  void visitReaders(ByteBuffer key, Predicate<Command> visitor) {
+    WaitQueue of = waiting.get(key);
+    if (of != null) {
+      of.visitReaders(visitor);
+    }
   }
 
   /** A new leader has not heard a router loop yet: it is held, and the queues wait for it. */
@@ -423,6 +479,7 @@ public final class BlockedCommands {
     if (from != null && !from.isHeld()) {
       hold(loop, true, now);
       from.expected = true;
+      from.commands.values().forEach(this::reindex);
     }
   }
 
@@ -440,8 +497,20 @@ public final class BlockedCommands {
       from.commands.values().forEach(this::passOn);
     }
     for (Command command : from.commands.values()) {
+      reindex(command);
       if (queuesGoOn && command.reply == null) {
         command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
+      }
+    }
+  }
+
+  /** A router loop is gone: forgets its waits for keys and its late replies. */
+  public void drop(long loop) {
+    RouterLoop from = loops.get(loop);
+    for (Command command :
+        from == null ? List.<Command>of() : List.copyOf(from.commands.values())) {
+      if (command.reply != null || !command.waitsForLock()) {
+        remove(command);
       }
     }
   }
@@ -451,7 +520,7 @@ public final class BlockedCommands {
     for (ByteBuffer key : List.copyOf(waiting.keySet())) {
       // Who has waited for this key may have left with an earlier one.
       if (Slots.of(key.array(), 0, key.limit()) == slot && waiting.containsKey(key)) {
-        for (Command command : List.copyOf(waiting.get(key))) {
+        for (Command command : List.copyOf(waiting.get(key).all())) {
           reply(command, Blocked.again(command.ticket), now);
         }
       }
@@ -484,11 +553,9 @@ public final class BlockedCommands {
    * of that, when another of its keys changed.
    */
   void unlocked(byte[] key) {
-    TreeSet<Command> of = waiting.get(ByteBuffer.wrap(key));
+    WaitQueue of = waiting.get(ByteBuffer.wrap(key));
     if (of != null) {
-      for (Command command : of) {
-        command.keys.forEach(each -> changed(each.array(), 0, each.limit()));
-      }
+      of.namedKeys().forEach(each -> changed(each.array(), 0, each.limit()));
     }
   }
 
@@ -514,6 +581,9 @@ public final class BlockedCommands {
         to.putSized(key.array(), 0, key.limit());
       }
       to.putSized(command.encoded, 0, command.encoded.length);
+      if (command.revised) {
+        to.putByte(REVISED);
+      }
       if (command.ticket != 0) {
         to.putByte(TICKET);
         to.putVarint(command.ticket);
@@ -555,8 +625,12 @@ public final class BlockedCommands {
       for (int j = from.nextLength(); j > 0; j--) {
         keys.add(ByteBuffer.wrap(sized(encoded, from)));
       }
-      Command command = new Command(id, loop, List.copyOf(keys), sized(encoded, from));
+      byte[] waits = sized(encoded, from);
       int state = from.nextByte();
+      Command command = new Command(id, loop, List.copyOf(keys), waits, state == REVISED);
+      if (command.revised) {
+        state = from.nextByte();
+      }
       if (state == TICKET) {
         command.ticket = from.nextVarint();
         state = from.nextByte();

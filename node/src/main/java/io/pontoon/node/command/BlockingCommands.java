@@ -5,17 +5,13 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.node.store.ValueType;
-import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Has commands wait until there is something for them, and carries them out then: in the order in
@@ -69,7 +65,8 @@ final class BlockingCommands {
     }
     byte[] changed = changed(args, command, held);
     byte[] waiting = changed == null ? args.bytes(command) : changed;
-    if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys))) {
+    boolean revised = args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
+    if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys), revised)) {
       int length = x.reply.length() - begin;
       byte[] reply = Blocked.reply(held.timeoutMillis(), changed, x.reply.array(), begin, length);
       x.reply.truncate(begin);
@@ -99,10 +96,6 @@ final class BlockingCommands {
     return Arrays.copyOf(to, CommandCodec.write(to, 0, held.spec().id(), flags, other));
   }
 
-  private static ValueType awaited(Args args) {
-    return args.is(0, "ZSET") ? ValueType.SORTED_SET : ValueType.LIST;
-  }
-
   /**
    * Tells a command whose other keys are in other groups at which key it is its turn. Another type
    * is an error for it, unless it has begun to wait already; and what is left to others that have
@@ -116,7 +109,9 @@ final class BlockingCommands {
     for (int i = 1; i < last; i++) {
       byte[] key = x.args.bytes(i);
       long entry = x.looksAt(i) ? x.find(i) : ABSENT;
-      boolean isAwaited = entry != ABSENT && x.keyspace.type(entry) == awaited(x.args);
+      boolean isAwaited =
+          entry != ABSENT
+              && WaitKind.poppingFrom(x.keyspace.type(entry)) == WaitKind.ofAwait(x.args);
       if (isAwaited && (x.isWoken() || size(x, entry) > x.blocked.turns(ByteBuffer.wrap(key)))
           || entry != ABSENT && !isAwaited && !x.isWoken()) {
         x.reply.bulk(key);
@@ -214,29 +209,22 @@ final class BlockingCommands {
    * was, or it is not what they want. Whoever reads for a group is told, too, when that is gone.
    */
   private int wakeReaders(Execution x, ByteBuffer key, int first) {
-    int place = first;
-    Set<ByteBuffer> finished = new TreeSet<>();
-    for (BlockedCommands.Command command : x.blocked.waitingFor(key)) {
-      CommandSpec spec = compound.command(command.encoded(), 0);
-      if (!isReader(spec) || isLocked(x, command)) {
-        continue;
-      }
-      ByteBuffer group = StreamReads.group(command.encoded());
-      long entry = x.keyspace.find(key.array(), 0, key.limit(), x.now);
-      boolean isThere = entry != ABSENT && x.keyspace.type(entry) == ValueType.STREAM;
-      if (group == null && !isThere || group != null && finished.contains(group)) {
-        continue;
-      }
-      if (!carryOut(x, command, key, place++) && group != null) {
-        finished.add(group); // nor is there anything for other consumers
-      }
-    }
-    return place;
-  }
-
-  /** Whether the command takes nothing from others that wait for the same key. */
-  private static boolean isReader(CommandSpec spec) {
-    return spec.group().equals("stream") || spec.name().equals("await_group");
+    int[] place = {first};
+    x.blocked.visitReaders(
+        key,
+        command -> {
+          if (WaitQueue.isLocked(command, x.transactions.locks())) {
+            return true;
+          }
+          boolean ofGroup = command.consumerGroup() != null;
+          long entry = x.keyspace.find(key.array(), 0, key.limit(), x.now);
+          if (!ofGroup && (entry == ABSENT || x.keyspace.type(entry) != ValueType.STREAM)) {
+            return false;
+          }
+          // If a consumer finds nothing, neither will the others of its group.
+          return carryOut(x, command, key, place[0]++) || !ofGroup;
+        });
+    return place[0];
   }
 
   /** The next command that waits for a key and for what it holds; null when there is none. */
@@ -245,37 +233,8 @@ final class BlockingCommands {
     if (entry == ABSENT) {
       return null;
     }
-    ValueType type = x.keyspace.type(entry);
-    long items = size(x, entry);
-    return x.blocked.next(key, items, command -> type == typeOf(command) && !isLocked(x, command));
-  }
-
-  /** Whether a transaction holds one of the command's keys; it is tried again after that. */
-  private static boolean isLocked(Execution x, BlockedCommands.Command command) {
-    LockTable locks = x.transactions.locks();
-    if (locks.isIdle()) {
-      return false;
-    }
-    for (ByteBuffer key : command.keys()) {
-      if (locks.isHeld(key.array(), 0, key.limit())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Null for those that {@link #wakeReaders} serves. */
-  private ValueType typeOf(BlockedCommands.Command command) {
-    CommandSpec spec = compound.command(command.encoded(), 0);
-    if (isReader(spec)) {
-      return null;
-    }
-    if (spec.isInternal()) {
-      Args args = new Args();
-      CommandCodec.readArgs(command.encoded(), 0, command.encoded().length, args);
-      return awaited(args);
-    }
-    return spec.group().equals("sorted-set") ? ValueType.SORTED_SET : ValueType.LIST;
+    WaitKind kind = WaitKind.poppingFrom(x.keyspace.type(entry));
+    return x.blocked.next(key, kind, size(x, entry), x.transactions.locks());
   }
 
   /** Returns whether it waits no longer. */
@@ -290,10 +249,11 @@ final class BlockingCommands {
     held.limitReply(x.blocked.room());
     held.wokenBy(key);
     commands.run(held);
-    if (held.foundNothing() && isReader(held.spec())) {
+    boolean isReader = command.kindAt(key) == WaitKind.STREAM;
+    if (held.foundNothing() && isReader) {
       return false;
     }
-    if (held.spec().isInternal() && !isReader(held.spec())) {
+    if (held.spec().isInternal() && !isReader) {
       x.blocked.turn(command, x.reply.toBytes());
     } else {
       x.blocked.reply(command, x.reply.toBytes(), x.now);

@@ -99,7 +99,9 @@ public final class LockedKeys {
     byte[] to = new byte[CommandCodec.sizeBound(x.args)];
     byte[] encoded = Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, x.args));
     x.blocked.hear(loop);
-    if (!x.blocked.add(id, loop, List.of(), encoded, 0)) {
+    boolean revised =
+        spec == compound.block() && x.args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
+    if (!x.blocked.add(id, loop, List.of(), encoded, 0, revised)) {
       x.reply.error(TOO_MANY);
       return;
     }

@@ -19,6 +19,7 @@ final class LateReplies {
   private static final byte HERE = 0;
   private static final byte GONE = 1;
   private static final byte EXPECTED = 2;
+  private static final byte LOST = 3; // since cluster version 6
 
   private record Connection(BatchOrigin origin, long heardAt) {
     private boolean isOpen() {
@@ -55,16 +56,17 @@ final class LateReplies {
         && now - connection.heardAt <= SILENT_MILLIS;
   }
 
-  /** Whether queues wait for a router loop that will not come: the group must not rest then. */
+  /** Whether the group keeps something for a router loop that is gone: it must not rest then. */
   boolean isAnyOverdue(long now) {
-    return !blocked.isEmpty() && blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now));
+    return !blocked.isEmpty()
+        && blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now) || loop.isLost(now));
   }
 
   /** Whether {@link #changes} has any. */
   boolean hasChanges(long now) {
     if (!blocked.isEmpty()) {
       for (RouterLoop loop : blocked.loops()) {
-        if (loop.isHeld() == isHere(loop, now) || loop.isOverdue(now)) {
+        if (loop.isHeld() == isHere(loop, now) || loop.isOverdue(now) || loop.isLost(now)) {
           return true;
         }
       }
@@ -79,6 +81,8 @@ final class LateReplies {
       boolean here = isHere(loop, now);
       if (loop.isHeld() == here || loop.isOverdue(now)) {
         changes.putLong(loop.id()).put(here ? HERE : isExpected(loop) ? EXPECTED : GONE);
+      } else if (loop.isLost(now)) {
+        changes.putLong(loop.id()).put(LOST);
       }
     }
     byte[] bytes = new byte[changes.position()];
@@ -99,6 +103,8 @@ final class LateReplies {
       byte said = changes.get();
       if (said == EXPECTED) {
         blocked.expect(loop, now);
+      } else if (said == LOST) {
+        blocked.drop(loop);
       } else {
         blocked.hold(loop, said != HERE, now);
       }

@@ -198,6 +198,10 @@ public final class Router implements AutoCloseable {
     core.leave();
     core.clientGateway().close();
     awaitNoClients(DRAIN_MILLIS);
+    core.clientGateway()
+        .settled()
+        .completeOnTimeout(null, DRAIN_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
     core.clientGateway().disconnect();
     if (ownsLoops) {
       loops.shutdown(1);

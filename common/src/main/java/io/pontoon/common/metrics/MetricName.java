@@ -488,6 +488,12 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Writes answered INDETERMINATE at the deadline"),
+  PUT_BACKS(
+      Of.ROUTER,
+      "pontoon_router_put_backs_total",
+      Kind.COUNT,
+      "",
+      "Writes that returned elements popped for a client that could not be answered"),
   FORWARDED(
       Of.ROUTER,
       "pontoon_router_forwarded_commands_total",

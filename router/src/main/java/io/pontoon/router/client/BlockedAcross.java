@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Consistency;
@@ -52,6 +53,9 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   private final PendingReply pendingReply;
 
+  /** Null unless what it takes must be put back when its client cannot be answered. */
+  private final PopForm popForm;
+
   /** What waits in the groups. */
   private final List<BlockingCommands.Call> calls = new ArrayList<>();
 
@@ -62,6 +66,12 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   /** What is being tried just now; null for nothing. */
   private Turn tried;
+
+  /** The attempt to take something that is in flight; null for none. */
+  private Taken taking;
+
+  /** Its place among the commands that take by a transaction; null for none. */
+  private TakeQueue.Place place;
 
   private boolean over;
   private boolean timed;
@@ -98,6 +108,8 @@ final class BlockedAcross implements BlockedClient.Waiting {
     this.streams = List.of(command);
     this.numbered = numbered;
     this.pendingReply = pendingReply;
+    // A numbered write's reply stays in its session, where the client can ask for it again.
+    this.popForm = numbered == null ? PopForm.of(spec, command, session.database()) : null;
   }
 
   void begin() {
@@ -150,7 +162,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
     @Override
     public void onError(String text) {
-      byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+      byte[] line = BlockingCommands.errorReply(text);
       onReply(line, 0, line.length);
     }
   }
@@ -160,7 +172,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     RouteTable table = loop.clusterClient().table();
     SortedMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
     KeyCursor keys = new KeyCursor();
-    for (keys.reset(spec, command); keys.next() && (isPop() || keys.index() == 0); ) {
+    for (keys.reset(spec, command); keys.next() && (pops() || keys.index() == 0); ) {
       byGroup
           .computeIfAbsent(table.groupOf(keys.slot()), none -> new ArrayList<>())
           .add(command.bytes(keys.index()));
@@ -182,53 +194,113 @@ final class BlockedAcross implements BlockedClient.Waiting {
   }
 
   /** Whether it pops from one of its keys, and not from one to another. */
-  private boolean isPop() {
+  private boolean pops() {
     return !isStream() && !spec.name().equals("blmove") && !spec.name().equals("brpoplpush");
   }
 
   private void take(Turn turn) {
     tried = turn;
-    boolean one = turn.key() != null && isPop(); // that key alone, as in Redis: its group has it
+    boolean one = turn.key() != null && pops(); // that key alone, as in Redis: its group has it
     Args wanted = one ? ElementPlan.only(spec, command, turn.key()) : command;
+    taking = new Taken();
     if (numbered != null) {
-      numbered.accept(wanted, new Taken());
+      numbered.accept(wanted, taking);
     } else if (one || isRead()) {
       PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, new Taken());
+      part.partOf(client, pendingReply, taking);
       dispatcher.byKeys(client, session, spec, wanted, part);
     } else {
-      coordinator.run(session, spec, command, loop.now(), new Taken());
+      coordinator.run(session, spec, command, loop.now(), taking);
     }
   }
 
-  /** What it has got, or that there was nothing. */
-  private final class Taken implements ReplySink {
+  static boolean isNil(byte[] reply, int offset) {
+    byte type = reply[offset];
+    return type == '_' || (type == '*' || type == '$') && reply[offset + 1] == '-';
+  }
+
+  /** What it has got, or that there was nothing. A pop is followed until its result is known. */
+  private final class Taken implements PendingReply.Follower {
+    private final PutBacks.Pop pop = dispatcher.putBacks().track(popForm);
+
+    /** The error for a client that stops waiting before the result is known; null if on time. */
+    private String overdue;
+
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      boolean isNil = from[offset] == '_' || from[offset] != ':' && from[offset + 1] == '-';
-      if (over) {
-        blocking.endTurn(BlockedAcross.this);
-      } else if (!isNil || from[offset] == '-') {
-        reply(from, offset, length);
-      } else {
-        foundNothing();
+      if (from[offset] == '-') {
+        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+        return;
       }
+      taking = null;
+      if (over) {
+        if (pop != null) {
+          pop.undo(from, offset);
+        }
+      } else if (isNil(from, offset)) {
+        foundNothing();
+      } else {
+        left();
+        client.blocked().answer(pendingReply, pop, from, offset, length);
+      }
+    }
+
+    /** A client that has been waiting goes on waiting until its own timeout. */
+    @Override
+    public ReplySink onOverdue(String error) {
+      if (pop == null) {
+        onError(error);
+        return null;
+      }
+      int group =
+          switch (OutcomeToken.of(error)) {
+            case OutcomeToken.OfCommand one -> one.group();
+            case OutcomeToken.OfTransaction several -> several.groups().getFirst();
+          };
+      overdue = dispatcher.late().cancelledError(group, client.state().resp3);
+      if (!over && (!timed || end != null)) {
+        fail(overdue);
+      }
+      return this;
     }
 
     @Override
     public void onError(String text) {
-      boolean isBusy = text.startsWith("BUSY");
+      boolean unknown = text.startsWith(OutcomeToken.INDETERMINATE);
+      if (pop != null
+          && overdue == null
+          && OutcomeToken.of(text) instanceof OutcomeToken.OfTransaction token) {
+        dispatcher.outcomes().follow(token, onOverdue(text));
+        return;
+      }
+      taking = null;
+      if (pop != null && unknown) {
+        pop.lost(text);
+      } else if (pop != null) {
+        pop.end();
+      }
+      boolean mayRetry = text.startsWith("BUSY") || overdue != null && !unknown;
       if (over) {
-        blocking.endTurn(BlockedAcross.this);
-      } else if (isBusy && end != null) {
+        return;
+      }
+      if (mayRetry && end != null) {
         gotNothing();
-      } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
+      } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
-        byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
-        reply(line, 0, line.length);
+        fail(text);
       }
     }
+
+    @Override
+    public boolean isForClient() {
+      return pop == null;
+    }
+  }
+
+  private void fail(String error) {
+    byte[] line = BlockingCommands.errorReply(error);
+    reply(line, 0, line.length);
   }
 
   private void later(long nanos, Runnable then) {
@@ -245,7 +317,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     Turn last = tried;
     tried = null;
     refusals = 0;
-    blocking.endTurn(this);
+    leaveTakeQueue();
     if (end != null) {
       gotNothing();
       return;
@@ -254,7 +326,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       last.at().waitOn();
     }
     if (!turns.isEmpty()) {
-      take(turns.poll());
+      takeNextTurn();
     } else if (calls.isEmpty()) {
       await();
       if (isStream() && !isRead() && !awaitsGroup()) {
@@ -275,19 +347,44 @@ final class BlockedAcross implements BlockedClient.Waiting {
       // the length of the name
     }
     Turn turn = new Turn(at, Arrays.copyOfRange(from, begin, offset + length - 2));
-    if (tried == null) {
-      take(turn);
-    } else if (tried.at() != at && turns.stream().noneMatch(other -> other.at() == at)) {
+    if ((tried == null || tried.at() != at)
+        && turns.stream().noneMatch(other -> other.at() == at)) {
       turns.add(turn);
+    }
+    if (tried == null) {
+      takeNextTurn();
     }
   }
 
-  /** Whoever reads streams for a group tries all of them again, one client after the other. */
-  void wakened() {
-    if (over) {
-      blocking.endTurn(this);
-    } else if (tried == null) {
-      take(FIRST);
+  private void takeNextTurn() {
+    if (pops() && numbered == null) {
+      take(turns.poll());
+    } else {
+      queueToTake();
+    }
+  }
+
+  /** Takes by a transaction, when the commands that were woken before it have done so. */
+  private void queueToTake() {
+    if (place == null) {
+      KeyCursor keys = new KeyCursor();
+      keys.reset(spec, command);
+      keys.next();
+      place = blocking.takeQueue().place(command.bytes(keys.index()), this::wakened);
+      place.enter();
+    }
+  }
+
+  private void leaveTakeQueue() {
+    if (place != null) {
+      place.end();
+      place = null;
+    }
+  }
+
+  private void wakened() {
+    if (!over && tried == null) {
+      take(turns.isEmpty() ? FIRST : turns.poll());
     }
   }
 
@@ -298,9 +395,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   private void reply(byte[] from, int offset, int length) {
     left();
-    client.answer(pendingReply, from, offset, length);
-    client.blocked().awaitNothing();
-    loop.scheduler().execute(client.blocked()::unblock);
+    client.blocked().answer(pendingReply, null, from, offset, length);
   }
 
   /**
@@ -372,7 +467,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
         reply(from, offset, length);
       } else {
         leave();
-        blocking.inTurn(BlockedAcross.this);
+        queueToTake();
       }
     }
 
@@ -386,7 +481,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
     @Override
     public void onError(String text) {
-      byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+      byte[] line = BlockingCommands.errorReply(text);
       onReply(line, 0, line.length);
     }
   }
@@ -426,16 +521,31 @@ final class BlockedAcross implements BlockedClient.Waiting {
     end = nil.toBytes();
     if (tried == null && !over) {
       gotNothing();
+    } else if (taking != null && taking.overdue != null && !over) {
+      fail(taking.overdue);
     }
+  }
+
+  @Override
+  public boolean isPop() {
+    return popForm != null;
+  }
+
+  @Override
+  public boolean hasBlocked() {
+    return timed;
   }
 
   @Override
   public void left() {
     if (!over) {
       over = true;
+      if (taking != null && taking.pop != null) {
+        taking.pop.abandon();
+      }
       blocking.count(-1);
       leave();
-      blocking.endTurn(this);
+      leaveTakeQueue();
     }
   }
 }

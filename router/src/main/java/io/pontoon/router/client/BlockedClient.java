@@ -3,6 +3,7 @@ package io.pontoon.router.client;
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.cluster.ReplySink;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,6 +11,14 @@ import java.util.concurrent.TimeUnit;
  * since the caller may still use buffers that the next command would overwrite.
  */
 final class BlockedClient {
+  /** A client whose input ends later than this after its pop has given up waiting. */
+  private static final long HALF_CLOSE_NANOS = 100_000_000;
+
+  /** How long after its input has ended a client is assumed to still read a pop's reply. */
+  private static final long HALF_CLOSED_READS_NANOS = 1_000_000_000;
+
+  private static final byte[] NIL = {'*', '-', '1', '\r', '\n'};
+
   /** A command that waits for its keys. */
   interface Waiting {
     /** Another client has ended the wait; {@code text} is the error, null for nil. */
@@ -17,6 +26,12 @@ final class BlockedClient {
 
     /** The client has left. */
     void left();
+
+    /** Whether its reply would be the only copy of an element. */
+    boolean isPop();
+
+    /** Whether it has found nothing, and waits at its groups. */
+    boolean hasBlocked();
   }
 
   private final RouterLoop loop;
@@ -72,10 +87,65 @@ final class BlockedClient {
     held = true;
   }
 
-  /** The command has its reply; {@link #unblock} has yet to follow. */
-  void awaitNothing() {
+  /**
+   * Gives the waiting command its reply and unblocks the connection.
+   *
+   * @param pop the attempt that has produced the reply; null unless the command is a pop
+   */
+  void answer(PendingReply pendingReply, PutBacks.Pop pop, byte[] from, int offset, int length) {
+    if (pop != null && PopForm.hasElements(from, offset)) {
+      if (!client.isConnected()) {
+        pop.undo(from, offset);
+      } else if (!client.replies().isNext(pendingReply)) {
+        HeldPop.hold(client, pendingReply, pop, Arrays.copyOfRange(from, offset, offset + length));
+        return;
+      }
+    }
+    client.answer(pendingReply, from, offset, length);
     waiting = null;
     ticket = 0;
+    loop.scheduler().execute(this::unblock);
+  }
+
+  /**
+   * The client sends nothing more. It may be gone, or have closed only its output, as {@code nc -N}
+   * does right behind its commands. As in Redis it gets what is there already and waits for
+   * nothing; but it gets a popped element only while it is likely to read it.
+   *
+   * @param justNow whether its input has ended at this moment, and not before the command began
+   */
+  void inputEnded(boolean justNow) {
+    loop.wake();
+    if (waiting == null) {
+      return;
+    }
+    if (waiting.isPop()) {
+      long age = loop.now() - client.replies().last().since;
+      if (waiting.hasBlocked() || justNow && age > HALF_CLOSE_NANOS) {
+        abandonPop();
+        return;
+      }
+      long number = client.state().commands;
+      loop.later(
+          HALF_CLOSED_READS_NANOS,
+          () -> {
+            if (client.state().commands == number) {
+              abandonPop();
+            }
+          });
+    }
+    waiting.end(null);
+  }
+
+  /** If a pop waits: cancels it, and closes the connection behind the earlier replies. */
+  void abandonPop() {
+    if (waiting != null && waiting.isPop() && !client.isClosed()) {
+      PendingReply pendingReply = client.replies().last();
+      waiting.left();
+      pendingReply.silent = true;
+      client.closeWhenWritten();
+      answer(pendingReply, null, NIL, 0, NIL.length);
+    }
   }
 
   void command(CommandSpec spec, Args own) {
@@ -114,6 +184,9 @@ final class BlockedClient {
   void unblock() {
     block(false);
     client.resume();
+    if (client.isPaused()) {
+      loop.paused(client);
+    }
   }
 
   /**

@@ -10,24 +10,21 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.StreamParts;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
  * Commands that may wait for their keys (BLPOP). A group that has nothing for one keeps it in its
  * replicated state and sends the reply when there is one; one that it has forgotten is sent anew.
- * One for each loop.
+ * An element leaves a key only for a client that still waits: see {@link GroupWait} and {@link
+ * PutBacks}. One for each loop.
  */
 final class BlockingCommands {
-  /** For so long the others wait for one that tries again. */
-  private static final long TURN_NANOS = 100_000_000;
-
   /** A timer cannot be cancelled: for so long at most it keeps a command that has its reply. */
   private static final long TIMER_MILLIS = 5_000;
 
@@ -42,11 +39,7 @@ final class BlockingCommands {
   private final Args args = new Args();
   private int calls;
 
-  /** Those that have heard of a change and want to try again. */
-  private final ArrayDeque<BlockedAcross> turns = new ArrayDeque<>();
-
-  /** Whoever tries just now; null when nobody does. */
-  private BlockedAcross turn;
+  private final TakeQueue takeQueue;
 
   BlockingCommands(
       CommandTable table,
@@ -62,6 +55,7 @@ final class BlockingCommands {
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
     this.late = late;
+    this.takeQueue = new TakeQueue(loop);
   }
 
   /**
@@ -150,40 +144,8 @@ final class BlockingCommands {
         pendingReply, () -> runAcross(client, session, spec, command, attempt, pendingReply));
   }
 
-  /**
-   * Has a command that reads streams of several groups for one of their consumer groups try again,
-   * one after the other: an entry wakes all who wait for the key, only one of them will get it, and
-   * to try they all want the same locks.
-   */
-  void inTurn(BlockedAcross command) {
-    turns.add(command);
-    if (turn == null) {
-      nextTurn();
-    }
-  }
-
-  private void nextTurn() {
-    turn = turns.poll();
-    if (turn != null) {
-      BlockedAcross now = turn;
-      loop.scheduler().schedule(() -> endTurn(now), TURN_NANOS);
-      now.wakened();
-    }
-  }
-
-  /** It has tried, or takes so long that the next one shall not wait for it. */
-  void endTurn(BlockedAcross command) {
-    if (turn == command) {
-      turn = null;
-      loop.scheduler()
-          .execute(
-              () -> {
-                if (turn == null) {
-                  loop.wake();
-                  nextTurn();
-                }
-              });
-    }
+  TakeQueue takeQueue() {
+    return takeQueue;
   }
 
   /**
@@ -207,16 +169,22 @@ final class BlockingCommands {
         && (!spec.group().equals("stream") || StreamParts.block(command) >= 0);
   }
 
-  /** One client's command. */
-  final class Call implements ReplySink, LateCommands.Receiver, BlockedClient.Waiting {
+  static byte[] errorReply(String text) {
+    return ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** One client's command at one group; it has one {@link GroupWait} each time it is sent. */
+  final class Call implements GroupWait.Owner, BlockedClient.Waiting {
     private final ClientConnection client;
     private final ClientSession session;
     private final CommandSpec spec;
     private final Args command;
     private final PendingReply pendingReply;
     private final BlockedAcross of;
-    private long id;
-    private int group;
+    private final PopForm popForm;
+
+    /** Null until it is sent. */
+    private GroupWait wait;
 
     /** The reply for a client that gives up; null until it is known that the command waits. */
     private byte[] nil;
@@ -228,9 +196,6 @@ final class BlockingCommands {
 
     /** What it gets then in the place of nil; null for none. */
     private String endError;
-
-    /** The group has been told that the client waits no longer; its reply decides. */
-    private boolean givesUp;
 
     Call(
         ClientConnection client,
@@ -245,28 +210,31 @@ final class BlockingCommands {
       this.spec = spec;
       this.command = command;
       this.pendingReply = pendingReply;
+      this.popForm = PopForm.of(spec, command, session.database());
     }
 
     void send() {
-      id = randomness.nextLong();
-      nil = null;
-      late.expect(id, this);
+      long id = randomness.nextLong();
+      boolean resp3 = client.state().resp3;
+      wait =
+          new GroupWait(
+              loop, late, id, resp3, effect(), dispatcher.putBacks().track(popForm), this);
+      if (ends) {
+        wait.end();
+      }
       count(of == null ? 1 : 0);
       ByteWriter bytes = new ByteWriter(CommandCodec.sizeBound(command) + 64);
-      int flags = client.state().resp3 ? CommandCodec.RESP3 : 0;
       bytes.extend(CommandCodec.sizeBound(command));
-      int end = CommandCodec.write(bytes.array(), 0, spec.id(), flags, command);
+      int end =
+          CommandCodec.write(bytes.array(), 0, spec.id(), resp3 ? CommandCodec.RESP3 : 0, command);
       bytes.truncate(end);
-      int idAt = bytes.extend(CompoundCommand.BLOCK_ID_WITH_TICKET);
+      int idAt = bytes.extend(CompoundCommand.BLOCK_ID_REVISED);
       ByteBuffer.wrap(bytes.array())
           .position(idAt)
           .putLong(id)
           .putLong(late.self())
-          .putLong(client.blocked().ticket());
-      int idLength =
-          loop.clusterClient().table().map().version() >= ClusterVersion.QUEUES
-              ? CompoundCommand.BLOCK_ID_WITH_TICKET
-              : CompoundCommand.BLOCK_ID;
+          .putLong(client.blocked().ticket())
+          .put((byte) 0);
       CommandCodec.readArgs(bytes.array(), 0, end, args);
       int[] found = new int[2 * args.count()];
       int count = 0;
@@ -275,10 +243,30 @@ final class BlockingCommands {
         found[2 * count + 1] = args.length(keys.index());
       }
       int[] ends = {end};
-      CompoundCommand.write(bytes, idAt, idLength, found, count, ends, 1, args);
+      CompoundCommand.write(bytes, idAt, idLength(), found, count, ends, 1, args);
       PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, this);
+      part.partOf(client, pendingReply, wait);
       dispatcher.runInstead(client, session, compound.block(), args, part);
+    }
+
+    private int idLength() {
+      int version = loop.clusterClient().table().map().version();
+      if (version >= ClusterVersion.REVISED_WAITS) {
+        return CompoundCommand.BLOCK_ID_REVISED;
+      }
+      return version >= ClusterVersion.QUEUES
+          ? CompoundCommand.BLOCK_ID_WITH_TICKET
+          : CompoundCommand.BLOCK_ID;
+    }
+
+    private GroupWait.Effect effect() {
+      if (popForm != null) {
+        return GroupWait.Effect.POP;
+      }
+      if (spec.isWrite()) {
+        return GroupWait.Effect.LASTING;
+      }
+      return waitsForTurn() ? GroupWait.Effect.TURN : GroupWait.Effect.NONE;
     }
 
     private boolean waitsForTurn() {
@@ -286,36 +274,31 @@ final class BlockingCommands {
     }
 
     private boolean isOpen() {
-      return late.isExpected(id, this);
+      return wait != null && wait.isOpen();
     }
 
     @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (!Blocked.is(from, offset)) {
-        if (isOpen() && Blocked.is(Blocked.AGAIN, from, offset, length)) {
-          close();
-          sendAnew();
-        } else if (isOpen()) {
-          reply(from, offset, length);
-        }
-        return;
-      }
-      group = loop.clusterClient().replySource().group();
-      if (!isOpen()) {
-        late.mayForget(group, id); // its reply has come before this one, or the client has left
-        return;
-      }
+    public boolean isPop() {
+      return popForm != null;
+    }
+
+    @Override
+    public boolean hasBlocked() {
+      return nil != null;
+    }
+
+    @Override
+    public void blocked(byte[] from, int offset, int length) {
       nil = Blocked.nil(from, offset, length);
       byte[] changed = Blocked.changed(from, offset);
       if (changed != null) {
         CommandCodec.readArgs(changed, 0, changed.length, command);
       }
-      late.waits(group, id);
       long timeout = Blocked.timeoutMillis(from, offset);
       if (of != null) {
         of.waits(timeout);
       } else if (ends) {
-        giveUp();
+        client.endWaitIfLeft();
       } else if (timeout > 0 && !timed) {
         timed = true;
         afterTimeout(pendingReply.since, timeout, this::isOpen, () -> end(null));
@@ -323,49 +306,46 @@ final class BlockingCommands {
     }
 
     @Override
-    public void onError(String text) {
-      boolean unknown = OutcomeToken.of(text) instanceof OutcomeToken.OfCommand;
-      sendError(unknown ? unknown(text, id, false, OutcomeToken.text(text)) : text);
-    }
-
-    /** The error for a client when nobody knows what became of its command. */
-    private String unknown(String error, long waiting, boolean ended, String text) {
-      int asked =
-          OutcomeToken.of(error) instanceof OutcomeToken.OfCommand command
-              ? command.group()
-              : group;
-      boolean resp3 = client.state().resp3;
-      return OutcomeToken.ofWaiting(error, asked, resp3, waiting, ended).error(text);
-    }
-
-    private void sendError(String text) {
-      byte[] line = ("-" + text + "\r\n").getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
-      onReply(line, 0, line.length);
-    }
-
-    /** It waits no longer. */
-    private void close() {
-      late.over(nil == null ? 0 : group, id);
-      count(of == null ? -1 : 0);
+    public void turn(byte[] from, int offset, int length) {
+      of.isTurn(this, from, offset, length);
     }
 
     @Override
-    public boolean onLate(byte[] from, int offset, int length) {
-      boolean again = Blocked.is(Blocked.AGAIN, from, offset, length);
-      if (again && givesUp) {
-        return false; // what became of it will be told soon
-      }
-      if (again) {
+    public void finished(byte[] from, int offset, int length) {
+      count(of == null ? -1 : 0);
+      if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
         client.blocked().ticket(Blocked.ticket(from, offset, length, client.blocked().ticket()));
-        close();
         sendAnew();
-      } else if (waitsForTurn()) {
+      } else if (hasBlocked() && spec.group().equals("list") && BlockedAcross.isNil(from, offset)) {
+        sendAnew(); // before cluster version 6, a push to its destination ends a move's wait
+      } else if (waitsForTurn() && from[offset] == '$') {
         of.isTurn(this, from, offset, length);
-        return false; // it keeps its place
       } else {
         reply(from, offset, length);
       }
-      return true;
+    }
+
+    @Override
+    public void ended() {
+      count(-1);
+      client.waitedInVain(pendingReply);
+      byte[] reply = endError == null ? nil : errorReply(endError);
+      reply(reply, 0, reply.length);
+    }
+
+    @Override
+    public void failed(String error) {
+      count(of == null ? -1 : 0);
+      byte[] reply = errorReply(error);
+      reply(reply, 0, reply.length);
+    }
+
+    private void reply(byte[] from, int offset, int length) {
+      if (of == null) {
+        client.blocked().answer(pendingReply, wait.pop(), from, offset, length);
+      } else {
+        client.answer(pendingReply, from, offset, length);
+      }
     }
 
     /** Since it was sent, its keys may have come to lie in several groups. */
@@ -384,127 +364,29 @@ final class BlockingCommands {
 
     /** Somebody else has taken what there was. */
     void waitOn() {
-      if (!isOpen()) {
-        send(); // it had no place yet
-      } else if (!late.waitOn(group, id, new Placed(this))) {
-        loop.scheduler().schedule(this::waitOnStill, 10_000_000);
-      }
-    }
-
-    private void waitOnStill() {
-      loop.wake();
       if (isOpen()) {
-        waitOn();
+        wait.waitOn();
+      } else {
+        send(); // it had no place yet
       }
     }
 
-    private void reply(byte[] from, int offset, int length) {
-      close();
-      if (waitsForTurn() && from[offset] == '$') {
-        of.isTurn(this, from, offset, length);
-        return;
-      }
-      client.answer(pendingReply, from, offset, length);
-      if (pendingReply.parts() == null) {
-        client.blocked().awaitNothing();
-        loop.scheduler().execute(client.blocked()::unblock);
-      }
-    }
-
-    /** The client's time is up: it gets nil, unless the group has given it something already. */
-    private void giveUp() {
-      loop.wake();
-      ends = true;
-      if (!isOpen() || nil == null) {
-        return; // while it is being sent, the group's reply leads here again
-      }
-      givesUp = late.end(group, id, new Ending(this));
-      if (!givesUp) {
-        loop.scheduler().schedule(this::giveUp, 10_000_000);
-      }
-    }
-
+    /** The client gets nil or the error, unless the group has given it something already. */
     @Override
     public void end(String text) {
       if (!ends) {
+        ends = true;
         endError = text;
-        giveUp();
-      }
-    }
-
-    private void gotNothing() {
-      client.waitedInVain(pendingReply);
-      if (endError == null) {
-        reply(nil, 0, nil.length);
-      } else {
-        sendError(endError);
+        wait.end();
       }
     }
 
     @Override
     public void left() {
       if (isOpen()) {
-        close();
-        if (nil != null) {
-          late.mayForget(group, id);
-        }
+        count(of == null ? -1 : 0);
+        wait.abandon();
       }
-    }
-  }
-
-  /** Whether the group still knew a command that waits on; it is asked for those that it forgot. */
-  private record Placed(Call call) implements ReplySink {
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      // it has its place
-    }
-
-    @Override
-    public void onError(String text) {
-      call.waitOnStill();
-    }
-  }
-
-  /** What became of a command whose client has waited for long enough. */
-  private final class Ending implements ReplySink {
-    private final Call call;
-    private final long id;
-
-    Ending(Call call) {
-      this.call = call;
-      this.id = call.id;
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (call.id != id || !call.isOpen()) {
-        return;
-      }
-      if (Blocked.is(Blocked.ENDED, from, offset, length)
-          || Blocked.is(Blocked.AGAIN, from, offset, length)) {
-        call.gotNothing();
-      } else {
-        call.reply(from, offset, length);
-      }
-    }
-
-    @Override
-    public void onError(String text) {
-      if (call.id == id && call.isOpen()) {
-        call.sendError(
-            call.unknown(
-                text,
-                id,
-                true,
-                "the command has waited for a key of group "
-                    + call.group
-                    + ", which does not answer; it may or may not be carried out, now or later"));
-      }
-    }
-
-    @Override
-    public void onMoved() {
-      call.giveUp();
     }
   }
 }

@@ -144,6 +144,16 @@ final class CachedReads {
     }
 
     @Override
+    public ReplySink onOverdue(String error) {
+      return sink.onOverdue(error);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink.isForClient();
+    }
+
+    @Override
     public void onMoved() {
       sink.onMoved();
     }

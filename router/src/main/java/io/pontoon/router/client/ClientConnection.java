@@ -352,18 +352,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       closeWhenWritten();
     } else {
       loop.leaving(this);
-      endWaitIfLeft();
+      blocked.inputEnded(true);
     }
   }
 
-  /**
-   * A client that sends nothing more may be gone, and what it is given would be lost. As in Redis,
-   * it gets what is there already, and waits for nothing.
-   */
+  /** A command has begun to wait: ends that if the client has left already. */
   void endWaitIfLeft() {
-    if (blocked.waiting() != null && (closed || gracefulClose.isInputEnded())) {
-      blocked.waiting().end(null);
+    if (closed && blocked.waiting() != null) {
+      blocked.waiting().left();
+    } else if (gracefulClose.isInputEnded()) {
+      blocked.inputEnded(false);
     }
+  }
+
+  /** Whether replies can still be written to its socket. */
+  boolean isConnected() {
+    return !closed && context.channel().isActive();
   }
 
   /**
@@ -521,11 +525,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return pendingReply;
   }
 
-  void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
+  /** The command, or part of one, no longer counts as in flight. */
+  void settle(PendingReply pendingReply) {
     session.answered();
     if (pendingReply.writes >= 0) {
       session.settled(pendingReply.writes);
     }
+  }
+
+  void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
+    settle(pendingReply);
     if (pendingReply.parts() != null) {
       pendingReply.parts().onReply(from, offset, length);
       return;

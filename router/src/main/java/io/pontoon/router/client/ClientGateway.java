@@ -282,6 +282,19 @@ public final class ClientGateway {
     return drained;
   }
 
+  /** After {@link #close}: completes when no popped element remains to be put back. */
+  public CompletableFuture<Void> settled() {
+    CompletableFuture<?>[] each = new CompletableFuture<?>[loopList.size()];
+    for (int i = 0; i < each.length; i++) {
+      RouterLoop loop = loopList.get(i);
+      CompletableFuture<Void> settled = new CompletableFuture<>();
+      loop.scheduler()
+          .execute(() -> loop.dispatcher().putBacks().whenSettled(() -> settled.complete(null)));
+      each[i] = settled;
+    }
+    return CompletableFuture.allOf(each);
+  }
+
   /** After {@link #close}: closes the connections to the nodes. */
   public void disconnect() {
     for (RouterLoop loop : loopList) {

@@ -76,6 +76,7 @@ final class Dispatcher {
   private final TrackingCommands tracking;
   private final SnapshotReads snapshotReads;
   private final LateCommands late;
+  private final PutBacks putBacks;
   private final BlockingCommands blocking;
   private final NumberedWrites numberedWrites;
   private final ScriptCommands scripts;
@@ -116,9 +117,10 @@ final class Dispatcher {
     this.tracking = new TrackingCommands(bus);
     this.snapshotReads = new SnapshotReads(table, loop, this);
     this.late = new LateCommands(table, loop, randomness);
+    this.putBacks = new PutBacks(table, loop);
+    this.outcomes = new Outcomes(table, loop);
     this.blocking = new BlockingCommands(table, loop, this, late, coordinator, randomness);
     this.numberedWrites = new NumberedWrites(table, this, blocking, randomness);
-    this.outcomes = new Outcomes(table, loop);
     this.handlers = new Handler[table.rows().getLast().id() + 1];
     for (CommandSpec spec : table.rows()) {
       handlers[spec.id()] = handler(spec);
@@ -650,6 +652,14 @@ final class Dispatcher {
 
   LateCommands late() {
     return late;
+  }
+
+  PutBacks putBacks() {
+    return putBacks;
+  }
+
+  Outcomes outcomes() {
+    return outcomes;
   }
 
   NumberedWrites numberedWrites() {

@@ -5,8 +5,10 @@ import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CommandTrace;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.GroupLink;
@@ -17,6 +19,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,9 +35,7 @@ import java.util.TreeSet;
  */
 final class LateCommands implements LateReplies {
   private static final long ASK_NANOS = 20_000_000_000L;
-
-  /** Of so many commands a group is asked at a time whether it still knows them. */
-  private static final int ASKED_MAX = 256;
+  private static final long RETRY_NANOS = 50_000_000;
 
   /** Gets the reply of one command. */
   interface Receiver {
@@ -47,7 +48,7 @@ final class LateCommands implements LateReplies {
 
   /** What is between this loop and one group. */
   private static final class Group {
-    /** By id, those first of which it was not asked for longest. */
+    /** By id. */
     private final LinkedHashMap<Long, Receiver> waiting = new LinkedHashMap<>();
 
     /** Commands that the group may forget. */
@@ -67,6 +68,8 @@ final class LateCommands implements LateReplies {
   private final CommandSpec late;
   private final CommandSpec keepReplies;
   private final CommandSpec waitOn;
+  private final CommandSpec outcome;
+  private final KeptOutcomes keptOutcomes;
 
   /** By this the groups know the loop. */
   private final long self;
@@ -88,6 +91,8 @@ final class LateCommands implements LateReplies {
     this.late = table.internal("late");
     this.keepReplies = table.internal("keep_replies");
     this.waitOn = table.internal("wait_on");
+    this.outcome = table.internal("outcome");
+    this.keptOutcomes = new KeptOutcomes(loop, this);
     this.self = randomness.nextLong();
   }
 
@@ -135,6 +140,37 @@ final class LateCommands implements LateReplies {
   boolean end(int group, long id, ReplySink sink) {
     GroupLink link = loop.clusterClient().link(group);
     return link != null && add(link, unblock, true, ids(id), sink);
+  }
+
+  /** Ends a wait whose client may ask for the outcome later. */
+  void endKeepingOutcome(int group, long id) {
+    if (loop.clusterClient().table().map().version() >= ClusterVersion.TRANSACTIONS) {
+      keptOutcomes.cancel(group, id);
+    } else {
+      mayForget(group, id);
+    }
+  }
+
+  /** Asks for the outcome of a wait, which ends it. False when the group cannot be asked now. */
+  boolean askOutcome(int group, long id, ReplySink sink) {
+    GroupLink link = loop.clusterClient().link(group);
+    Args trace = Args.of(List.of(new CommandTrace(0, 0, 0, 0, id, true).encode()));
+    return link != null && add(link, outcome, true, trace, sink);
+  }
+
+  /** Whether the group has been removed from the cluster, and all its waits with it. */
+  boolean isRemoved(int group) {
+    return loop.clusterClient().table().map().group(group) == null;
+  }
+
+  /** The error for a client whose blocking command is cancelled because its group is silent. */
+  String cancelledError(int group, boolean resp3) {
+    return OutcomeToken.ofCancelled(group, resp3, self)
+        .error(
+            "group "
+                + group
+                + " did not confirm within the deadline; the command is cancelled and any element"
+                + " that it pops is put back, so it is safe to send it again");
   }
 
   /**
@@ -187,10 +223,14 @@ final class LateCommands implements LateReplies {
     private final MovedCommand command;
     private boolean givesUp;
 
+    /** The command's own sink, or the one that follows it once it is overdue. */
+    private ReplySink sink;
+
     LockedCommand(int group, long id, MovedCommand command) {
       this.group = group;
       this.id = id;
       this.command = command;
+      this.sink = command.sink();
     }
 
     private boolean end() {
@@ -212,29 +252,39 @@ final class LateCommands implements LateReplies {
         return !unknown;
       }
       if (unknown) {
-        unknown(
-            "",
-            "group "
-                + group
-                + " has forgotten the command, which waited for a transaction; it may or may not be"
-                + " executed");
-      } else if (Moved.is(from, offset, length)) {
+        String error =
+            unknown(
+                "",
+                "group "
+                    + group
+                    + " has forgotten the command, which waited for a transaction; it may or may"
+                    + " not be executed");
+        ReplySink follower = sink.onOverdue(error);
+        if (follower != null) {
+          follower.onError(error);
+        }
+      } else if (!Moved.is(from, offset, length)) {
+        sink.onReply(from, offset, length);
+      } else if (sink == command.sink()) {
         loop.clusterClient().reroute(command, loop.now());
       } else {
-        command.sink().onReply(from, offset, length);
+        sink.onMoved();
       }
       return true;
     }
 
-    private void unknown(String error, String text) {
+    private String unknown(String error, String text) {
       boolean resp3 = (command.flags() & CommandCodec.RESP3) != 0;
-      OutcomeToken token = OutcomeToken.ofWaiting(error, group, resp3, id, true);
-      command.sink().onError(token.error(text));
+      return OutcomeToken.ofWaiting(error, group, resp3, id, true).error(text);
     }
 
     /** The deadline has passed. */
     void giveUp() {
-      givesUp = givesUp || LateCommands.this.end(group, id, this);
+      if (!givesUp && isRemoved(group)) {
+        onLate(Blocked.AGAIN, 0, Blocked.AGAIN.length);
+      } else {
+        givesUp = givesUp || LateCommands.this.end(group, id, this);
+      }
     }
 
     @Override
@@ -243,24 +293,39 @@ final class LateCommands implements LateReplies {
         givesUp = false;
         onLate(from, offset, length);
       } else if (end()) {
-        command
-            .sink()
-            .onError(
-                "BUSY a transaction holds keys of group "
-                    + group
-                    + " for longer than the deadline; not executed");
+        sink.onError(
+            "BUSY a transaction holds keys of group "
+                + group
+                + " for longer than the deadline; not executed");
       }
+    }
+
+    /** A command that is followed stays here, and the timer asks again to end it. */
+    @Override
+    public ReplySink onOverdue(String error) {
+      if (locked.containsKey(id)) {
+        String text =
+            "the command has waited for a transaction in group "
+                + group
+                + ", which does not answer; it may or may not be executed, now or later";
+        sink = sink.onOverdue(unknown(error, text));
+        if (sink != null) {
+          return this;
+        }
+        end();
+      }
+      return null;
     }
 
     @Override
     public void onError(String text) {
-      if (end()) {
-        unknown(
-            text,
-            "the command has waited for a transaction in group "
-                + group
-                + ", which does not answer; it may or may not be executed, now or later");
-      }
+      onOverdue(text);
+      givesUp = false;
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink != null && sink.isForClient();
     }
 
     @Override
@@ -273,10 +338,13 @@ final class LateCommands implements LateReplies {
   void flush() {
     for (Map.Entry<Integer, Group> each : groups.entrySet()) {
       LinkedHashSet<Long> ended = each.getValue().ended;
+      if (!ended.isEmpty() && isRemoved(each.getKey())) {
+        ended.clear();
+      }
       GroupLink link = ended.isEmpty() ? null : loop.clusterClient().link(each.getKey());
       if (link != null) {
         long[] all = ended.stream().mapToLong(Long::longValue).toArray();
-        if (add(link, unblock, true, ids(all), new Forgetting(each.getValue(), all))) {
+        if (add(link, unblock, true, ids(all), new Forgetting(this, each.getKey(), all))) {
           ended.clear();
         }
       }
@@ -339,7 +407,7 @@ final class LateCommands implements LateReplies {
   }
 
   /** Tells again what may be forgotten when it could not be told. */
-  private record Forgetting(Group group, long[] ids) implements ReplySink {
+  private record Forgetting(LateCommands late, int group, long[] ids) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       // the group has forgotten them
@@ -347,9 +415,8 @@ final class LateCommands implements LateReplies {
 
     @Override
     public void onError(String text) {
-      for (long id : ids) {
-        group.ended.add(id);
-      }
+      late.loop.later(
+          RETRY_NANOS, () -> Arrays.stream(ids).forEach(id -> late.mayForget(group, id)));
     }
 
     @Override
@@ -385,16 +452,12 @@ final class LateCommands implements LateReplies {
   }
 
   private void ask(int number, Group group, long connection, long now) {
-    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + ASKED_MAX)).putLong(self);
-    for (int i = Math.min(group.waiting.size(), ASKED_MAX); i > 0; i--) {
-      Map.Entry<Long, Receiver> asked = group.waiting.pollFirstEntry();
-      bytes.putLong(asked.getKey());
-      group.waiting.putLast(asked.getKey(), asked.getValue());
-    }
     GroupLink link = loop.clusterClient().link(number);
     if (link == null || group.waiting.isEmpty()) {
       return;
     }
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + group.waiting.size())).putLong(self);
+    group.waiting.keySet().forEach(bytes::putLong);
     args.reset(bytes.array());
     args.add(0, Long.BYTES);
     args.add(Long.BYTES, bytes.position() - Long.BYTES);

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * {@code CLIENT OUTCOME}: what became of a write that was answered {@code INDETERMINATE}. The
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  */
 final class Outcomes {
   private static final long AGAIN_NANOS = 100_000_000;
+  private static final long KEPT_NANOS = 600_000_000_000L;
 
   private static final String FORGOTTEN =
       "ERR what became of the write is not known any more: it is kept for ten minutes";
@@ -65,8 +67,33 @@ final class Outcomes {
           answer.say(Outcome.OPEN, null);
         }
       }
-      case OfTransaction several -> new Several(client, pendingReply, several).ask();
+      case OfTransaction several ->
+          new Several(several, new Answer(client, pendingReply, several)::say).ask();
     }
+  }
+
+  /**
+   * Finds out the result of a transaction that was answered INDETERMINATE, for as long as groups
+   * keep it. The sink gets the reply, or an error.
+   */
+  void follow(OfTransaction token, ReplySink sink) {
+    follow(token, sink, loop.now() + KEPT_NANOS);
+  }
+
+  private void follow(OfTransaction token, ReplySink sink, long until) {
+    BiConsumer<Outcome, byte[]> then =
+        (outcome, reply) -> {
+          if (outcome == Outcome.NEVER) {
+            sink.onError("CLUSTERDOWN a group did not respond within the deadline; not executed");
+          } else if (reply != null) {
+            sink.onReply(reply, 0, reply.length);
+          } else if (outcome != Outcome.FORGOTTEN && loop.now() - until < 0) {
+            loop.later(5 * AGAIN_NANOS, () -> follow(token, sink, until));
+          } else {
+            sink.onError(token.error("the groups no longer have the transaction's reply"));
+          }
+        };
+    new Several(token, then).ask();
   }
 
   /** Whether the group was asked. */
@@ -87,7 +114,7 @@ final class Outcomes {
   }
 
   /** Tells a client what became of its write. */
-  private static class Answer implements ReplySink {
+  private static final class Answer implements ReplySink {
     private final ClientConnection client;
     private final PendingReply pendingReply;
     private final OutcomeToken token;
@@ -99,7 +126,7 @@ final class Outcomes {
     }
 
     /** {@code reply}: null when it is not known. */
-    final void say(Outcome outcome, byte[] reply) {
+    void say(Outcome outcome, byte[] reply) {
       if (outcome == Outcome.FORGOTTEN) {
         client.fail(pendingReply, FORGOTTEN);
         return;
@@ -140,15 +167,16 @@ final class Outcomes {
   }
 
   /** Asks all groups of a transaction, again and again while one has yet to hear how it ended. */
-  private final class Several extends Answer {
+  private final class Several {
+    private final BiConsumer<Outcome, byte[]> then;
     private final OfTransaction token;
     private final long deadline = loop.now() + loop.clusterClient().deadline();
     private final TreeMap<Integer, Outcome> outcomes = new TreeMap<>();
     private final TreeMap<Integer, byte[]> replies = new TreeMap<>();
     private int missing;
 
-    Several(ClientConnection client, PendingReply pendingReply, OfTransaction token) {
-      super(client, pendingReply, token);
+    Several(OfTransaction token, BiConsumer<Outcome, byte[]> then) {
+      this.then = then;
       this.token = token;
     }
 
@@ -173,9 +201,9 @@ final class Outcomes {
         return;
       }
       if (outcomes.containsValue(Outcome.NEVER)) {
-        say(Outcome.NEVER, null);
+        then.accept(Outcome.NEVER, null);
       } else if (outcomes.values().stream().allMatch(each -> each == Outcome.DONE)) {
-        say(Outcome.DONE, reply());
+        then.accept(Outcome.DONE, reply());
       } else if (loop.now() + AGAIN_NANOS < deadline && !replies.containsValue(null)) {
         loop.scheduler()
             .schedule(
@@ -185,9 +213,11 @@ final class Outcomes {
                 },
                 AGAIN_NANOS);
       } else if (outcomes.containsValue(Outcome.DONE)) {
-        say(Outcome.DONE, null); // one that has committed knows that all have granted their parts
+        then.accept(
+            Outcome.DONE, null); // one that has committed knows that all have granted their parts
       } else {
-        say(outcomes.containsValue(Outcome.FORGOTTEN) ? Outcome.FORGOTTEN : Outcome.OPEN, null);
+        then.accept(
+            outcomes.containsValue(Outcome.FORGOTTEN) ? Outcome.FORGOTTEN : Outcome.OPEN, null);
       }
     }
 

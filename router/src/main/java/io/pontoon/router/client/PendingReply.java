@@ -10,6 +10,9 @@ import java.util.function.UnaryOperator;
  * written.
  */
 final class PendingReply implements ReplySink {
+  /** A sink for parts that is told when a write is overdue, instead of getting the error reply. */
+  interface Follower extends ReplySink {}
+
   PendingReply next;
   ClientConnection owner;
 
@@ -75,5 +78,19 @@ final class PendingReply implements ReplySink {
   @Override
   public void onError(String text) {
     owner.answerError(this, text);
+  }
+
+  @Override
+  public ReplySink onOverdue(String error) {
+    if (!(parts instanceof Follower follower)) {
+      return ReplySink.super.onOverdue(error);
+    }
+    owner.settle(this);
+    return follower.onOverdue(error);
+  }
+
+  @Override
+  public boolean isForClient() {
+    return parts == null || parts.isForClient();
   }
 }

@@ -114,6 +114,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private void tick() {
     tickPlanned = false;
     dispatcher.late().flush();
+    dispatcher.putBacks().flush();
     dispatcher.messages().bus().tick();
     clusterClient.flush(now);
     List<ClientConnection> ready = dirty;
@@ -145,7 +146,8 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       ClientConnection connection = paused.get(i);
       connection.waiting = false;
       connection.resume();
-      if (connection.isPaused()) {
+      // A blocked client is resumed by its reply: thousands of them must not cost each tick.
+      if (connection.isPaused() && connection.blocked().waiting() == null) {
         await(connection);
       }
     }
@@ -490,7 +492,9 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
 
   void close() {
     closed = true;
+    wake();
     for (ClientConnection connection : List.copyOf(connections)) {
+      connection.blocked().abandonPop();
       connection.closeWhenWritten();
     }
   }

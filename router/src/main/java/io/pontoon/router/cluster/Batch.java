@@ -88,6 +88,9 @@ final class Batch {
   /** Whether its clients already got an error; only the session still needs its result. */
   boolean expired;
 
+  /** Whether it has expired and some of its sinks follow their commands; the others are null. */
+  boolean followed;
+
   /** Whether the last refusal was BUSY. */
   boolean busy;
 
@@ -111,6 +114,7 @@ final class Batch {
     inFlight = false;
     maybe = false;
     expired = false;
+    followed = false;
     busy = false;
   }
 
@@ -188,6 +192,7 @@ final class Batch {
     Arrays.fill(sinks, 0, count, null);
     count = 0;
     length = 0;
+    followed = false;
   }
 
   /** Removes its first commands, which have been replied to. */
@@ -288,6 +293,12 @@ final class Batch {
     return sinks[i];
   }
 
+  /** Replaces a command's sink by the result of its {@link ReplySink#onOverdue}. */
+  void follow(int i, ReplySink follower) {
+    sinks[i] = follower;
+    followed |= follower != null;
+  }
+
   /** Receives each command that was not carried out. */
   interface NotDone {
     /** Its slot has moved; {@code place}: its own in the batch. */
@@ -300,23 +311,28 @@ final class Batch {
     void needsOrder(MovedCommand command);
   }
 
-  /** Copies one command out of the batch. */
-  private MovedCommand copy(int place) {
-    Args args = new Args();
-    int from = 0;
-    int to = CommandCodec.readArgs(bytes, 0, length, args);
-    for (int i = 0; i < place; i++) {
-      from = to;
-      to = CommandCodec.readArgs(bytes, from, length, args);
+  /** Copies commands out of the batch, in ascending order of their places. */
+  private final class Copier {
+    private final Args args = new Args();
+    private int next;
+    private int end;
+
+    MovedCommand copy(int place) {
+      int from = end;
+      for (; next <= place; next++) {
+        from = end;
+        end = CommandCodec.readArgs(bytes, from, length, args);
+      }
+      return new MovedCommand(
+          Arrays.copyOfRange(bytes, from, end), ordered, deadline, sinks[place], null);
     }
-    return new MovedCommand(
-        Arrays.copyOfRange(bytes, from, to), ordered, deadline, sinks[place], null);
   }
 
   /** Passes all its commands to {@code to}; none was ever sent. */
   void giveBack(java.util.function.Consumer<MovedCommand> to) {
+    Copier copier = new Copier();
     for (int i = 0; i < count; i++) {
-      to.accept(copy(i));
+      to.accept(copier.copy(i));
     }
   }
 
@@ -329,19 +345,29 @@ final class Batch {
     byte[] replies = reply.bytes();
     int offset = reply.offset();
     int end = offset + reply.length();
+    Copier copier = null;
     for (int i = 0; i < reply.count(); i++) {
       int size = Varint.readLength(replies, offset, end);
-      offset += Varint.size(size);
-      if (Moved.is(replies, offset, size)) {
-        notDone.moved(i, copy(i));
-      } else if (LockWait.is(replies, offset, size)) {
-        notDone.waits(LockWait.id(replies, offset), copy(i));
-      } else if (LockWait.isOrder(replies, offset, size)) {
-        notDone.needsOrder(copy(i));
-      } else {
-        sinks[i].onReply(replies, offset, size);
+      int at = offset + Varint.size(size);
+      offset = at + size;
+      if (sinks[i] == null) {
+        continue; // expired, and nobody follows it
       }
-      offset += size;
+      boolean moved = Moved.is(replies, at, size);
+      if (!moved && !LockWait.is(replies, at, size) && !LockWait.isOrder(replies, at, size)) {
+        sinks[i].onReply(replies, at, size);
+        continue;
+      }
+      copier = copier == null ? new Copier() : copier;
+      if (moved && expired) {
+        sinks[i].onMoved();
+      } else if (moved) {
+        notDone.moved(i, copier.copy(i));
+      } else if (LockWait.is(replies, at, size)) {
+        notDone.waits(LockWait.id(replies, at), copier.copy(i));
+      } else {
+        notDone.needsOrder(copier.copy(i));
+      }
     }
   }
 }

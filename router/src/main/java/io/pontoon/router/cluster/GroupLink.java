@@ -14,7 +14,8 @@ import java.util.Collection;
  *
  * <p>The queue of ordered batches starts with those in flight. When a batch's deadline passes, its
  * clients get an error at once. If it may have been executed, it is still sent to the group, so
- * that the session has no gap; otherwise an empty batch takes its sequence number.
+ * that the session has no gap, and its replies go to the sinks that {@linkplain ReplySink#onOverdue
+ * follow} it; otherwise an empty batch takes its sequence number.
  */
 public final class GroupLink {
   private static final int TRANSMISSION_BITS = 16;
@@ -336,7 +337,7 @@ public final class GroupLink {
   private void settle(Batch batch, BatchQueue queue, int at, GroupReply reply, long now) {
     int count = reply.count();
     boolean partly = queue == reads && count > 0 && count < batch.count();
-    if (!batch.expired && count != batch.count() && !partly) {
+    if ((!batch.expired || batch.followed) && count != batch.count() && !partly) {
       throw new IllegalArgumentException(count + " replies to " + batch.count() + " commands");
     }
     if (partly) {
@@ -345,14 +346,14 @@ public final class GroupLink {
     }
     groupQueue.leaves(queue, at);
     groupSession.received(batch, reply.length(), now);
-    if (!batch.expired) {
+    if (!batch.expired || batch.followed) {
       deliver(batch, reply, now);
     }
     groupQueue.recycle(batch);
   }
 
   private void deliver(Batch batch, GroupReply reply, long now) {
-    meters.settled().add(reply.count());
+    meters.settled().add(batch.expired ? 0 : reply.count());
     batch.deliver(
         reply,
         new Batch.NotDone() {

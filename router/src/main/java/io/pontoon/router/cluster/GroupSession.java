@@ -12,6 +12,9 @@ final class GroupSession {
   /** Bytes of received replies that the group may still store before they are acknowledged. */
   private static final long KEPT_MAX = 64 << 10;
 
+  /** A followed batch is sent for as long as a group keeps replies. */
+  private static final long FOLLOWED_NANOS = 600_000_000_000L;
+
   private final ClientSettings settings;
   private final GroupQueue groupQueue;
   private final BatchQueue ordered;
@@ -184,7 +187,9 @@ final class GroupSession {
       return;
     }
     for (int i = 0; i < ordered.size(); i++) {
-      if (ordered.get(i).seq != 0 && !ordered.get(i).expired) {
+      Batch batch = ordered.get(i);
+      boolean followed = batch.followed && now < batch.deadline + FOLLOWED_NANOS;
+      if (batch.seq != 0 && (!batch.expired || followed)) {
         return;
       }
     }
@@ -221,6 +226,7 @@ final class GroupSession {
       }
       if (batch.expired) {
         groupQueue.leaves(ordered, i);
+        requestErrors.lost(batch, id, knownAtFirst);
         groupQueue.recycle(batch);
       } else {
         batch.seq = 0;

@@ -128,6 +128,17 @@ public sealed interface OutcomeToken {
     return new OfCommand(resp3, group, trace.waitsAs(id, ends));
   }
 
+  /**
+   * For a command that the router cancels and undoes. It names a batch that is never sent, so the
+   * group reports that it was never executed.
+   *
+   * @param unusedSession an id under which no batch is sent
+   */
+  static OutcomeToken ofCancelled(int group, boolean resp3, long unusedSession) {
+    return new OfCommand(
+        resp3, group, new CommandTrace(unusedSession, 1, 0, Long.MAX_VALUE, 0, false));
+  }
+
   /** The error without its first words. */
   static String text(String error) {
     return of(error) == null ? error.substring(INDETERMINATE.length()) : error.split(" ", 3)[2];

@@ -11,6 +11,19 @@ public interface ReplySink {
   /** {@code text} begins with the error code. */
   void onError(String text);
 
+  /**
+   * Called instead of {@link #onError} when a write may or may not be executed and its result can
+   * still arrive.
+   *
+   * @param error the INDETERMINATE error for the client
+   * @return the sink that follows the write and gets its actual result, or the same error if that
+   *     is never learned; null if nobody needs it
+   */
+  default ReplySink onOverdue(String error) {
+    onError(error);
+    return null;
+  }
+
   /** Whether a client hears of it. */
   default boolean isForClient() {
     return true;

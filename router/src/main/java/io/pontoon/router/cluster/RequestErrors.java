@@ -90,16 +90,15 @@ final class RequestErrors {
     groupQueue.takeBackOrdered(at);
     if (!batch.expired) {
       failWrites(batch, groupQueue.isEmptyBefore(at), now);
+    } else {
+      fail(batch, diskFullText());
     }
     groupQueue.expire(batch);
     return true;
   }
 
   private void failWrites(Batch batch, boolean first, long now) {
-    String text =
-        "MISCONF Errors writing to the log of group "
-            + group
-            + ": No space left on device; not executed";
+    String text = diskFullText();
     meters.settled().add(batch.count());
     Args args = new Args();
     int at = 0;
@@ -117,12 +116,25 @@ final class RequestErrors {
   }
 
   void fail(Batch batch, String text) {
-    if (batch.expired) {
+    if (batch.expired && !batch.followed) {
       return;
     }
-    meters.settled().add(batch.count());
+    meters.settled().add(batch.expired ? 0 : batch.count());
     for (int i = 0; i < batch.count(); i++) {
-      batch.sink(i).onError(text);
+      if (batch.sink(i) != null) {
+        batch.sink(i).onError(text);
+      }
+    }
+  }
+
+  /** An expired batch is dropped: tells those who follow its writes that no reply will come. */
+  void lost(Batch batch, long session, long known) {
+    for (int i = 0; batch.followed && i < batch.count(); i++) {
+      if (batch.sink(i) != null) {
+        CommandTrace trace = new CommandTrace(session, batch.seq, i, known, 0, false);
+        String unknown = new OutcomeToken.OfCommand(false, group, trace).error(unknownText());
+        batch.sink(i).onError(batch.surelyNotDone() ? downText() : unknown);
+      }
     }
   }
 
@@ -148,12 +160,14 @@ final class RequestErrors {
       asked |= !read && batch.sink(i).isForClient();
       CommandTrace trace = new CommandTrace(session, batch.seq, i, known, 0, false);
       boolean resp3 = (flags & CommandCodec.RESP3) != 0;
-      batch
-          .sink(i)
-          .onError(
-              read
-                  ? downText()
-                  : new OutcomeToken.OfCommand(resp3, group, trace).error(unknownText()));
+      ReplySink sink = batch.sink(i);
+      if (read) {
+        sink.onError(downText());
+        batch.follow(i, null);
+      } else {
+        String error = new OutcomeToken.OfCommand(resp3, group, trace).error(unknownText());
+        batch.follow(i, sink.onOverdue(error));
+      }
     }
     return asked;
   }
@@ -173,6 +187,12 @@ final class RequestErrors {
         + group
         + " did not confirm within the deadline; the write may or may not be executed, now or"
         + " later";
+  }
+
+  private String diskFullText() {
+    return "MISCONF Errors writing to the log of group "
+        + group
+        + ": No space left on device; not executed";
   }
 
   private String busyText() {

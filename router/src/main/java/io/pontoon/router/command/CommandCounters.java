@@ -59,6 +59,7 @@ public final class CommandCounters {
   private final SingleWriterCounter scriptsInGroup;
   private final SingleWriterCounter scriptsPlanned;
   private final SingleWriterCounter scriptsReplanned;
+  private final SingleWriterCounter putBacks;
   private final SingleWriterCounter accepted;
   private final SingleWriterCounter refused;
   private final SingleWriterCounter loginsFailed;
@@ -85,6 +86,7 @@ public final class CommandCounters {
     this.scriptsPlanned = metrics.counter(MetricName.SCRIPTS, "planned");
     this.scriptsReplanned = metrics.counter(MetricName.SCRIPTS, "replanned");
     this.commands = new Instruments[table.rows().getLast().id() + 1];
+    this.putBacks = metrics.counter(MetricName.PUT_BACKS);
     this.accepted = metrics.counter(MetricName.CLIENTS_ACCEPTED);
     this.refused = metrics.counter(MetricName.CLIENTS_REFUSED);
     this.loginsFailed = metrics.counter(MetricName.AUTH_FAILURES);
@@ -179,6 +181,10 @@ public final class CommandCounters {
 
   public void scriptPlanned(boolean again) {
     (again ? scriptsReplanned : scriptsPlanned).increment();
+  }
+
+  public SingleWriterCounter putBacks() {
+    return putBacks;
   }
 
   public SingleWriterCounter accepted() {

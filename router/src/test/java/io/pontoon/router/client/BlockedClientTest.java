@@ -6,10 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How waits end, at three groups whose keys stay empty. */
@@ -116,6 +123,68 @@ class BlockedClientTest {
     assertEquals(":1|", world.client().send("CLIENT UNBLOCK " + id + " ERROR\r\n").replies());
     world.answering(true);
     assertEquals("-UNBLOCKED client unblocked via CLIENT UNBLOCK|", client.replies());
+  }
+
+  /** From now on every pop finds an element; returns the commands that put elements back. */
+  private List<String> fillLists() {
+    List<String> putBack = new ArrayList<>();
+    CompoundCommand compound = new CompoundCommand(CommandTable.standard());
+    world.internal(
+        (group, name, args) -> {
+          if (name.equals("block")) {
+            return bytes("*2\r\n$1\r\na\r\n$3\r\njob\r\n");
+          }
+          int first = compound.firstCommand(args);
+          Args push = CompoundCommand.held(args, first);
+          putBack.add(
+              compound.command(args, first).name() + " " + push.text(0) + " " + push.text(1));
+          return bytes("*1\r\n:1\r\n");
+        });
+    return putBack;
+  }
+
+  @Test
+  void aClientThatHalfClosesRightBehindItsPopGetsWhatIsThere() {
+    List<String> putBack = fillLists();
+    world.answering(false);
+    client.send("BRPOP a 0\r\n").endInput();
+    world.passMillis(200);
+    world.answering(true);
+    assertEquals("*2|$1|a|$3|job|", client.replies());
+    assertEquals(List.of(), putBack);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1200", "200, 0"})
+  void aClientThatHasProbablyGivenUpGetsNothing(int millisToClose, int millisToReply) {
+    List<String> putBack = fillLists();
+    world.answering(false);
+    client.send("BRPOP a 0\r\n");
+    world.passMillis(millisToClose);
+    client.endInput();
+    world.passMillis(millisToReply);
+    world.answering(true);
+    assertEquals("", client.replies());
+    assertFalse(client.isOpen());
+    assertEquals(List.of("rpush a job"), putBack);
+  }
+
+  @Test
+  void aMoveWaitsOnWhenAGroupOfClusterVersionFiveAnswersNil() {
+    client.send("BRPOPLPUSH {a}s {a}d 3600\r\n");
+    world.internal(
+        (group, name, args) -> {
+          if (!name.equals("late") || waiting > 1) {
+            return name.equals("unblock") ? Blocked.ENDED : answer(group, name, args);
+          }
+          RespWriter late = new RespWriter(64);
+          late.array(1);
+          late.bulk(ByteBuffer.allocate(13).put(args.bytes(1)).put(bytes("$-1\r\n")).array());
+          return late.toBytes();
+        });
+    world.pass(1);
+    assertEquals("", client.replies());
+    assertEquals(2, waiting, "it was sent again");
   }
 
   @Test

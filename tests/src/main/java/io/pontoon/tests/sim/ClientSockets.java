@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.pontoon.router.client.ClientGateway;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,6 +43,15 @@ final class ClientSockets {
     sockets.clear();
   }
 
+  /** Receives what a router wrote to a connection that its client has closed. */
+  interface Unread {
+    /**
+     * {@code waitedBeforeEnd} is the time from the router's last read until it saw the end of the
+     * input, if it wrote the bytes after that; otherwise 0.
+     */
+    void written(byte[] bytes, long waitedBeforeEnd);
+  }
+
   /** One client's connection, both its ends. */
   final class Socket {
     private final SimClient client;
@@ -53,6 +63,11 @@ final class ClientSockets {
     private boolean over;
     private long lastArrival;
     private long lastReturn;
+    private long lastRead;
+    private long waitedBeforeEnd;
+
+    /** Null unless the client has {@linkplain #abandon abandoned} the connection. */
+    private Unread abandoned;
 
     private Socket(SimClient client, ClientGateway clientGateway, SimThread loop) {
       this.client = client;
@@ -64,6 +79,10 @@ final class ClientSockets {
 
     SimProcess at() {
       return process;
+    }
+
+    ProcessRun processRun() {
+      return processRun;
     }
 
     private void accept() {
@@ -91,6 +110,7 @@ final class ClientSockets {
     }
 
     private void read(byte[] bytes) {
+      lastRead = process.world.now();
       unread.add(bytes);
       readOn();
     }
@@ -118,6 +138,51 @@ final class ClientSockets {
       }
     }
 
+    /**
+     * The client closes the connection, but what it has sent still arrives. After a FIN the router
+     * sees the end of the input, and a reset only once it writes; otherwise it sees a reset.
+     */
+    void abandon(boolean fin, Unread listener) {
+      abandoned = listener;
+      long arrival = Math.max(lastArrival + 1, process.world.now() + process.world.clientDelay());
+      process.world.at(arrival, () -> whenIdle(fin ? this::endInput : this::reset));
+    }
+
+    /**
+     * Between two ticks of the loop, when every reply has been flushed. So a reply is either
+     * written, or made by a router that knows of the disconnect.
+     */
+    private void whenIdle(Runnable event) {
+      if (over || processRun.isOver()) {
+        return;
+      }
+      if (loop.isIdle()) {
+        loop.execute(event);
+      } else {
+        long later = process.world.now() + process.world.clientDelay();
+        process.world.at(Math.max(later, processRun.pausedUntil()), () -> whenIdle(event));
+      }
+    }
+
+    private void endInput() {
+      waitedBeforeEnd = process.world.now() - lastRead;
+      channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    }
+
+    private void reset() {
+      channel.close();
+      channel.releaseInbound();
+    }
+
+    private void arrive(byte[] bytes, long waited) {
+      if (abandoned == null) {
+        client.received(this, bytes);
+      } else {
+        abandoned.written(bytes, waited);
+        whenIdle(this::reset);
+      }
+    }
+
     /** After work on the router's loop: what it has written leaves for the client. */
     private void pump(SimThread worked) {
       if (worked != loop || channel == null || over) {
@@ -131,7 +196,8 @@ final class ClientSockets {
         out.readBytes(bytes);
         out.release();
         if (bytes.length > 0) {
-          deliver(() -> client.received(this, bytes));
+          long waited = waitedBeforeEnd;
+          deliver(() -> arrive(bytes, waited));
         }
       }
       if (!channel.isOpen()) {

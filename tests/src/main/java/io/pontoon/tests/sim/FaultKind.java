@@ -89,7 +89,9 @@ public enum FaultKind {
   /** All machines of a zone lose power. */
   ZONE_LOSS,
   /** A node is killed and started again at another address, as containers are. */
-  ADDRESS;
+  ADDRESS,
+  /** All nodes, or a majority, pause for longer than the routers' deadline. */
+  STALL;
 
   /** All that Pontoon promises to bear; the others are asked for by name. */
   public static Set<FaultKind> borne() {

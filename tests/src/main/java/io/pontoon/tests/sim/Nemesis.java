@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.check.ExpiringKey;
@@ -15,6 +16,7 @@ final class Nemesis {
   private static final double DRIFT_SLOW = 0.95;
 
   private static final double BEYOND_SLOW = 0.3;
+  private static final double BEYOND_FAST = 3;
 
   /** How far nodes may be from each other in the time by which keys expire. */
   private static final long APART = 200 * MILLI;
@@ -27,6 +29,7 @@ final class Nemesis {
   private boolean struckDown;
   private int struck;
   private boolean healed;
+  private long nextStall;
 
   Nemesis(SimWorld world) {
     this.world = world;
@@ -47,6 +50,12 @@ final class Nemesis {
           };
     }
     return slowest;
+  }
+
+  /** The highest rate that any clock may have while these faults may happen. */
+  static double fastestClock(List<Fault> faults) {
+    double slowest = slowestClock(faults);
+    return slowest < DRIFT_SLOW ? BEYOND_FAST : 2 - slowest;
   }
 
   /** The node that a fault of clocks with this seed makes slow; -1: one is fast, or a router. */
@@ -113,9 +122,10 @@ final class Nemesis {
       }
       case SLOW_NODE -> slow(any(chance), fault, (int) chance.magnitude(10, 1_000));
       case PAUSE -> pause(fault, chance);
+      case STALL -> stall(fault, chance);
       case CLOCK_JUMP -> jump(chance);
       case CLOCK_DRIFT -> any(chance).rate(DRIFT_SLOW + 0.1 * chance.unit());
-      case CLOCK_BEYOND -> any(chance).rate(chance.chance(0.5) ? BEYOND_SLOW : 3);
+      case CLOCK_BEYOND -> any(chance).rate(chance.chance(0.5) ? BEYOND_SLOW : BEYOND_FAST);
       case SNAPSHOT -> snapshot(chance);
       case HAND_OVER -> handOver(chance);
       case MOVE -> move(chance);
@@ -270,6 +280,21 @@ final class Nemesis {
     if (process.isUp()) {
       process.processRun().pauseUntil(world.time() + fault.lasts());
     }
+  }
+
+  /** Stalls keep a distance, or the cluster would never get to what piled up during one. */
+  private void stall(Fault fault, SimRandom random) {
+    if (world.time() < nextStall) {
+      return;
+    }
+    long deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
+    long end = Math.min(world.time() + deadline + fault.lasts(), world.plan().safetyNanos());
+    nextStall = end + 1_000 * MILLI;
+    List<SimNode> stalled = new ArrayList<>(world.nodes());
+    for (int spared = random.chance(0.5) ? 0 : (stalled.size() - 1) / 2; spared > 0; spared--) {
+      stalled.remove(random.below(stalled.size()));
+    }
+    stalled.stream().filter(SimNode::isUp).forEach(node -> node.processRun().pauseUntil(end));
   }
 
   private void jump(SimRandom chance) {

@@ -22,6 +22,7 @@ import java.util.List;
  * @param expiring whether there are clients more, that use keys which expire, and elements of
  *     collections
  * @param spread whether there are clients more, that work on several keys at once, and where
+ * @param workers the number of queue workers
  */
 record Plan(
     long seed,
@@ -45,7 +46,8 @@ record Plan(
     LevelWork.Lookers lookers,
     boolean nodesServe,
     boolean expiring,
-    Spread spread) {
+    Spread spread,
+    int workers) {
   /** Machines that stand by, for nodes that join. */
   static final int SPARES = 3;
 
@@ -80,6 +82,12 @@ record Plan(
     return settings.safetyNanos() > 0
         ? settings.safetyNanos()
         : chance.magnitude(5_000, 60_000) * MILLI;
+  }
+
+  private static List<Fault> faults(Settings settings, SimRandom random, long safety) {
+    return Fault.draw(random, settings.faults(), 500 * MILLI, safety).stream()
+        .filter(fault -> fault.kind() != FaultKind.STALL || settings.workers() > 0)
+        .toList();
   }
 
   static Plan draw(long seed, Settings settings) {
@@ -132,12 +140,13 @@ record Plan(
         router,
         chance.chance(0.7),
         zones,
-        Fault.draw(chance.stream("faults"), settings.faults(), 500 * MILLI, safety),
+        faults(settings, chance.stream("faults"), safety),
         settings.levels(),
         LevelWork.Lookers.NONE,
         settings.nodesServe(),
         settings.expiring(),
-        settings.spread());
+        settings.spread(),
+        settings.workers());
   }
 
   /** What the machine of this number, from 1 on, is set to; one that joins needs seeds too. */
@@ -190,7 +199,8 @@ record Plan(
         otherLookers,
         nodesServe,
         expiring,
-        spread);
+        spread,
+        workers);
   }
 
   /** The same world with nodes that are set otherwise. */
@@ -217,7 +227,8 @@ record Plan(
         lookers,
         nodesServe,
         expiring,
-        spread);
+        spread,
+        workers);
   }
 
   /** The same world with other faults. */
@@ -244,6 +255,7 @@ record Plan(
         lookers,
         nodesServe,
         expiring,
-        spread);
+        spread,
+        workers);
   }
 }

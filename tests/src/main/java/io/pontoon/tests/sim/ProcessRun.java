@@ -15,6 +15,7 @@ final class ProcessRun {
   private final List<SimConnection.End> ends = new ArrayList<>();
   private SimNetwork.Listening listening;
   private boolean over;
+  private long endedAt;
   private boolean dark;
   private long pausedUntil;
   private int slowness = 1;
@@ -62,7 +63,13 @@ final class ProcessRun {
   /** Its connections are left to the network, which knows whether anybody tells the other ends. */
   void end() {
     over = true;
+    endedAt = world.now();
     listening = null;
+  }
+
+  /** When it ended, if it {@linkplain #isOver has}. */
+  long endedAt() {
+    return endedAt;
   }
 
   /** Its machine has lost power in the middle of something: no thread of it goes on. */

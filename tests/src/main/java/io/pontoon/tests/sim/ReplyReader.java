@@ -50,7 +50,7 @@ final class ReplyReader {
     String line = new String(bytes, at + 1, end - at - 1, StandardCharsets.ISO_8859_1);
     at = end + 2;
     return switch (kind) {
-      case '+', '-', ':' -> new Reply(kind, line, null);
+      case '+', '-', ':', ',' -> new Reply(kind, line, null);
       case '$' -> bulk(Integer.parseInt(line));
       case '_' -> new Reply(kind, null, null);
       case '*', '>' -> array(kind, Integer.parseInt(line));

@@ -14,6 +14,8 @@ import java.util.Set;
  * @param expiring whether there are clients more, that use keys which expire, and elements of
  *     collections; when this is off, all is the same as without
  * @param spread whether there are clients more, that work on several keys at once; likewise
+ * @param workers the number of additional clients that send blocking commands; likewise, and only
+ *     worlds with some have {@linkplain FaultKind#STALL stalls}
  */
 public record Settings(
     int nodes,
@@ -25,7 +27,8 @@ public record Settings(
     boolean levels,
     boolean nodesServe,
     boolean expiring,
-    Spread spread) {
+    Spread spread,
+    int workers) {
   /** Five nodes, two routers, a dozen clients, four groups; short worlds. */
   public static final Settings STANDARD = new Settings(5, 2, 12, 4, 0, FaultKind.borne());
 
@@ -39,7 +42,7 @@ public record Settings(
   /** Of clients that say nothing of levels. */
   public Settings(
       int nodes, int routers, int clients, int groups, long safetyNanos, Set<FaultKind> faults) {
-    this(nodes, routers, clients, groups, safetyNanos, faults, false, false, false, Spread.NONE);
+    this(nodes, routers, clients, groups, safetyNanos, faults, false, false, false, Spread.NONE, 0);
   }
 
   /**
@@ -61,24 +64,80 @@ public record Settings(
   /** The same, of clients that choose how strong their reads are. */
   public Settings withLevels() {
     return new Settings(
-        nodes, routers, clients, groups, safetyNanos, faults, true, nodesServe, expiring, spread);
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        true,
+        nodesServe,
+        expiring,
+        spread,
+        workers);
   }
 
   /** The same, with clients at the nodes, too. */
   public Settings withClientsOfNodes() {
     return new Settings(
-        nodes, routers, clients, groups, safetyNanos, faults, levels, true, expiring, spread);
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        levels,
+        true,
+        expiring,
+        spread,
+        workers);
   }
 
   /** The same, and some clients more that use keys which expire, and elements of collections. */
   public Settings withExpiring() {
     return new Settings(
-        nodes, routers, clients, groups, safetyNanos, faults, levels, nodesServe, true, spread);
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        levels,
+        nodesServe,
+        true,
+        spread,
+        workers);
   }
 
   /** The same, and some clients more that work on several keys at once, which lie there. */
   public Settings with(Spread keys) {
     return new Settings(
-        nodes, routers, clients, groups, safetyNanos, faults, levels, nodesServe, expiring, keys);
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        levels,
+        nodesServe,
+        expiring,
+        keys,
+        workers);
+  }
+
+  /** The same with this many queue workers, and producers for them. */
+  public Settings withWorkers(int count) {
+    return new Settings(
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        levels,
+        nodesServe,
+        expiring,
+        spread,
+        count);
   }
 }

@@ -50,6 +50,11 @@ final class SimClient {
     return connections;
   }
 
+  /** Null while it is not connected. */
+  ClientSockets.Socket socket() {
+    return socket;
+  }
+
   TransactionWork.Part transactions() {
     return transactions;
   }
@@ -140,17 +145,18 @@ final class SimClient {
   }
 
   private boolean connect() {
-    connect(workload.server(world, chance));
-    return socket != null;
+    return connect(workload.server(world, chance));
   }
 
-  private void connect(SimProcess router) {
+  /** Returns whether the router took the connection. */
+  boolean connect(SimProcess router) {
     socket = router.connect(this);
     connections++;
     reader = new ReplyReader();
     if (connectionState != null) {
       connectionState.connected(world.journal().newSession());
     }
+    return socket != null;
   }
 
   void hangUp() {
@@ -161,7 +167,7 @@ final class SimClient {
 
   private void hangUp(ClientSockets.Socket from) {
     if (socket == from) {
-      from.close();
+      workload.close(from);
       disconnected(from, false);
     }
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The cluster, its clients and all that happens to them, on one thread, from one seed. */
 final class SimWorld {
@@ -32,6 +33,7 @@ final class SimWorld {
   private final Journal journal;
   private final Workload workload;
   private final SeveralKeysWork severalKeys;
+  private final QueueClients queues;
   private final List<SimNode> machines = new ArrayList<>();
 
   /** Of the machines those that belong to the cluster, or are to join it. */
@@ -89,6 +91,7 @@ final class SimWorld {
     }
     this.severalKeys = new SeveralKeysWork(this, plan.spread());
     clients.addAll(severalKeys.clients());
+    this.queues = new QueueClients(this, plan.workers());
   }
 
   /** Adds clients that publish, subscribe and cache; before it runs. */
@@ -351,16 +354,21 @@ final class SimWorld {
     for (SimRouter router : routers) {
       after(chance.between(0, 200) * MILLI, router::start);
     }
-    after(500 * MILLI, () -> clients.forEach(SimClient::begin));
+    after(500 * MILLI, () -> everyClient().forEach(SimClient::begin));
     nemesis.begin(plan.faults());
     until(plan.safetyNanos());
     nemesis.heal();
-    clients.forEach(SimClient::rest);
+    everyClient().forEach(SimClient::rest);
     Aftermath aftermath = new Aftermath(this, clients);
     aftermath.groupsAnswer();
     aftermath.judge(severalKeys);
     if (messages != null) {
       messages.judge();
+    }
+    if (plan.workers() > 0) {
+      QueueAudit audit = new QueueAudit(this, queues);
+      audit.workersAreServed();
+      audit.nothingIsLost();
     }
     aftermath.replicasAgree();
     aftermath.membersAgree();
@@ -370,10 +378,15 @@ final class SimWorld {
     end();
   }
 
+  /** Queue workers are not among {@link #clients}, since they may stay blocked for good. */
+  private Stream<SimClient> everyClient() {
+    return Stream.concat(clients.stream(), queues.clients().stream());
+  }
+
   /** All is stopped in order: then nothing must be left. */
   private void end() {
     over = true;
-    clients.forEach(SimClient::hangUp);
+    everyClient().forEach(SimClient::hangUp);
     until(time + SECOND / 10);
     routers.forEach(SimRouter::stop);
     until(time + SECOND);
@@ -412,10 +425,14 @@ final class SimWorld {
 
   /** Keys that clients use together; none in most worlds. */
   List<String> keysUsedTogether() {
-    return messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    return plan.workers() == 0
+        ? keys
+        : Stream.concat(keys.stream(), QueueKeys.ALL.stream()).toList();
   }
 
   long commands() {
-    return messages == null ? workload.asked() + severalKeys.carriedOut() : messages.judged();
+    long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
+    return messages == null ? asked : messages.judged();
   }
 }

@@ -86,6 +86,12 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
               + " are in one-slot or in all-groups, or that run scripts; default none")
   private String severalKeys;
 
+  @Option(
+      names = "--workers",
+      defaultValue = "8",
+      description = "additional clients that send blocking commands and give up; default 8")
+  private int workers;
+
   @Option(names = "--threads", defaultValue = "0", description = "default: one for each processor")
   private int threads;
 
@@ -132,6 +138,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
           spec.commandLine(),
           "there must be 1 to 9 nodes, at least 2 groups, and at least 1 of the others");
     }
+    if (workers < 0 || workers > 1_000) {
+      throw new ParameterException(spec.commandLine(), "there must be 0 to 1000 workers");
+    }
     try {
       long nanos = (long) (minutes * 60e9);
       return new Settings(
@@ -144,7 +153,8 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
           levels,
           clientsOfNodes,
           true,
-          Spread.parse(severalKeys));
+          Spread.parse(severalKeys),
+          workers);
     } catch (IllegalArgumentException unknown) {
       throw new ParameterException(spec.commandLine(), unknown.getMessage());
     }
@@ -240,7 +250,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     return String.format(
         Locale.ROOT,
         "pontoon simulate --seeds 1 --seed %d --minutes %s --faults %s --nodes %d --routers %d"
-            + " --clients %d --groups %d --several-keys %s%s",
+            + " --clients %d --groups %d --workers %d --several-keys %s%s",
         failed,
         minutes,
         faults,
@@ -248,8 +258,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
         routers,
         clients,
         groups,
+        workers,
         severalKeys,
-        levels ? " --levels" : "");
+        (levels ? " --levels" : "") + (clientsOfNodes ? " --clients-of-nodes" : ""));
   }
 
   private Path write(Simulation.Outcome failed, List<Fault> minimal, Simulation.Outcome shown)

@@ -23,6 +23,11 @@ interface Work {
   /** The connection has ended; {@code byServer}: the client has not hung up. */
   default void disconnected(boolean byServer) {}
 
+  /** Closes a connection from the client's side. */
+  default void close(ClientSockets.Socket socket) {
+    socket.close();
+  }
+
   /** What a client sends in one go: so many commands, or what belongs together. */
   List<PendingCommand> batch(SimClient client, int count);
 

@@ -38,7 +38,9 @@ final class ClusterSimulationTest {
           "expiring", SETTINGS.withExpiring(),
           "levels", LEVELS,
           "levels-of-three", LEVELS_OF_THREE,
-          "of-nodes", LEVELS.withClientsOfNodes());
+          "of-nodes", LEVELS.withClientsOfNodes(),
+          "workers", withWorkers(3).withClientsOfNodes(),
+          "workers-of-one-group", withWorkers(1));
 
   private static final List<String> TURNS = CLIENTS.keySet().stream().sorted().toList();
 
@@ -135,6 +137,11 @@ final class ClusterSimulationTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void nodesThatMoveToOtherAddressesAreFound(long seed) {
     run(seed, Settings.narrow("address,kill", 4));
+  }
+
+  /** Queue workers and few other clients, with this many groups beside the meta group. */
+  private static Settings withWorkers(int shards) {
+    return new Settings(3, 2, 2, 1 + shards, 6_000_000_000L, FaultKind.borne()).withWorkers(8);
   }
 
   private static Settings settingsOf(long seed) {

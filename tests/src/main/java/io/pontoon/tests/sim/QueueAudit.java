@@ -124,18 +124,19 @@ final class QueueAudit {
 
   /** Groups drop state only when they apply an entry, so each that keeps some gets a write. */
   private Optional<Violation> leftovers() {
-    List<Integer> keeping =
-        world.watch().groupsWithBlockedClients().stream()
-            .filter(group -> world.keyOf(group) != null)
+    List<KeptWaits.Kept> kept =
+        KeptWaits.leftovers(world).stream()
+            .filter(each -> world.watch().map().slots().count(each.group()) > 0)
             .toList();
     execute(
-        keeping.stream()
+        kept.stream()
+            .map(KeptWaits.Kept::group)
+            .distinct()
             .<PendingCommand>map(group -> new Exchange("PERSIST " + world.keyOf(group), ok -> {}))
             .toList());
-    String seen = "groups " + keeping + " keep waits or replies though all clients have left";
-    return keeping.isEmpty()
+    return kept.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Violation("waits left behind", seen));
+        : Optional.of(new Violation("waits left behind", kept + " though all clients have left"));
   }
 
   /** The elements of every key; a stream's pending entries are listed apart from the others. */

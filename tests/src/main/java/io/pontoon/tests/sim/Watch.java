@@ -1,12 +1,10 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.tests.check.Operation;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -139,27 +137,6 @@ final class Watch {
       }
     }
     return found;
-  }
-
-  /** The groups whose leaders keep a blocked command, or a reply for one. */
-  List<Integer> groupsWithBlockedClients() {
-    return replicas.values().stream()
-        .flatMap(List::stream)
-        .map(ReplicaWatch::shard)
-        .filter(shard -> shard.leads() && shard.machine() instanceof KeyspaceStateMachine)
-        .filter(shard -> !blocked((KeyspaceStateMachine) shard.machine()).isEmpty())
-        .map(Replica::group)
-        .toList();
-  }
-
-  private static BlockedCommands blocked(KeyspaceStateMachine machine) {
-    try {
-      Field field = KeyspaceStateMachine.class.getDeclaredField("blocked");
-      field.setAccessible(true);
-      return (BlockedCommands) field.get(machine);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot read the blocked commands of a group", e);
-    }
   }
 
   /** At the end: every replica that lives is as far as the others, and all states are equal. */

@@ -32,7 +32,7 @@ final class AbandonedWaitsTest extends Scenario {
   }
 
   private void checkNothingIsKept() {
-    assertEquals(List.of(), world.watch().groupsWithBlockedClients());
+    assertEquals(List.of(), KeptWaits.leftovers(world));
   }
 
   @ParameterizedTest
@@ -132,7 +132,7 @@ final class AbandonedWaitsTest extends Scenario {
     pass(SECOND);
     check("RPUSH " + waiting + " a b c d e", ":5");
     String writes = "DEL " + key(1) + "; DEL " + key(2);
-    for (int i = 0; i < 30 && !world.watch().groupsWithBlockedClients().isEmpty(); i++) {
+    for (int i = 0; i < 30 && !KeptWaits.leftovers(world).isEmpty(); i++) {
       pass(5 * SECOND);
       check(writes, ":0");
     }

@@ -1,0 +1,56 @@
+package io.pontoon.tests.sim;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.BlockedCommands;
+import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.Replica;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** The waits and late replies that groups keep. No command shows them, so it reads their fields. */
+@NullMarked
+final class KeptWaits {
+  /** A live router has their replies kept after INDETERMINATE, for {@code CLIENT OUTCOME}. */
+  private static final Set<String> WITH_OUTCOME = Set.of("blmove", "brpoplpush", "xreadgroup");
+
+  /** A wait or a reply in one group. */
+  record Kept(int group, String command, boolean replied, boolean routerGone) {}
+
+  private KeptWaits() {}
+
+  /** What the leaders keep and should not, once all clients have left. */
+  static List<Kept> leftovers(SimWorld world) {
+    CompoundCommand codec = new CompoundCommand(CommandTable.standard());
+    List<Kept> kept = new ArrayList<>();
+    for (GroupInfo group : world.watch().map().groups()) {
+      for (Replica replica : world.watch().replicasOf(group.id())) {
+        if (replica.leads() && replica.machine() instanceof KeyspaceStateMachine machine) {
+          for (Object each : ((Map<?, ?>) field(field(machine, "blocked"), "commands")).values()) {
+            BlockedCommands.Command command = (BlockedCommands.Command) each;
+            String name = codec.command((byte[]) field(command, "encoded"), 0).name();
+            kept.add(new Kept(group.id(), name, command.reply() != null, command.from().isHeld()));
+          }
+        }
+      }
+    }
+    kept.removeIf(each -> each.replied && !each.routerGone && WITH_OUTCOME.contains(each.command));
+    return kept;
+  }
+
+  private static Object field(Object of, String name) {
+    try {
+      Field field = of.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return Objects.requireNonNull(field.get(of));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot read " + name + " of " + of.getClass(), e);
+    }
+  }
+}

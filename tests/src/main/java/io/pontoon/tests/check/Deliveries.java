@@ -38,8 +38,9 @@ public final class Deliveries {
    * @param fastestClock the highest rate of any router's clock; 1 is true time
    * @param retryNanos within this time a router retries a cancellation that has failed
    * @param healed from this time on no router is cut off
+   * @param sessionExpiry after this much silence a group forgets the replies it owes a router
    */
-  public record Timing(double fastestClock, long retryNanos, long healed) {}
+  public record Timing(double fastestClock, long retryNanos, long healed, long sessionExpiry) {}
 
   private final QueueHistory history;
   private final Timing timing;

@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The pops that may have lost an element: their router died, or was cut off for over a minute,
- * before it could answer or cancel them. A pop that returned nil is never one of them.
+ * The pops that may have lost an element: their router died, or was cut off for over a minute (or
+ * for longer than sessions last), before it could answer or cancel them. A pop that returned nil is
+ * never one of them.
  *
  * <p>Clients cannot see a cancellation. It counts as applied once the router has served a series of
  * pushes to each of the pop's keys without a failure, for as long as it takes to retry.
@@ -54,6 +55,7 @@ final class OrphanedPops {
 
   /** {@code Long.MIN_VALUE} if the router could cancel the pop at this key. */
   private long orphanedUntil(Take pop, String key) {
+    long cutOff = Math.min(SILENCE, timing.sessionExpiry());
     long reached = pop.sent;
     long seriesBegan = 0;
     int series = 0;
@@ -65,8 +67,8 @@ final class OrphanedPops {
         series = 0;
         continue;
       }
-      if (Math.min(push.sent, timing.healed()) - reached > SILENCE) {
-        return push.sent;
+      if (Math.min(push.acknowledged, timing.healed()) - reached > cutOff) {
+        return push.acknowledged;
       }
       reached = push.sent;
       if (push.sent >= pop.ended) {
@@ -81,6 +83,6 @@ final class OrphanedPops {
     if (died != null) {
       return died + SILENCE;
     }
-    return timing.healed() - reached > SILENCE ? timing.healed() : Long.MIN_VALUE;
+    return timing.healed() - reached > cutOff ? timing.healed() : Long.MIN_VALUE;
   }
 }

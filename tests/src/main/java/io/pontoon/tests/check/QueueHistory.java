@@ -30,6 +30,7 @@ public final class QueueHistory {
     final String element;
     final String router;
     final long sent;
+    long acknowledged;
     Outcome outcome = Outcome.OPEN;
 
     private Push(String key, String element, String router, long sent) {
@@ -39,7 +40,8 @@ public final class QueueHistory {
       this.sent = sent;
     }
 
-    public void acknowledged() {
+    public void acknowledged(long now) {
+      acknowledged = now;
       outcome = Outcome.DONE;
     }
 

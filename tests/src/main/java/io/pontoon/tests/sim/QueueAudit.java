@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.tests.check.Deliveries;
 import io.pontoon.tests.check.Deliveries.Violation;
@@ -27,10 +28,13 @@ final class QueueAudit {
   private final SimWorld world;
   private final QueueClients queues;
   private final SimClient auditor;
+  private final long healed;
 
+  /** To be created as soon as all groups answer again. */
   QueueAudit(SimWorld world, QueueClients queues) {
     this.world = world;
     this.queues = queues;
+    this.healed = world.time();
     this.auditor = queues.producers().getFirst();
   }
 
@@ -116,7 +120,10 @@ final class QueueAudit {
     long deadline = plan.routerConfig().get(RouterConfig.DEADLINE) * MILLI;
     Deliveries.Timing timing =
         new Deliveries.Timing(
-            Nemesis.fastestClock(plan.faults()), 2 * deadline + 2 * SECOND, plan.safetyNanos());
+            Nemesis.fastestClock(plan.faults()),
+            2 * deadline + 2 * SECOND,
+            healed,
+            plan.nodeConfig().get(NodeConfig.SESSION_EXPIRY) * MILLI);
     Map<String, List<String>> contents = contents();
     queues.recordDeaths();
     return Deliveries.check(queues.history(), contents, timing);

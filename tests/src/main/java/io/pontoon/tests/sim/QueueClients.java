@@ -169,7 +169,7 @@ final class QueueClients implements Work {
       @Override
       void replied(Reply reply) {
         if (!reply.isError()) {
-          pushes.forEach(QueueHistory.Push::acknowledged);
+          pushes.forEach(push -> push.acknowledged(world.now()));
         } else if (!reply.isIndeterminate()) {
           expectTransient(this, reply);
           pushes.forEach(QueueHistory.Push::refused);

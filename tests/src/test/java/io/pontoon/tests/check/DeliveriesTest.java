@@ -19,9 +19,10 @@ final class DeliveriesTest {
 
   private final QueueHistory history = new QueueHistory();
   private long healed = 30 * SECOND;
+  private long sessionExpiry = 3_600 * SECOND;
 
   private void push(String key, String element) {
-    history.push(key, element, "other", 0).acknowledged();
+    history.push(key, element, "other", 0).acknowledged(0);
   }
 
   private Take pop(String key, int count, long timeout) {
@@ -41,7 +42,7 @@ final class DeliveriesTest {
   }
 
   private void expect(String kind, Map<String, List<String>> contents) {
-    Deliveries.Timing timing = new Deliveries.Timing(1, 3 * SECOND, healed);
+    Deliveries.Timing timing = new Deliveries.Timing(1, 3 * SECOND, healed, sessionExpiry);
     assertEquals(
         kind,
         Deliveries.check(history, contents, timing).map(Deliveries.Violation::kind).orElse(VALID));
@@ -127,7 +128,7 @@ final class DeliveriesTest {
     List<String> later = List.of("b", "c", "d", "e", "f");
     for (int i = 0; i < later.size(); i++) {
       expect(VALID, Map.of("q", later.subList(0, i)));
-      history.push("q", later.get(i), "router", (2 + i) * SECOND).acknowledged();
+      history.push("q", later.get(i), "router", (2 + i) * SECOND).acknowledged((2 + i) * SECOND);
     }
     expect(LOST, Map.of("q", later));
   }
@@ -136,7 +137,7 @@ final class DeliveriesTest {
   void aRouterThatIsLongDeadExcusesNothing() {
     pop("q").failed(SECOND);
     history.routerDied("router", SECOND);
-    history.push("q", "a", "other", 62 * SECOND).acknowledged();
+    history.push("q", "a", "other", 62 * SECOND).acknowledged(62 * SECOND);
     expect(LOST, Map.of());
   }
 
@@ -148,8 +149,10 @@ final class DeliveriesTest {
     expect(LOST, Map.of());
     healed = 61 * SECOND;
     expect(VALID, Map.of());
-    history.push("q", "b", "router", 30 * SECOND).acknowledged();
+    history.push("q", "b", "router", 30 * SECOND).acknowledged(30 * SECOND);
     expect(LOST, Map.of("q", List.of("b")));
+    sessionExpiry = 20 * SECOND;
+    expect(VALID, Map.of("q", List.of("b")));
   }
 
   @Test

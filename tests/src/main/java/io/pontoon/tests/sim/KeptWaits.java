@@ -35,6 +35,9 @@ final class KeptWaits {
           for (Object each : ((Map<?, ?>) field(field(machine, "blocked"), "commands")).values()) {
             BlockedCommands.Command command = (BlockedCommands.Command) each;
             String name = codec.command((byte[]) field(command, "encoded"), 0).name();
+            if (command.reply() != null && isOrdinary(command, name)) {
+              continue;
+            }
             kept.add(new Kept(group.id(), name, command.reply() != null, command.from().isHeld()));
           }
         }
@@ -42,6 +45,14 @@ final class KeptWaits {
     }
     kept.removeIf(each -> each.replied && !each.routerGone && WITH_OUTCOME.contains(each.command));
     return kept;
+  }
+
+  /**
+   * Whether it is not a blocking command and has only waited for a lock. Like any write's, its
+   * reply stays for {@code CLIENT OUTCOME} until the router confirms it.
+   */
+  private static boolean isOrdinary(BlockedCommands.Command command, String name) {
+    return ((List<?>) field(command, "keys")).isEmpty() && !name.equals("block");
   }
 
   private static Object field(Object of, String name) {

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.ReplyScan;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.transaction.ElementPlan;
 import io.pontoon.router.transaction.StreamParts;
@@ -29,6 +30,7 @@ import java.util.function.BiConsumer;
 final class BlockedAcross implements BlockedClient.Waiting {
   private static final long AGAIN_NANOS = 10_000_000;
   private static final int REFUSALS_MAX = 20;
+  private static final int LOOKS_MAX = 8;
   private static final long PAUSE_NANOS = 50_000_000;
 
   /** A key at which it is the command's turn; null for all of them together. */
@@ -79,6 +81,11 @@ final class BlockedAcross implements BlockedClient.Waiting {
   /** The reply to a client that waits no longer, unless it gets something after all. */
   private byte[] end;
 
+  private int looks;
+
+  /** See {@link BlockingCommands#countActivePops}. */
+  private boolean active;
+
   /** How often in a row a group had too much to do. */
   private int refusals;
 
@@ -126,6 +133,8 @@ final class BlockedAcross implements BlockedClient.Waiting {
   /** Most find nothing at first, and for that no key need be locked. */
   private void look() {
     tried = FIRST;
+    looks++;
+    setActive(popForm != null);
     List<Args> questions = questions();
     Look look = new Look(questions.size());
     ClientSession strong = client.session(Consistency.STRONG);
@@ -136,10 +145,16 @@ final class BlockedAcross implements BlockedClient.Waiting {
     }
   }
 
+  private void setActive(boolean now) {
+    blocking.countActivePops((now ? 1 : 0) - (active ? 1 : 0));
+    active = now;
+  }
+
   /** What the groups say of whether there is anything that is not left to others. */
   private final class Look implements ReplySink {
     private int missing;
-    private boolean found;
+    private final List<byte[]> found = new ArrayList<>();
+    private boolean failed;
 
     Look(int missing) {
       this.missing = missing;
@@ -150,14 +165,31 @@ final class BlockedAcross implements BlockedClient.Waiting {
       if (from[offset] == '-' && !over && !hasTime()) {
         reply(from, offset, length);
       }
-      found |= from[offset] == '$' || from[offset] == '-'; // then the command will tell, too
-      if (--missing == 0 && !over) {
-        if (found) {
-          take(FIRST);
-        } else {
-          foundNothing();
+      failed |= from[offset] == '-'; // then the command will tell, too
+      if (from[offset] == '$') {
+        found.add(keyIn(from, offset, length));
+      }
+      if (--missing > 0 || over) {
+        return;
+      }
+      if (!failed && found.isEmpty()) {
+        foundNothing();
+      } else if (!failed && popForm != null && blocking.isCongested()) {
+        take(new Turn(null, firstFound()));
+      } else {
+        take(FIRST);
+      }
+    }
+
+    private byte[] firstFound() {
+      KeyCursor keys = new KeyCursor();
+      for (keys.reset(spec, command); keys.next(); ) {
+        byte[] key = command.bytes(keys.index());
+        if (found.stream().anyMatch(each -> Arrays.equals(each, key))) {
+          return key;
         }
       }
+      throw new IllegalStateException("a group has named a key that it was not asked for");
     }
 
     @Override
@@ -165,6 +197,11 @@ final class BlockedAcross implements BlockedClient.Waiting {
       byte[] line = BlockingCommands.errorReply(text);
       onReply(line, 0, line.length);
     }
+  }
+
+  /** The key in a group's reply to {@code await}. */
+  private static byte[] keyIn(byte[] from, int offset, int length) {
+    return Arrays.copyOfRange(from, ReplyScan.afterLine(from, offset), offset + length - 2);
   }
 
   /** The keys from which it takes, by group. */
@@ -317,6 +354,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
     Turn last = tried;
     tried = null;
     refusals = 0;
+    setActive(false);
     leaveTakeQueue();
     if (end != null) {
       gotNothing();
@@ -327,6 +365,8 @@ final class BlockedAcross implements BlockedClient.Waiting {
     }
     if (!turns.isEmpty()) {
       takeNextTurn();
+    } else if (last.at() == null && last.key() != null && looks < LOOKS_MAX) {
+      look(); // another client has emptied that key, but perhaps not the later ones
     } else if (calls.isEmpty()) {
       await();
       if (isStream() && !isRead() && !awaitsGroup()) {
@@ -342,11 +382,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
       at.left();
       return;
     }
-    int begin = offset;
-    while (from[begin++] != '\n') {
-      // the length of the name
-    }
-    Turn turn = new Turn(at, Arrays.copyOfRange(from, begin, offset + length - 2));
+    Turn turn = new Turn(at, keyIn(from, offset, length));
     if ((tried == null || tried.at() != at)
         && turns.stream().noneMatch(other -> other.at() == at)) {
       turns.add(turn);
@@ -540,6 +576,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
   public void left() {
     if (!over) {
       over = true;
+      setActive(false);
       if (taking != null && taking.pop != null) {
         taking.pop.abandon();
       }

@@ -25,6 +25,9 @@ import java.util.function.BooleanSupplier;
  * PutBacks}. One for each loop.
  */
 final class BlockingCommands {
+  /** With more active pops than this, they take from one key instead of by a transaction. */
+  private static final int ACTIVE_POPS_MAX = 16;
+
   /** A timer cannot be cancelled: for so long at most it keeps a command that has its reply. */
   private static final long TIMER_MILLIS = 5_000;
 
@@ -38,6 +41,9 @@ final class BlockingCommands {
   private final KeyCursor keys = new KeyCursor();
   private final Args args = new Args();
   private int calls;
+
+  /** Pops over several groups that are looking or taking, and have not blocked. */
+  private int activePops;
 
   private final TakeQueue takeQueue;
 
@@ -142,6 +148,15 @@ final class BlockingCommands {
       PendingReply pendingReply) {
     client.afterAll(
         pendingReply, () -> runAcross(client, session, spec, command, attempt, pendingReply));
+  }
+
+  void countActivePops(int change) {
+    activePops += change;
+  }
+
+  /** Whether transactions for pops would queue for the same locks, perhaps until their deadline. */
+  boolean isCongested() {
+    return activePops > ACTIVE_POPS_MAX;
   }
 
   TakeQueue takeQueue() {

@@ -118,6 +118,23 @@ final class AbandonedWaitsTest extends Scenario {
   }
 
   @Test
+  void workersThatArriveRightAfterAPushAreServedInPriorityOrder() {
+    start(1);
+    String high = key(2);
+    String low = key(1);
+    check("RPUSH " + high + " h".repeat(1_000), ":1000");
+    check("RPUSH " + low + " l".repeat(1_000), ":1000");
+    List<Supplier<String>> replies = new ArrayList<>();
+    for (int i = 0; i < 1_500; i++) {
+      replies.add(ask(router(1), "BRPOP " + key(1) + " " + high + " " + low + " 0", null));
+    }
+    await("all replies", () -> replies.stream().allMatch(reply -> reply.get() != null));
+    assertEquals(1_000, replies.stream().filter(reply -> reply.get().endsWith("$h]")).count());
+    assertEquals(500, replies.stream().filter(reply -> reply.get().endsWith("$l]")).count());
+    check("LLEN " + low, ":500");
+  }
+
+  @Test
   void aGroupDropsTheWaitsAndRepliesOfADeadRouter() {
     start(1);
     String served = key(1);

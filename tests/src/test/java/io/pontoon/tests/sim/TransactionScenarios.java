@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
@@ -39,6 +40,7 @@ public final class TransactionScenarios extends Scenario {
           Map.entry("shared-key-expires", TransactionScenarios::sharedKeyExpires),
           Map.entry("tried-key-expires", TransactionScenarios::triedKeyExpires),
           Map.entry("change-while-exec-waits", TransactionScenarios::changeWhileExecWaits),
+          Map.entry("watched-keys-split", TransactionScenarios::watchedKeysSplit),
           Map.entry("lost-late-reply", TransactionScenarios::lostLateReply),
           Map.entry("two-consumers", TransactionScenarios::twoConsumers));
 
@@ -228,6 +230,22 @@ public final class TransactionScenarios extends Scenario {
     judge();
     holdUp("MSET <a> 1 <b> 1", "+OK");
     ask(watcher, router(2), keyed("MULTI; SET <a> 2; SET <b> 2; EXEC"), NIL, true);
+  }
+
+  /** One of the keys of a WATCH moves to another group while the WATCH is in flight. */
+  private void watchedKeysSplit() {
+    String third = key(1);
+    expect("MSET <a> old " + third + " old", "+OK");
+    SimClient watcher = client();
+    delay(router(1), leader(1), HELD);
+    Supplier<String> reply =
+        ask(watcher, router(1), keyed("WATCH " + third + " <a>"), "+OK", false);
+    pass(100 * MILLI);
+    move(first);
+    await("the move", () -> groupOf(first) == 2);
+    assertNull(reply.get(), "the reply came before the move");
+    judge();
+    ask(watcher, router(1), keyed("MULTI; SET <a> 1; EXEC"), NIL, true);
   }
 
   /** A node dies while its reply to a client that has waited is on its way. */

@@ -242,6 +242,14 @@ final class TransactionVariants {
                   "EXEC .* was: <..OK")
               .under("change-while-exec-waits", 0),
           Variant.of(
+                  "a WATCH whose keys were split is rejected",
+                  ROUTER + "client/Resubmitter.java",
+                  "onReply(Transactions.PARTED, 0, Transactions.PARTED.length)",
+                  "onError(KeyGroups.crossSlot(spec))",
+                  10,
+                  "WATCH .* was: <-")
+              .under("watched-keys-split", 0),
+          Variant.of(
                   "a late reply is kept only until it is sent",
                   NODE + "command/BlockedCommands.java",
                   "List<Command> taken = replied;",

@@ -37,7 +37,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>5.14.2</junit.version>
     <archunit.version>1.4.1</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jedis.version>7.0.0</jedis.version>
@@ -71,6 +71,9 @@
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
     <variants.turns>12</variants.turns>
+    <!-- The share of their tries that the classes named *Properties run, and the number of simulated clusters. Each build draws new ones. -->
+    <properties.percent>10</properties.percent>
+    <sim.cluster.worlds>40</sim.cluster.worlds>
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>
@@ -182,31 +185,14 @@
           <configuration>
             <release>${maven.compiler.release}</release>
             <fork>true</fork>
+            <proc>none</proc>
+            <!-- Error Prone runs in ops/lint: here it would more than double the time of each of ten compilations. -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
               <arg>-Werror</arg>
-              <!-- Error Prone lives inside javac; its errors stop the build. ops/lint applies its warnings to new files. -->
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -214,11 +200,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. -->
+            <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations. -->
             <argLine>${jvm.flags} ${test.seed.flag} -ea -Xmx1g -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid</argLine>
+            <!-- Surefire's defaults would leave out the property tests. -->
+            <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-            <systemPropertyVariables><variants.turns>${variants.turns}</variants.turns></systemPropertyVariables>
+            <systemPropertyVariables>
+              <variants.turns>${variants.turns}</variants.turns>
+              <properties.percent>${properties.percent}</properties.percent>
+              <sim.cluster.worlds>${sim.cluster.worlds}</sim.cluster.worlds>
+            </systemPropertyVariables>
             <!-- The same for the processes that tests start: with both compilers most of their work is compiling. And the collector that does nothing
                  in an idle process; ZGC looks about a hundred times a second. Their classes are read from an archive, which the module of tests makes. -->
             <environmentVariables>
@@ -338,6 +330,8 @@
       <properties>
         <tests.left.out>none</tests.left.out>
         <variants.turns>1</variants.turns>
+        <properties.percent>100</properties.percent>
+        <sim.cluster.worlds>80</sim.cluster.worlds>
       </properties>
     </profile>
     <profile>

@@ -68,6 +68,12 @@
             </configuration>
           </execution>
           <execution>
+            <id>slowest-tests</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${maven.multiModuleProjectDirectory}/ops/slowest-tests</executable></configuration>
+          </execution>
+          <execution>
             <id>class-archive</id>
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The files of real nodes, damaged at chosen places: each damage must be told, with what it costs,
  * and a node must refuse the directory just when that is said.
  */
+@Tag("integration")
 class DataCheckTest {
   private static final String REFUSES = "the node refuses to start";
   private static final String NEEDLE = "needle-in-the-log-";

@@ -14,11 +14,13 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Whatever the arguments hold, a command in the log is answered once and breaks nothing: a poisoned
  * entry would stop every replica alike.
  */
+@Tag("integration")
 class HostileArgumentsTest {
   private static final List<CommandSpec> ROWS =
       Store.TABLE.rows().stream()

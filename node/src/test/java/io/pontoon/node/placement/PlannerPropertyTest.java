@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Clusters in any state, with anything happening while plans are carried out. */
+@Tag("integration")
 class PlannerPropertyTest {
   private static ModelCluster anyCluster(Random random, int nodes, int groups, int zones) {
     StringBuilder words = new StringBuilder();

@@ -12,6 +12,7 @@ import io.pontoon.node.command.Limits;
 import io.pontoon.node.store.Keyspace;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,7 @@ class EvictionTest {
     return left;
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NOEVICTION")
   void allReplicasLoseTheSameKeysAndAsMuchAsIsTooMuch(EvictionPolicy policy) {

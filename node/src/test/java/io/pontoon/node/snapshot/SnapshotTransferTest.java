@@ -12,9 +12,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot's file on its way from disk to disk: in pieces, broken off, gone on with, spoiled. */
+@Tag("integration")
 class SnapshotTransferTest {
   private static final long CLUSTER = 9;
   private static final SnapshotId ID = new SnapshotId(5, 1000, 7);

@@ -24,12 +24,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random logs, damaged at random places: the check must call damaged what recovery refuses, and
  * name just the entries whose bytes were hit. The failing seed is in the message.
  */
+@Tag("integration")
 class WalCheckTest {
   private static final int SEEDS = Integer.getInteger("pontoon.wal.check.seeds", 2000);
   private static final int GROUPS = 4;

@@ -14,9 +14,11 @@ import io.pontoon.node.wal.WalModel.Settled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories with crashes against the model; the failing seed is in the message. */
+@Tag("integration")
 class WalModelTest {
   private static final int SEEDS = Integer.getInteger("pontoon.wal.seeds", 120);
   private static final int STEPS = 150;

@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The power goes at every byte, and every byte rots. */
+@Tag("integration")
 class WalPowerCutTest {
   private static final WalConfig ONE_SEGMENT =
       WalConfig.of(77, 3).withSizes(16 << 10, 1 << 20, 4096);

@@ -26,11 +26,13 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Every message that the product decodes somewhere: it arrives as it was sent, and damaged bytes
  * are a message too or make the codec's one exception, at a bounded price.
  */
+@Tag("integration")
 class MessagesTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

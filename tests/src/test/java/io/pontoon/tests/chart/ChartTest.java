@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What the chart makes of its values: what Kubernetes takes, and what complaints of others taught.
  */
+@Tag("integration")
 class ChartTest {
   private static final Path CHART = Path.of("..", "charts", "pontoon").toAbsolutePath().normalize();
   private static final String OLDEST = "v1.20.2";

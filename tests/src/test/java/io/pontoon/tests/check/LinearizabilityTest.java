@@ -9,6 +9,7 @@ import io.pontoon.tests.check.Operation.Fate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -290,6 +291,7 @@ class LinearizabilityTest {
     return changed;
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13})
   void longTrueHistoriesAreRightAndAFaultInThemIsFound(long seed) {

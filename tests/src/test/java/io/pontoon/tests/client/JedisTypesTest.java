@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.util.List;
@@ -25,6 +26,7 @@ import redis.clients.jedis.params.XReadGroupParams;
 import redis.clients.jedis.resps.Tuple;
 
 /** Jedis over each data type, above all with replies whose shape depends on the protocol. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

@@ -21,6 +21,7 @@ import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

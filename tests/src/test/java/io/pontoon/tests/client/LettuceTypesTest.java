@@ -9,6 +9,7 @@ import io.lettuce.core.ScoredValue;
 import io.lettuce.core.XReadArgs.StreamOffset;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.protocol.ProtocolVersion;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Lettuce over each data type, above all with replies whose shape depends on the protocol. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

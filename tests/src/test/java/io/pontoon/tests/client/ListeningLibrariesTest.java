@@ -7,6 +7,7 @@ import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.ClientSideCaching;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
@@ -36,6 +37,7 @@ import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.csc.DefaultCache;
 
 /** Libraries that rest on invalidations and keyspace events, as their manuals use them. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

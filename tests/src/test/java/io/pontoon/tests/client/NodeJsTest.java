@@ -3,6 +3,7 @@ package io.pontoon.tests.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.Target;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The two common clients of Node.js over each data type. Fetches them with npm. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.time.Duration;
@@ -39,6 +40,7 @@ import org.redisson.api.stream.StreamReadGroupArgs;
 import org.redisson.config.Config;
 
 /** Redisson's collections. What it makes of scripts is in {@link ScriptedLibrariesTest}. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

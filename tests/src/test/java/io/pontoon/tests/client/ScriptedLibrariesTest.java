@@ -7,6 +7,7 @@ import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.redis.lettuce.Bucket4jLettuce;
 import io.lettuce.core.RedisClient;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
@@ -37,6 +38,9 @@ import org.redisson.config.Config;
 /**
  * Redisson's locks, delayed queue, rate limiter and cache, and Bucket4j: all are made of scripts.
  */
+@ForEachGroupCount
+@ExtendWith(TargetExtension.class)
+@ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class ScriptedLibrariesTest {
   private static final int PERMITS = 2;
@@ -48,8 +52,6 @@ class ScriptedLibrariesTest {
   private volatile boolean stopped;
 
   @Test
-  @ExtendWith(TargetExtension.class)
-  @ResourceLock(TargetExtension.LOCK)
   void theyWorkAsTheyAre(Target target) {
     work(target, () -> awaitRounds(3));
   }

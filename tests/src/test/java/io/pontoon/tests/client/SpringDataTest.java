@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.ZSetOperations.TypedTuple;
 
 /** Spring Data Redis over each data type, on Lettuce as Spring Boot has it. */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

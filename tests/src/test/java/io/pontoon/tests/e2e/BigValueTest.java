@@ -90,6 +90,7 @@ class BigValueTest {
     assertArrayEquals(new byte[] {'\r', '\n'}, connection.readBytes(2));
   }
 
+  @Tag("long")
   @ParameterizedTest(name = "{0} MB")
   @ValueSource(ints = {1, 8})
   void comesBackWholeAlsoAfterEachNodeHasHadToCatchUp(int megabytes, Target target) {

@@ -23,6 +23,7 @@ class FaultTest {
   private static final Duration PROGRESS = Await.PATIENCE;
   private static final int CLIENTS = 4;
 
+  @Tag("long")
   @Test
   void eachNodeInTurnIsKilledAndRestarted(TestCluster cluster) {
     try (Workload workload = new Workload(cluster, 101).start(CLIENTS)) {
@@ -34,6 +35,7 @@ class FaultTest {
     }
   }
 
+  @Tag("long")
   @Test
   void eachNodeInTurnIsPausedForTwoSeconds(TestCluster cluster) {
     try (Workload workload = new Workload(cluster, 102).start(CLIENTS)) {
@@ -62,6 +64,7 @@ class FaultTest {
     }
   }
 
+  @Tag("long")
   @Test
   void theRouterIsPausedForTwoSeconds(TestCluster cluster) {
     try (Workload workload = new Workload(cluster, 104).start(CLIENTS)) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * killed, and the judgement must say so.
  */
 @Tag("integration")
+@Tag("long")
 class HarnessControlTest {
   private static final Duration PROGRESS = Await.PATIENCE;
 

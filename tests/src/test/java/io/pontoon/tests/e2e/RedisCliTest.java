@@ -85,6 +85,7 @@ class RedisCliTest {
    * Each node in turn is killed; before, during and after, every line that redis-cli shows is
    * exactly Redis's.
    */
+  @Tag("long")
   @Test
   void aSessionWhileEachNodeInTurnIsKilled(TestCluster cluster) {
     RedisCli cli = new RedisCli(cluster);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node that loses its disk comes back by itself, and nothing that was acknowledged is lost. */
 @Tag("integration")
+@Tag("long")
 class WipeTest {
   private static final Duration PROGRESS = Await.PATIENCE;
   private static final int CLIENTS = 4;

@@ -7,28 +7,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code pontoon dev}: a router and one node with six groups in one process, which does not wait
- * for its disk. For very many commands in little time.
+ * {@code pontoon dev}: a router and one node in one process, which does not wait for its disk. For
+ * very many commands in little time.
  */
 public final class DevServer implements Target {
   private final Launcher launcher = new Launcher("dev");
   private final int port = Places.freePort();
   private final Path log = launcher.dir().resolve("log");
+  private final int groups;
   private final int clientPort;
   private final List<String> settings;
   private Process process;
 
-  /** Started, and every group answers. */
+  /** Started with six groups, and every group answers. */
   public DevServer() {
-    this(0, List.of());
+    this(6);
+  }
+
+  public DevServer(int groups) {
+    this(groups, 0, List.of());
   }
 
   /** The same with a client port at its node, and these settings, each {@code NAME=VALUE}. */
   public DevServer(String... settings) {
-    this(Places.freePort(), List.of(settings));
+    this(6, settings);
   }
 
-  private DevServer(int clientPort, List<String> settings) {
+  public DevServer(int groups, String... settings) {
+    this(groups, Places.freePort(), List.of(settings));
+  }
+
+  private DevServer(int groups, int clientPort, List<String> settings) {
+    this.groups = groups;
     this.clientPort = clientPort;
     this.settings = settings;
     start();
@@ -43,7 +53,7 @@ public final class DevServer implements Target {
                 "--client-port=" + clientPort,
                 "--data=" + data(),
                 "--nodes=1",
-                "--shards=6",
+                "--shards=" + groups,
                 "--set=wal.fsync=os",
                 "--set=router.deadline=60s"));
     if (clientPort != 0) {

@@ -2,28 +2,33 @@ package io.pontoon.tests.harness;
 
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ClassTemplateInvocationContext;
+import org.junit.jupiter.api.extension.ClassTemplateInvocationContextProvider;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Gives tests the one cluster that all suites of a run share (a start costs seconds), healed and
- * emptied before each test, and attaches its logs to a failure. With {@code
- * -Dpontoon.target=redis-server} a real redis-server stands in its place: what Redis itself fails
- * is a fault of the suite.
+ * Gives tests the cluster that all suites of a run share (a start costs seconds; there is one for
+ * each number of groups, see {@link ForEachGroupCount}), healed and emptied before each test, and
+ * attaches its logs to a failure. With {@code -Dpontoon.target=redis-server} a real redis-server
+ * stands in its place: what Redis itself fails is a fault of the suite.
  */
 public final class TargetExtension
     implements BeforeEachCallback,
         AfterAllCallback,
+        ClassTemplateInvocationContextProvider,
         ParameterResolver,
         TestExecutionExceptionHandler {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(TargetExtension.class);
-  private static final String KEY = "target";
+  private static final String GROUPS = "groups";
+  private static final int USUAL_GROUPS = 6;
 
   /** The resource that such a test locks: they take turns. */
   public static final String LOCK = "the shared cluster";
@@ -37,17 +42,47 @@ public final class TargetExtension
   private static final boolean CONTROL =
       "redis-server".equals(System.getProperty("pontoon.target"));
 
+  private static int groups(ExtensionContext context) {
+    return context.getStore(NAMESPACE).getOrDefault(GROUPS, Integer.class, USUAL_GROUPS);
+  }
+
   private static Target shared(ExtensionContext context) {
     return context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(
-            KEY,
-            key ->
-                CONTROL
-                    ? new RedisServer()
-                    : TestCluster.start(3, 6, "--set", "router.deadline=" + DEADLINE),
-            Target.class);
+        .getOrComputeIfAbsent(groups(context), TargetExtension::start, Target.class);
+  }
+
+  /**
+   * One group gets one node: replication is tested on the other cluster, and processes cost time.
+   */
+  private static Target start(int groups) {
+    return CONTROL
+        ? new RedisServer()
+        : TestCluster.start(groups == 1 ? 1 : 3, groups, "--set", "router.deadline=" + DEADLINE);
+  }
+
+  @Override
+  public boolean supportsClassTemplate(ExtensionContext context) {
+    return true;
+  }
+
+  @Override
+  public Stream<Invocation> provideClassTemplateInvocationContexts(ExtensionContext context) {
+    return GroupCounts.all().stream().limit(CONTROL ? 1 : Long.MAX_VALUE).map(Invocation::new);
+  }
+
+  /** One run of a test class. */
+  public record Invocation(int groups) implements ClassTemplateInvocationContext {
+    @Override
+    public String getDisplayName(int index) {
+      return "groups: " + groups;
+    }
+
+    @Override
+    public void prepareInvocation(ExtensionContext context) {
+      context.getStore(NAMESPACE).put(GROUPS, groups);
+    }
   }
 
   @Override
@@ -62,7 +97,7 @@ public final class TargetExtension
       } catch (AssertionError | UncheckedIOException broken) {
         // An earlier test left it beyond repair and has said so: this one gets a fresh one.
         cluster.close();
-        context.getRoot().getStore(NAMESPACE).remove(KEY);
+        context.getRoot().getStore(NAMESPACE).remove(groups(context));
         target = shared(context);
       }
     }
@@ -77,8 +112,11 @@ public final class TargetExtension
   /** Until the next class it sleeps: an idle cluster, too, costs a sixth of a processor. */
   @Override
   public void afterAll(ExtensionContext context) {
-    if (context.getRoot().getStore(NAMESPACE).get(KEY) instanceof TestCluster cluster) {
-      cluster.pauseAll();
+    for (int groups :
+        Stream.concat(Stream.of(USUAL_GROUPS), GroupCounts.all().stream()).distinct().toList()) {
+      if (context.getRoot().getStore(NAMESPACE).get(groups) instanceof TestCluster cluster) {
+        cluster.pauseAll();
+      }
     }
   }
 
@@ -97,7 +135,7 @@ public final class TargetExtension
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
     if (!(failure instanceof org.opentest4j.TestAbortedException)) {
-      failure.addSuppressed(new Logs(shared(context).logs()));
+      failure.addSuppressed(new Logs("groups: " + groups(context) + shared(context).logs()));
     }
     throw failure;
   }

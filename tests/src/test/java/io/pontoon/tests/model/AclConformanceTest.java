@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
+import io.pontoon.tests.harness.GroupCounts;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Reply;
 import io.pontoon.tests.harness.RespConnection;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Users with random rules, here and on a redis-server: the same commands are denied, by each way
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 class AclConformanceTest {
-  private static final int USERS = Integer.getInteger("acl.users", 40);
+  private static final int USERS = Integer.getInteger("acl.users", 20);
 
   private static final List<String> RULES =
       List.of(
@@ -56,14 +58,16 @@ class AclConformanceTest {
   /** So that every way in is open to each user. */
   private static final String WAYS = "(+multi +exec +eval)";
 
-  private final SplittableRandom random = new SplittableRandom(TestSeed.VALUE);
+  private SplittableRandom random;
   private final TreeMap<String, Integer> denials = new TreeMap<>();
   private boolean sameWords;
 
-  @Test
-  void theSameIsDeniedByEveryWayIn() {
+  @ParameterizedTest(name = "groups: {0}")
+  @MethodSource(GroupCounts.SOURCE)
+  void theSameIsDeniedByEveryWayIn(int groups) {
+    random = new SplittableRandom(TestSeed.VALUE + groups);
     try (RedisServer server = new RedisServer();
-        DevServer ours = new DevServer("signup=off");
+        DevServer ours = new DevServer(groups, "signup=off");
         RespConnection redis = server.connect();
         RespConnection admin = ours.connect()) {
       sameWords = redis.call("INFO", "server").text().contains("redis_version:7.2");

@@ -3,10 +3,12 @@ package io.pontoon.tests.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.Shrinker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same commands to a real redis-server and to ours, in both protocols, pipelined or not: the
  * same bytes come back.
  */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
@@ -42,19 +45,19 @@ class ConformanceTest {
 
   private static final List<String> USUAL_LIMITS = limits(512, 128, 64);
 
-  private static final int WATCHED = 600;
+  private static final int WATCHED = Integer.getInteger("conformance.transactions", 600);
 
-  @ParameterizedTest(name = "RESP{0}, seed {1}")
+  @ParameterizedTest(name = "RESP{0}, stream {1}")
   @CsvSource({"2, 1", "3, 3"})
   void randomCommandsAnswerAlike(int protocol, long seed, Target target) {
-    answerAlike(protocol, seed, EPISODE, target);
+    answerAlike(protocol, TestSeed.FIRST_WORLD + seed, EPISODE, target);
   }
 
   @Tag("long")
-  @ParameterizedTest(name = "RESP{0}, seed {1}")
+  @ParameterizedTest(name = "RESP{0}, stream {1}")
   @CsvSource({"2, 2", "3, 4", "2, 5", "3, 6", "2, 7", "3, 8"})
   void manyRandomCommandsAnswerAlike(int protocol, long seed, Target target) {
-    answerAlike(protocol, seed, 6 * EPISODE, target);
+    answerAlike(protocol, TestSeed.FIRST_WORLD + seed, 6 * EPISODE, target);
   }
 
   /** Compares so many random commands; what differs is shrunk. */
@@ -193,7 +196,7 @@ class ConformanceTest {
    */
   @Test
   void watchedTransactionsAnswerAlike(Target target) {
-    CommandStream stream = new CommandStream(7);
+    CommandStream stream = new CommandStream(TestSeed.VALUE);
     try (Pair pair = new Pair(target, 2, "watched");
         RespConnection redis = pair.server.connect();
         RespConnection ours = target.connect()) {

@@ -1,5 +1,6 @@
 package io.pontoon.tests.model;
 
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Subscribers, publishers and clients with caches hear from Pontoon what they hear from
  * redis-server.
  */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
@@ -47,7 +49,7 @@ class MessagesConformanceTest {
         """,
         cluster.port(),
         cluster.clientPort("node1"),
-        cluster.clientPort("node2"));
+        cluster.clientPort(cluster.nodes().getLast()));
   }
 
   /** One command a line. The keys a, b and c are given other names, in one group or in several. */
@@ -153,6 +155,8 @@ class MessagesConformanceTest {
     try (RedisServer redis = new RedisServer();
         Conversation conversation = new Conversation(redis, target.port())) {
       conversation.compare("w: CONFIG SET notify-keyspace-events KAn\ns: PSUBSCRIBE __key*");
+      // A fixed stream: in others an XAUTOCLAIM that claims nothing creates its consumer here, and
+      // does not in Redis 7.0.
       CommandStream stream = new CommandStream(17);
       for (int i = 0; i < 20_000; i++) {
         conversation.compareEffect("w", stream.next(), "s");

@@ -2,10 +2,12 @@ package io.pontoon.tests.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.harness.TestSeed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same scripts to a real redis-server and through a router: the same bytes come back, whether a
  * group runs them or the router plans them. {@code -Dconformance.scripts} says how many are drawn.
  */
+@ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
@@ -62,8 +65,8 @@ class ScriptConformanceTest {
 
   @Test
   void randomCallsAnswerAlike() {
-    CommandStream stream = new CommandStream(11);
-    Random random = new Random(11);
+    CommandStream stream = new CommandStream(TestSeed.VALUE);
+    Random random = new Random(TestSeed.VALUE);
     for (int i = 0; i < SCRIPTS; i++) {
       StringBuilder source = new StringBuilder("local r = {}");
       List<String> words =

@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules by themselves, on series that are made up; takes a second. */
+@Tag("integration")
 class AlertRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts-test.yaml", "alerts-days-test.yaml"})

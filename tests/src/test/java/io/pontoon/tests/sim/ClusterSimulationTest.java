@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterSimulationTest {
   private static final String REPLAY =
       "replay with: mvn verify -Dtest=ClusterSimulationTest -Dsim.seed=";
-  private static final int WORLDS = 80;
+  private static final int WORLDS = Integer.getInteger("sim.cluster.worlds", 80);
   private static final Settings SETTINGS = Settings.SHORT;
   private static final Settings LEVELS = SETTINGS.withLevels();
   private static final Settings LEVELS_OF_THREE = Settings.OF_THREE.withLevels();

@@ -45,6 +45,7 @@ final class ShrinkerTest {
    * Disks that only say that they have synced, and machines that lose power: acknowledged writes
    * are lost, which must be seen, and of all faults those two be found.
    */
+  @Tag("long")
   @Test
   void aWorldBrokenOnPurposeIsCaughtAndShrunk() {
     Settings settings =

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * again and again: every acknowledged write is there afterwards.
  */
 @Tag("integration")
+@Tag("long")
 class PowerFailureTest {
   private static final Logger LOG = LoggerFactory.getLogger(PowerFailureTest.class);
   private static final int ANSWERS_WITHIN_SECONDS = 90;
@@ -53,7 +54,6 @@ class PowerFailureTest {
     fail(5, 1_701);
   }
 
-  @Tag("long")
   @Test
   void everyAcknowledgedWriteIsBackAfterFiftyPowerFailures() throws Exception {
     fail(50, 1_702);

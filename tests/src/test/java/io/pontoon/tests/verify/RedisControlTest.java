@@ -120,6 +120,7 @@ class RedisControlTest {
     }
   }
 
+  @Tag("long")
   @Test
   void oneThatIsLeftAloneIsRight() throws IOException {
     try (RedisServer redis = new RedisServer()) {

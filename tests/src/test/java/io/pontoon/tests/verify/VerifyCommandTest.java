@@ -96,6 +96,7 @@ class VerifyCommandTest {
    * No command fails, however slow the machine is: the deadline is one that only what is forgotten
    * comes to.
    */
+  @Tag("long")
   @Test
   void aClusterThatChangesWhileItWorksIsRight() {
     Ended run =

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Positive controls: a broken Raft is caught, and for the right reason, within so many seeds. */
 @Tag("integration")
+@Tag("long")
 final class SabotageTest {
   @ParameterizedTest
   @CsvSource(

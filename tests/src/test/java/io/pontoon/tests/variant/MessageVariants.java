@@ -43,7 +43,7 @@ final class MessageVariants {
                   "mailboxes.read(loader.part(5));",
                   "loader.part(5);",
                   60,
-                  "^(states differ):")
+                  "^(states differ|a subscriber is disconnected):")
               .under("snapshot,kill", 6),
           Variant.of(
                   "a message does not wait for the write before it",

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
   private static final int PIPELINED_MAX = 64;
+  private static final int PIPELINED_BYTES_MAX = 128 << 10;
 
   private final Channel channel;
 
@@ -73,7 +75,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest full) {
-    if (requests.size() == PIPELINED_MAX) {
+    if (requests.size() == PIPELINED_MAX
+        || requests.stream().mapToInt(HttpConnection::bytes).sum() > PIPELINED_BYTES_MAX) {
       close();
       return;
     }
@@ -84,6 +87,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     if (requests.size() == 1) {
       serve(request);
     }
+  }
+
+  /** What a queued request takes on the heap, roughly. */
+  private static int bytes(HttpRequest request) {
+    int bytes = request.uri().length();
+    for (Map.Entry<String, String> header : request.headers()) {
+      bytes += header.getKey().length() + header.getValue().length() + 64;
+    }
+    return bytes;
   }
 
   private void serve(HttpRequest request) {

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -29,6 +30,8 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Fits the file descriptors that a process reserves for everything but its clients. */
   static final int CONNECTIONS_MAX = 128;
 
+  private static final int LINE_BYTES_MAX = 16 << 10;
+  private static final int HEADER_BYTES_MAX = 64 << 10;
   private static final int BODY_BYTES_MAX = 16 << 10;
   private static final int BACKLOG = 511;
 
@@ -75,7 +78,7 @@ public final class HttpEndpoint implements AutoCloseable {
                     channel
                         .pipeline()
                         .addLast(
-                            new HttpServerCodec(),
+                            new HttpServerCodec(decoding()),
                             new HttpObjectAggregator(BODY_BYTES_MAX, true),
                             new HttpConnection(channel, connections, timeout, handler));
                     HalfClosure.install(channel);
@@ -89,6 +92,14 @@ public final class HttpEndpoint implements AutoCloseable {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
     return endpoint;
+  }
+
+  /** Proxies forward large cookies, and handwritten probes end their lines with a bare LF. */
+  private static HttpDecoderConfig decoding() {
+    return new HttpDecoderConfig()
+        .setMaxInitialLineLength(LINE_BYTES_MAX)
+        .setMaxHeaderSize(HEADER_BYTES_MAX)
+        .setStrictLineParsing(false);
   }
 
   /**

@@ -79,6 +79,16 @@ final class HttpEndpointTest {
   }
 
   @Test
+  void longLinesAndBareLineFeedsAreAccepted() throws Exception {
+    String requests =
+        "GET /metrics?x=%s HTTP/1.1\r\nCookie: %s\r\n\r\nGET /metrics HTTP/1.0\nHost: a\n\n"
+            .formatted("a".repeat(6_000), "b".repeat(30_000));
+    try (MetricsServer server = MetricsServer.start("127.0.0.1", 0, List.of())) {
+      assertEquals(List.of("200", "200"), statuses(send(server.port(), requests)));
+    }
+  }
+
+  @Test
   void anIncompleteRequestTimesOut() throws Exception {
     HttpEndpoint.Handler ok =
         (_, _) ->

@@ -76,7 +76,7 @@ public final class BlockedCommands {
     /** What its late replies count for. */
     private int replyBytes;
 
-    /** How many of its commands are {@link Command#revised}. */
+    /** How many of its commands are {@link Command#revised} and {@link Command#isDroppable}. */
     private int revised;
 
     RouterLoop(long id) {
@@ -218,6 +218,11 @@ public final class BlockedCommands {
       return keys.isEmpty();
     }
 
+    /** One that waits for a lock stays until it has been executed. */
+    private boolean isDroppable() {
+      return reply != null || !waitsForLock();
+    }
+
     private int bytes() {
       int bytes = OVERHEAD + encoded.length + charge;
       for (ByteBuffer key : keys) {
@@ -319,7 +324,7 @@ public final class BlockedCommands {
     commands.put(command.id, command);
     command.from.commands.put(command.id, command);
     command.from.replyBytes += command.charge;
-    command.from.revised += command.revised ? 1 : 0;
+    command.from.revised += command.revised && command.isDroppable() ? 1 : 0;
     bytes += command.bytes();
     if (command.reply == null) {
       for (ByteBuffer key : command.keys) {
@@ -339,7 +344,7 @@ public final class BlockedCommands {
     passOn(command);
     bytes -= command.bytes();
     command.from.replyBytes -= command.charge;
-    command.from.revised -= command.revised ? 1 : 0;
+    command.from.revised -= command.revised && command.isDroppable() ? 1 : 0;
     commands.remove(command.id);
     command.from.commands.remove(command.id);
     if (command.from.commands.isEmpty()) {
@@ -402,6 +407,7 @@ public final class BlockedCommands {
     stopWaiting(command);
     bytes += charge;
     command.from.replyBytes += charge - command.charge;
+    command.from.revised += command.revised && !command.isDroppable() ? 1 : 0;
     command.charge = charge;
     command.reply = reply;
     passOn(command);
@@ -509,7 +515,7 @@ public final class BlockedCommands {
     RouterLoop from = loops.get(loop);
     for (Command command :
         from == null ? List.<Command>of() : List.copyOf(from.commands.values())) {
-      if (command.reply != null || !command.waitsForLock()) {
+      if (command.isDroppable()) {
         remove(command);
       }
     }

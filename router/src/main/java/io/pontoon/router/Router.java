@@ -34,6 +34,7 @@ public final class Router implements AutoCloseable {
 
   private final NettyLoops loops;
   private final boolean ownsLoops;
+  private final int deadlineMillis;
 
   /** Its one thread is started by the first task. */
   private final ExecutorService background =
@@ -53,6 +54,7 @@ public final class Router implements AutoCloseable {
   private Router(RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own) {
     this.loops = loops;
     this.ownsLoops = own == null;
+    this.deadlineMillis = config.get(RouterConfig.DEADLINE);
     RouterPorts ports =
         new RouterPorts(
             Clock.system(),
@@ -189,7 +191,10 @@ public final class Router implements AutoCloseable {
     core.clientGateway().drained().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
   }
 
-  /** Drains for a second, answers what is then under way, for at most another, and stops. */
+  /**
+   * Drains for a second, answers what is then under way, for at most another, puts back elements
+   * that were popped for its clients, for at most the deadline, and stops.
+   */
   @Override
   public void close() {
     drain(DRAIN_MILLIS);
@@ -200,7 +205,7 @@ public final class Router implements AutoCloseable {
     awaitNoClients(DRAIN_MILLIS);
     core.clientGateway()
         .settled()
-        .completeOnTimeout(null, DRAIN_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, deadlineMillis, TimeUnit.MILLISECONDS)
         .join();
     core.clientGateway().disconnect();
     if (ownsLoops) {

@@ -11,12 +11,6 @@ import java.util.concurrent.TimeUnit;
  * since the caller may still use buffers that the next command would overwrite.
  */
 final class BlockedClient {
-  /** A client whose input ends later than this after its pop has given up waiting. */
-  private static final long HALF_CLOSE_NANOS = 100_000_000;
-
-  /** How long after its input has ended a client is assumed to still read a pop's reply. */
-  private static final long HALF_CLOSED_READS_NANOS = 1_000_000_000;
-
   private static final byte[] NIL = {'*', '-', '1', '\r', '\n'};
 
   /** A command that waits for its keys. */
@@ -108,26 +102,21 @@ final class BlockedClient {
   }
 
   /**
-   * The client sends nothing more. It may be gone, or have closed only its output, as {@code nc -N}
-   * does right behind its commands. As in Redis it gets what is there already and waits for
-   * nothing; but it gets a popped element only while it is likely to read it.
-   *
-   * @param justNow whether its input has ended at this moment, and not before the command began
+   * The client sends nothing more. As in Redis it gets what is there already and waits for nothing;
+   * but it gets a popped element only while it is likely to read it, see {@link HalfClose}.
    */
-  void inputEnded(boolean justNow) {
-    loop.wake();
+  void inputEnded() {
     if (waiting == null) {
       return;
     }
     if (waiting.isPop()) {
-      long age = loop.now() - client.replies().last().since;
-      if (waiting.hasBlocked() || justNow && age > HALF_CLOSE_NANOS) {
+      if (waiting.hasBlocked() || client.hasGivenUp()) {
         abandonPop();
         return;
       }
       long number = client.state().commands;
       loop.later(
-          HALF_CLOSED_READS_NANOS,
+          HalfClose.PATIENCE_NANOS,
           () -> {
             if (client.state().commands == number) {
               abandonPop();
@@ -140,8 +129,14 @@ final class BlockedClient {
   /** If a pop waits: cancels it, and closes the connection behind the earlier replies. */
   void abandonPop() {
     if (waiting != null && waiting.isPop() && !client.isClosed()) {
-      PendingReply pendingReply = client.replies().last();
       waiting.left();
+      closeWithoutReply(client.replies().last());
+    }
+  }
+
+  /** Closes the connection behind the replies before this one. */
+  void closeWithoutReply(PendingReply pendingReply) {
+    if (!client.isClosed()) {
       pendingReply.silent = true;
       client.closeWhenWritten();
       answer(pendingReply, null, NIL, 0, NIL.length);

@@ -81,13 +81,31 @@ final class BlockingCommands {
     if (dispatcher.isAcross(spec, command)) {
       Args own = command.copy();
       client.afterAll(
-          pendingReply, () -> runAcross(client, session, spec, own, null, pendingReply));
+          pendingReply,
+          () -> {
+            if (!isSkipped(client, spec, pendingReply)) {
+              runAcross(client, session, spec, own, null, pendingReply);
+            }
+          });
+      return;
+    }
+    if (isSkipped(client, spec, pendingReply)) {
       return;
     }
     Call call = call(client, session, spec, command.copy(), pendingReply, null);
     client.blocked().await(call);
     call.send();
     client.endWaitIfLeft();
+  }
+
+  /** A write whose client gave up while it was queued behind other commands takes nothing. */
+  private static boolean isSkipped(
+      ClientConnection client, CommandSpec spec, PendingReply pendingReply) {
+    boolean skipped = spec.isWrite() && client.hasGivenUp();
+    if (skipped) {
+      client.blocked().closeWithoutReply(pendingReply);
+    }
+    return skipped;
   }
 
   private void runAcross(

@@ -62,6 +62,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   private boolean closing;
   private boolean closed;
   private final GracefulClose gracefulClose = new GracefulClose();
+  private final HalfClose halfClose = new HalfClose();
 
   /** At the level that the client has set for its reads. */
   private ClientSession session;
@@ -146,9 +147,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     if (paused && !closing && blocked.waiting() == null) {
       // Redis would have carried out all that it had received. So that goes on, without replies.
       output.discard();
-      gracefulClose.inputEnded();
+      inputEnded();
       loop.leaving(this);
-      loop.wake();
     } else {
       leave();
     }
@@ -177,6 +177,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       if (!closing && !closed) {
         loop.wake();
         state.lastNanos = loop.now();
+        halfClose.received(loop.now());
         loop.counters().bytesIn().add(bytes.readableBytes());
         take(bytes);
       }
@@ -343,7 +344,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     if (event != ChannelInputShutdownEvent.INSTANCE || closed || gracefulClose.isInputEnded()) {
       return;
     }
-    gracefulClose.inputEnded();
+    inputEnded();
     context.channel().config().setAutoRead(false);
     if (gracefulClose.isLingering() || replies.size() == 0 && !paused && output.unsent() == 0) {
 
@@ -352,16 +353,29 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       closeWhenWritten();
     } else {
       loop.leaving(this);
-      blocked.inputEnded(true);
+      endWaitIfLeft();
     }
   }
 
-  /** A command has begun to wait: ends that if the client has left already. */
+  private void inputEnded() {
+    loop.wake();
+    if (!gracefulClose.isInputEnded()) {
+      gracefulClose.inputEnded();
+      halfClose.inputEnded(loop.now());
+    }
+  }
+
+  /** Whether it has left, or its input has ended and it probably reads no more replies. */
+  boolean hasGivenUp() {
+    return closed || gracefulClose.isInputEnded() && halfClose.hasGivenUp(loop.now());
+  }
+
+  /** Ends the wait of its blocking command if the client has left. */
   void endWaitIfLeft() {
     if (closed && blocked.waiting() != null) {
       blocked.waiting().left();
     } else if (gracefulClose.isInputEnded()) {
-      blocked.inputEnded(false);
+      blocked.inputEnded();
     }
   }
 
@@ -737,6 +751,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       return;
     }
     state.lastNanos = loop.now();
+    halfClose.replied(loop.now());
     if (pushes != null && !pushes.admit()) {
       disconnect(pushes.whyDisconnected());
       return;

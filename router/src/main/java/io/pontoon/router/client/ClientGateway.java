@@ -298,7 +298,7 @@ public final class ClientGateway {
   /** After {@link #close}: closes the connections to the nodes. */
   public void disconnect() {
     for (RouterLoop loop : loopList) {
-      loop.scheduler().execute(() -> loop.clusterClient().close());
+      loop.scheduler().execute(loop::disconnect);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.GroupLink;
@@ -114,6 +115,15 @@ final class PutBacks {
     loop.wake();
   }
 
+  /** The router stops. */
+  void stop() {
+    if (unresolved + unfinished > 0) {
+      log.warn(
+          "stopping with {} cancelled blocking pops unconfirmed; their elements may be lost",
+          unresolved + unfinished);
+    }
+  }
+
   /** At the end of each tick. */
   void flush() {
     if (!due.isEmpty() && (unresolved == 0 || loop.now() - dueSince >= GATHER_NANOS)) {
@@ -150,21 +160,25 @@ final class PutBacks {
       due.add(this);
     }
 
-    /** Only a command within a transaction can be exempt from the memory limit. */
+    /**
+     * Only a command within a transaction can be exempt from the memory limit. One that is too
+     * large for that goes alone, and is retried while memory is full.
+     */
     void send() {
       int flags = form.database() << CommandCodec.DATABASE_SHIFT;
+      CommandSpec push = table.find(form.push());
       CommandList commands = new CommandList();
-      if (!commands.add(table.find(form.push()), flags | CommandCodec.ALLOW_OOM, args)) {
-        giveUp("it is larger than one command may be");
-        return;
-      }
       Args transaction = new Args();
-      commands.write(compound, new byte[0], List.of(), transaction);
-      CommandSpec exec = compound.transaction(true);
+      if (commands.add(push, flags | CommandCodec.ALLOW_OOM, args)) {
+        commands.write(compound, new byte[0], List.of(), transaction);
+      }
+      boolean fits =
+          commands.count() > 0 && CommandCodec.sizeBound(transaction) <= ClientBatch.COMMAND_MAX;
+      int id = (fits ? compound.transaction(true) : push).id();
       int group = loop.clusterClient().table().groupOf(Slots.of(args.bytes(0)));
       GroupLink link = loop.clusterClient().link(group);
       if (link == null
-          || !link.add(exec.id(), flags, true, noReads, transaction, this, loop.now())) {
+          || !link.add(id, flags, true, noReads, fits ? transaction : args, this, loop.now())) {
         loop.later(RETRY_NANOS, this::becomeDue);
       }
     }

@@ -70,6 +70,10 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private boolean resumePlanned;
   private boolean timerArmed;
   private boolean closed;
+
+  /** Whether the links to the nodes are closed; until then timers go on. */
+  private boolean disconnected;
+
   private long now;
 
   RouterLoop(
@@ -131,7 +135,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       resumePlanned = true;
       loop.executeLast(this::resumeWaiting);
     }
-    if (!timerArmed && !closed) {
+    if (!timerArmed && !disconnected) {
       timerArmed = true;
       loop.schedule(this::timer, TIMER_NANOS);
     }
@@ -164,14 +168,14 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private void timer() {
     timerArmed = false;
     now = clock.monotonicNanos();
-    if (clusterClient.onTimer(now) && !closed) {
+    if (clusterClient.onTimer(now) && !disconnected) {
       timerArmed = true;
       loop.schedule(this::timer, TIMER_NANOS);
     }
   }
 
   private void slowTimer() {
-    if (!closed) {
+    if (!disconnected) {
       now = clock.monotonicNanos();
       dispatcher.late().onTimer(now);
       dispatcher.messages().bus().onTimer();
@@ -488,6 +492,13 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   /** Whether the router is about to stop. */
   boolean isStopping() {
     return closed || drain.isStopping();
+  }
+
+  /** After {@link #close}: closes the connections to the nodes. */
+  void disconnect() {
+    disconnected = true;
+    dispatcher.putBacks().stop();
+    clusterClient.close();
   }
 
   void close() {

@@ -169,6 +169,32 @@ class BlockedClientTest {
     assertEquals(List.of("rpush a job"), putBack);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "BLPOP a 0, 200, 0",
+    "BLPOP a 0, 0, 1200",
+    "BLPOP a b c d e f 0, 200, 0",
+    "BRPOPLPUSH {a}s {a}d 0, 200, 0"
+  })
+  void aCommandWhoseClientGaveUpBeforeItStartedIsNotSent(
+      String command, int millisToClose, int millisToReply) {
+    List<String> sent = new ArrayList<>();
+    world.internal(
+        (group, name, args) -> {
+          sent.add(name);
+          return answer(group, name, args);
+        });
+    world.answering(false);
+    client.send("MSET a 1 b 2 c 3 d 4 e 5 f 6\r\n" + command + "\r\n");
+    world.passMillis(millisToClose);
+    client.endInput();
+    world.passMillis(millisToReply);
+    world.answering(true);
+    assertEquals("+OK|", client.replies());
+    assertFalse(client.isOpen());
+    assertFalse(sent.contains("block") || sent.contains("await"), sent::toString);
+  }
+
   @Test
   void aMoveWaitsOnWhenAGroupOfClusterVersionFiveAnswersNil() {
     client.send("BRPOPLPUSH {a}s {a}d 3600\r\n");

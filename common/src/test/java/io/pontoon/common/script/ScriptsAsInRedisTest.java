@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The same scripts here and in {@code redis-server}, and the replies compared byte for byte. The
  * commands of our runs are carried out by that server, too.
  */
+@Tag("integration")
 class ScriptsAsInRedisTest {
   private static final String PRELUDE = String.join("\n", Scripts.lines("prelude.lua"));
   private static final int DIFFERENCES_MAX = 25;

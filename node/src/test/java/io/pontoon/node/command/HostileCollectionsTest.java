@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * once, one that fails changes nothing, and memory is neither unbounded nor leaked. {@code
  * -Dhostile.inputs} says how many commands are tried on each size.
  */
+@Tag("integration")
 class HostileCollectionsTest {
   private static final int INPUTS = Integer.getInteger("hostile.inputs", 10_000);
   private static final int INPUTS_A_FILLING = 1_000;

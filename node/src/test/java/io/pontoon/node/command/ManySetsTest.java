@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is made of thousands of sets takes as long as these are together. */
+@Tag("integration")
 class ManySetsTest {
   private static final int SETS = 6_000;
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What stands in logs and travels between groups, whole and damaged. */
@@ -127,6 +128,7 @@ class SlotBytesTest {
   }
 
   /** Whatever happens to a table, what it writes makes another one that goes on as it does. */
+  @Tag("integration")
   @Property(tries = 200)
   void aTableThatIsWrittenAndReadIsTheSame(@ForAll long seed, @ForAll boolean slotsAtFirst) {
     Random random = new Random(seed);

@@ -8,11 +8,13 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole clusters, up to a thousand nodes and ten thousand groups: it ends, and moves little. */
+@Tag("integration")
 class PlannerAtSizeTest {
   private static void assertEven(ModelCluster cluster) {
     assertTrue(ModelCluster.spread(cluster.replicas()) <= 1, () -> "held " + cluster.replicas());

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Machines that were fed the same payloads agree in their checksums, however slowly they are taken
  * and whatever goes on meanwhile; one that differs in anything does not.
  */
+@Tag("integration")
 class ChecksumTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A leader and a follower of one group whose node holds more than it may. */
+@Tag("integration")
 class EvictionTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
@@ -91,7 +92,6 @@ class EvictionTest {
     return left;
   }
 
-  @Tag("integration")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NOEVICTION")
   void allReplicasLoseTheSameKeysAndAsMuchAsIsTooMuch(EvictionPolicy policy) {

@@ -18,9 +18,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** The whole keyspace against a map, with scans and snapshots taken while it is written. */
+@Tag("integration")
 class KeyspaceProperties {
   private record Held(byte[] value, long expireAt) {}
 

@@ -11,6 +11,7 @@ import io.pontoon.tests.check.Verdict.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The kinds of wrong, each on the smallest history that shows it, and at which rate it is found.
  */
+@Tag("integration")
 class FaultsTest {
   private final List<Operation> history = new ArrayList<>();
 

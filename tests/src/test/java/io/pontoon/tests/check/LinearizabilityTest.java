@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("integration")
 class LinearizabilityTest {
   private static Operation done(
       Action action, String argument, long invoked, long returned, String answer) {
@@ -291,7 +292,6 @@ class LinearizabilityTest {
     return changed;
   }
 
-  @Tag("integration")
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13})
   void longTrueHistoriesAreRightAndAFaultInThemIsFound(long seed) {

@@ -7,12 +7,14 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A cluster whose nodes have all been replaced, one after the other: who starts then finds it by
  * those that are there now.
  */
+@Tag("integration")
 final class FoundersLeaveTest {
   private static final long SECOND = 1_000_000_000;
   private static final int FOUNDERS = 3;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @ValueSource(ints = {MixedVersionsTest.SCRIPTS_SINCE - 1, ClusterVersion.CURRENT - 1})
+@Tag("integration")
 final class MixedVersionsTest {
   private static final long SECOND = 1_000_000_000;
   static final int SCRIPTS_SINCE = 5;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ final class ConfigChangerTest {
    * Thesis 4.3: whatever changes at once, a majority of the joint configuration meets every
    * majority of the configurations before and after it.
    */
+  @Tag("integration")
   @Property(tries = 200)
   void majoritiesOfNeighboursMeet(
       @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 10) Integer> voters,

@@ -14,9 +14,11 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The doors of three nodes, as a client of a Redis Cluster sees them. */
+@Tag("integration")
 class ClientPortTest {
   private static final int SHARDS = 6;
   private static final int KEYS = 120;

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is asked of the cluster itself, in both protocols. Group g of the fake begins on a node. */
+@Tag("integration")
 class ClusterCommandsTest {
   private static final int SHARDS = 3;
 

@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** INFO of a real router, in front of nodes that say what a test wants. */
+@Tag("integration")
 class InfoTest {
   private static final int SHARDS = 4;
 

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.RouterConfig;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a router tells cluster clients when they cannot go to the nodes. */
+@Tag("integration")
 class RouterAsMasterTest {
   @ParameterizedTest(name = "{0} of 3 nodes have client ports")
   @ValueSource(ints = {0, 2})

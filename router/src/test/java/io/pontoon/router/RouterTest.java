@@ -17,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A router on a real port before three nodes in memory. */
+@Tag("integration")
 class RouterTest {
   private static final int IDLE = 1_000;
   private static FakeCluster cluster;

@@ -11,12 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Ranks, indexes, offsets and counts at the ends of what a number holds, each with each: no sum of
  * them may leave it unseen. An exception would stop every replica of the group alike.
  */
+@Tag("integration")
 class ExtremeNumbersTest {
   private static final String[] NUMBERS = {
     "-9223372036854775808",

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *   <tr><td>COMMAND DOCS, HELP</td><td>texts of our own, no history</td></tr>
  * </table>
  */
+@Tag("integration")
 class SameAsRedisTest {
   private static final Set<String> SINCE_7_2 =
       Set.of(

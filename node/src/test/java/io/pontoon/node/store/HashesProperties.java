@@ -15,11 +15,13 @@ import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A hash beside a map that holds the same, of every size and while it is looked at from outside.
  */
+@Tag("integration")
 class HashesProperties {
   private static final byte[] KEY = bytes("key");
 

@@ -23,9 +23,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two groups that answer as the test says, and a client that takes a backup. */
+@Tag("integration")
 class BackupCutTest {
   private static final byte[] NOTHING = {};
   private static final String BEGIN = "BACKUP BEGIN\r\n";

@@ -11,8 +11,10 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Switch;
 import io.pontoon.router.auth.StartValues;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class LoginsTest {
   private static final String ELSEWHERE = "192.0.2.7";
   private static final RouterConfig WITH_PASSWORD =

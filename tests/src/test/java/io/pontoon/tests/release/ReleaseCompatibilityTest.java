@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A failure here means that an upgrade would break. Fix the code; never rewrite the records. */
+@Tag("integration")
 final class ReleaseCompatibilityTest {
   @TempDir private Path data;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code ops/pontoon cluster}, each verb as a person types it. */
 @Tag("integration")
+@Tag("long")
 class ClusterCommandTest {
   private static final Duration SOON = Await.PATIENCE;
 

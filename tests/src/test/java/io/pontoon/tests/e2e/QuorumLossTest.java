@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * are back.
  */
 @Tag("integration")
+@Tag("long")
 class QuorumLossTest {
   @Test
   void commandsWaitThenSayWhyAndWorkAgainAfterTheRestart() {

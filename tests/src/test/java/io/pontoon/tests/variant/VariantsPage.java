@@ -24,7 +24,8 @@ final class VariantsPage {
       so not one build in a thousand misses a fault by chance. All other code, and the simulation,
       is as it is; and with nothing wrong in it, it is not caught.
 
-      `mvn verify` runs one in twelve of each table, and at least one; the build's seed decides which.
+      `mvn verify` runs one in twelve of each table; the build's seed decides which. It runs at least
+      one, except of the three slow tables: slot moves, blocked clients and read levels.
       `-Plong` runs all.
 
       Where faults are named, only these may happen, for so many simulated seconds: what is wrong

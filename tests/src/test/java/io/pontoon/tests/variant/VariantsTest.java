@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Each variant is caught within the number of seeds that it states, and for its reason. They take
- * turns: a build runs one in so many and at least one of each table, which ones the seed of its
+ * turns: a build runs one in so many and at least one of most tables, which ones the seed of its
  * tests says; all run with {@code -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs
  * with {@code -Dvariant='part of its name'}; with {@code -Dpontoon.docs.write=true} what was seen
  * is written down in {@code tests/docs/variants.md}.
@@ -174,9 +174,11 @@ class VariantsTest {
     }
   }
 
-  /** One in {@link #TURNS}, and at least one of a short list. */
+  /** One in {@link #TURNS}, and at least one of a short list unless its worlds are slow. */
   private static List<Variant> inTurn(List<Variant> variants) {
-    int turns = Math.min(TURNS, variants.size());
+    boolean slow =
+        List.of(SlotVariants.ALL, TransactionVariants.ALL, ReadVariants.ALL).contains(variants);
+    int turns = slow ? TURNS : Math.min(TURNS, variants.size());
     return IntStream.range(0, variants.size())
         .filter(i -> Math.floorMod(TestSeed.VALUE + i, turns) == 0)
         .mapToObj(variants::get)

@@ -488,8 +488,20 @@ final class LateCommands implements LateReplies {
         int content = ReplyScan.afterLine(from, at);
         long id = ByteBuffer.wrap(from).getLong(content);
         onLate(number, id, from, content + Long.BYTES, size - Long.BYTES);
+        if (isOrphan(id, from, content + Long.BYTES)) {
+          mayForget(number, id);
+        }
         at = content + size + 2;
       }
+    }
+
+    /**
+     * Whether it is the reply of a blocking command that waited for a lock, and whose id was lost
+     * with its session: no batch is left that could bring the id.
+     */
+    private boolean isOrphan(long id, byte[] reply, int offset) {
+      GroupLink link = loop.clusterClient().link(number);
+      return Blocked.is(reply, offset) && !expected.containsKey(id) && link != null && link.idle();
     }
 
     @Override

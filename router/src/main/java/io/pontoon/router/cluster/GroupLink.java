@@ -114,7 +114,7 @@ public final class GroupLink {
     return groupQueue.waitingBytes();
   }
 
-  boolean idle() {
+  public boolean idle() {
     return groupQueue.idle() && movedCommands.isEmpty() && !groupSession.owesConfirmation();
   }
 

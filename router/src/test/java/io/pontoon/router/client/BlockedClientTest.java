@@ -196,6 +196,26 @@ class BlockedClientTest {
   }
 
   @Test
+  void aKeptReplyWhoseIdWasLostWithItsSessionIsReleased() {
+    client.send("BLPOP a 3600\r\n");
+    List<Long> released = new ArrayList<>();
+    byte[] marker = Blocked.reply(0, null, NIL, 0, NIL.length);
+    world.internal(
+        (group, name, args) -> {
+          if (name.equals("unblock")) {
+            released.add(ByteBuffer.wrap(args.bytes(0)).getLong());
+            return Blocked.ENDED;
+          }
+          RespWriter late = new RespWriter(64);
+          late.array(1);
+          late.bulk(ByteBuffer.allocate(8 + marker.length).putLong(-5).put(marker).array());
+          return late.toBytes();
+        });
+    world.pass(1);
+    assertEquals(List.of(-5L), released);
+  }
+
+  @Test
   void aMoveWaitsOnWhenAGroupOfClusterVersionFiveAnswersNil() {
     client.send("BRPOPLPUSH {a}s {a}d 3600\r\n");
     world.internal(

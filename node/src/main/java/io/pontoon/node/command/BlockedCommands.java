@@ -395,6 +395,10 @@ public final class BlockedCommands {
         }
       }
     }
+    if (command.revised && command.from.expected && command.reply == null) {
+      // It has kept those behind it from being woken.
+      command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
+    }
   }
 
   /** A command has its reply, which is kept until the router has it. */

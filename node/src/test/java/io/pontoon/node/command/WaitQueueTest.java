@@ -90,6 +90,17 @@ class WaitQueueTest {
   }
 
   @Test
+  void theQueueGoesOnWhenACommandOfAnExpectedRouterIsCancelled() {
+    block(CompoundCommand.BLOCK_ID_REVISED, "blpop k 0", "k");
+    List<ByteBuffer> keys = List.of(ByteBuffer.wrap(bytes("k")));
+    blocked.add(99, LOOP + 1, keys, encode("blpop k 0"), Long.MAX_VALUE, true);
+    blocked.expect(LOOP, store.now);
+    assertEquals(List.of(), write("rpush", "k", "a"), "nobody overtakes it");
+    blocked.remove(blocked.find(ids));
+    assertEquals(List.of("*2\r\n$1\r\nk\r\n$1\r\na\r\n"), write("exists", "k"));
+  }
+
+  @Test
   void repliesOfAnUnreachableRouterAreDroppedSoonerWhenLarge() {
     block(CompoundCommand.BLOCK_ID_REVISED, "blpop k 0", "k");
     write("rpush", "k", "a");

@@ -487,27 +487,32 @@ public final class BlockedCommands {
   public void expect(long loop, long now) {
     RouterLoop from = loops.get(loop);
     if (from != null && !from.isHeld()) {
-      hold(loop, true, now);
-      from.expected = true;
-      from.commands.values().forEach(this::reindex);
+      hold(from, true, true, now);
     }
   }
 
   /** Its leader cannot reach a router loop any more, or can again. */
   public void hold(long loop, boolean hold, long now) {
     RouterLoop from = loops.get(loop);
-    if (from == null || from.isHeld() == hold && !from.expected) {
-      return;
+    if (from != null && (from.isHeld() != hold || from.expected)) {
+      hold(from, hold, false, now);
     }
+  }
+
+  private void hold(RouterLoop from, boolean hold, boolean expected, long now) {
     boolean queuesGoOn = !hold || from.expected;
-    from.expected = false;
+    boolean wasInLine = !from.isHeld() || from.expected;
+    from.expected = expected;
     from.heldSince = hold ? now : NOT_HELD;
     if (hold) {
       expireAt = Math.min(expireAt, now + HELD_MILLIS);
       from.commands.values().forEach(this::passOn);
     }
     for (Command command : from.commands.values()) {
-      reindex(command);
+      // An expected router's pops keep their places, so a leader change moves none of them.
+      if (wasInLine != (!hold || expected) || command.kind == WaitKind.STREAM) {
+        reindex(command);
+      }
       if (queuesGoOn && command.reply == null) {
         command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
       }

@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
  * there is nothing for it, it waits in the queue of each key. A group tells it when it is its turn
  * at a key, and then it takes what is there. If somebody else was quicker, it keeps its places.
  */
-final class BlockedAcross implements BlockedClient.Waiting {
+final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   private static final long AGAIN_NANOS = 10_000_000;
   private static final int REFUSALS_MAX = 20;
   private static final int LOOKS_MAX = 8;
@@ -126,8 +126,21 @@ final class BlockedAcross implements BlockedClient.Waiting {
     } else if (isStream() || numbered != null || !ElementPlan.isWellFormed(spec, command)) {
       take(FIRST);
     } else {
-      look();
+      tried = FIRST;
+      blocking.startQueue().add(this);
     }
+  }
+
+  @Override
+  public void start() {
+    look();
+  }
+
+  @Override
+  public void refuse() {
+    fail(
+        "CLUSTERDOWN The cluster is down: its groups did not answer within the deadline; not"
+            + " executed");
   }
 
   /** Most find nothing at first, and for that no key need be locked. */
@@ -172,7 +185,9 @@ final class BlockedAcross implements BlockedClient.Waiting {
       if (--missing > 0 || over) {
         return;
       }
-      if (!failed && found.isEmpty()) {
+      if (failed && isInBurst()) {
+        later(PAUSE_NANOS, BlockedAcross.this::look);
+      } else if (!failed && found.isEmpty()) {
         foundNothing();
       } else if (!failed && popForm != null && blocking.isCongested()) {
         take(new Turn(null, firstFound()));
@@ -219,7 +234,14 @@ final class BlockedAcross implements BlockedClient.Waiting {
 
   /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
   private boolean hasTime() {
-    return timed || loop.now() - pendingReply.since < loop.clusterClient().deadline();
+    return timed
+        || loop.now() - pendingReply.since < loop.clusterClient().deadline()
+        || isInBurst();
+  }
+
+  /** Whether it is one of very many that start at once: then it retries what has timed out. */
+  private boolean isInBurst() {
+    return blocking.startQueue().patienceLeft(pendingReply.since) > 0;
   }
 
   private boolean isRead() {
@@ -295,10 +317,18 @@ final class BlockedAcross implements BlockedClient.Waiting {
             case OutcomeToken.OfTransaction several -> several.groups().getFirst();
           };
       overdue = dispatcher.late().cancelledError(group, client.state().resp3);
-      if (!over && (!timed || end != null)) {
+      if (!over && (end != null || !timed && !isInBurst())) {
         fail(overdue);
+      } else if (!timed) {
+        later(blocking.startQueue().patienceLeft(pendingReply.since), this::failIfTaking);
       }
       return this;
+    }
+
+    private void failIfTaking() {
+      if (equals(taking) && !timed) {
+        fail(overdue);
+      }
     }
 
     @Override
@@ -316,7 +346,10 @@ final class BlockedAcross implements BlockedClient.Waiting {
       } else if (pop != null) {
         pop.end();
       }
-      boolean mayRetry = text.startsWith("BUSY") || overdue != null && !unknown;
+      boolean mayRetry =
+          text.startsWith("BUSY")
+              || overdue != null && !unknown
+              || text.startsWith("CLUSTERDOWN") && (timed || isInBurst());
       if (over) {
         return;
       }
@@ -496,7 +529,10 @@ final class BlockedAcross implements BlockedClient.Waiting {
         return; // another group was first
       }
       boolean isBusy = from[offset] == '-' && from[offset + 1] == 'B' && from[offset + 2] == 'U';
-      if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
+      if (from[offset] == '-' && !isStream() && isInBurst()) {
+        leave();
+        later(PAUSE_NANOS, this::lookAgain);
+      } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
         leave();
         later(PAUSE_NANOS, this::again);
       } else if (isRead() || from[offset] == '-') {
@@ -504,6 +540,12 @@ final class BlockedAcross implements BlockedClient.Waiting {
       } else {
         leave();
         queueToTake();
+      }
+    }
+
+    private void lookAgain() {
+      if (tried == null && calls.isEmpty()) {
+        look();
       }
     }
 
@@ -543,6 +585,9 @@ final class BlockedAcross implements BlockedClient.Waiting {
       blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !over, () -> end(null));
     }
     timed = true;
+    if (calls.stream().allMatch(BlockingCommands.Call::hasBlocked)) {
+      blocking.startQueue().remove(this);
+    }
   }
 
   /** While it tries to take something, that decides: it may have it already. */
@@ -576,6 +621,7 @@ final class BlockedAcross implements BlockedClient.Waiting {
   public void left() {
     if (!over) {
       over = true;
+      blocking.startQueue().remove(this);
       setActive(false);
       if (taking != null && taking.pop != null) {
         taking.pop.abandon();

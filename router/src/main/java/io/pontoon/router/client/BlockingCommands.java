@@ -45,6 +45,7 @@ final class BlockingCommands {
   /** Pops over several groups that are looking or taking, and have not blocked. */
   private int activePops;
 
+  private final StartQueue startQueue;
   private final TakeQueue takeQueue;
 
   BlockingCommands(
@@ -61,6 +62,7 @@ final class BlockingCommands {
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
     this.late = late;
+    this.startQueue = new StartQueue(loop);
     this.takeQueue = new TakeQueue(loop);
   }
 
@@ -175,6 +177,10 @@ final class BlockingCommands {
   /** Whether transactions for pops would queue for the same locks, perhaps until their deadline. */
   boolean isCongested() {
     return activePops > ACTIVE_POPS_MAX;
+  }
+
+  StartQueue startQueue() {
+    return startQueue;
   }
 
   TakeQueue takeQueue() {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -213,6 +214,40 @@ class BlockedClientTest {
         });
     world.pass(1);
     assertEquals(List.of(-5L), released);
+  }
+
+  private List<FrontClient> burst(int clients) {
+    world.answering(false);
+    return Stream.generate(() -> world.client().send("BLPOP a b c d e f 3600\r\n"))
+        .limit(clients)
+        .toList();
+  }
+
+  @Test
+  void aBurstOfWorkersIsPacedAndAllOfThemBlock() {
+    List<FrontClient> workers = burst(1_100);
+    world.answering(true);
+    assertEquals(3 * 512, waiting);
+    world.pass(1);
+    assertEquals(3 * 1_100, waiting);
+    workers.forEach(worker -> assertEquals("", worker.replies()));
+  }
+
+  @Test
+  void aBurstOfWorkersOutlastsOneDeadline() {
+    List<FrontClient> workers = burst(600);
+    world.pass(8);
+    world.answering(true);
+    world.pass(1);
+    assertEquals(3 * 600, waiting);
+    workers.forEach(worker -> assertEquals("", worker.replies()));
+  }
+
+  @Test
+  void aBurstAtSilentGroupsEndsWithErrors() {
+    List<FrontClient> workers = burst(600);
+    world.pass(26);
+    workers.forEach(worker -> assertTrue(worker.replies().startsWith("-CLUSTERDOWN")));
   }
 
   @Test

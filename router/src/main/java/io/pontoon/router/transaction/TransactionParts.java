@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,20 @@ public final class TransactionParts {
 
   /** Returns how many keys it has. */
   private int add(CommandSpec spec, int flags, Args args, boolean alone) {
+    if (spec.hasWholeKeys(args.count())) {
+      return addWhole(spec, flags, args, alone);
+    }
+    // Split over groups, an MSET without its last value would succeed. One group gets a command
+    // with the same mistake instead, and returns the error.
+    addWhole(spec, flags, Args.of(Collections.nCopies(spec.keyStep() + 1, args.bytes(0))), alone);
+    int count = 0;
+    for (keys.reset(spec, args); keys.next(); ) {
+      count++;
+    }
+    return count;
+  }
+
+  private int addWhole(CommandSpec spec, int flags, Args args, boolean alone) {
     int place = added++;
     if (eventOrder != null) {
       eventOrder.add(spec, args);

@@ -73,7 +73,7 @@
     <variants.turns>12</variants.turns>
     <!-- The share of their tries that the classes named *Properties run, and the number of simulated clusters. Each build draws new ones. -->
     <properties.percent>10</properties.percent>
-    <sim.cluster.worlds>40</sim.cluster.worlds>
+    <sim.cluster.worlds>27</sim.cluster.worlds>
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>

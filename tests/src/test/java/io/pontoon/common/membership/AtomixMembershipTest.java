@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Atomix's protocol between several members in one process, at the times of the defaults. */
 @Tag("integration")
+@Tag("long")
 class AtomixMembershipTest {
   private static final Duration PATIENCE = Await.PATIENCE;
   private static final MembershipSettings SETTINGS = MembershipSettings.of(NodeConfig.defaults());

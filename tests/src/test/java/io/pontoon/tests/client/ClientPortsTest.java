@@ -182,6 +182,7 @@ class ClientPortsTest {
   }
 
   @Test
+  @Tag("long")
   void redissOwnToolsTakeItForARedisCluster() {
     awaitLeadersStay();
     String cli = Places.tool("redis-cli");

@@ -229,6 +229,7 @@ class StartUpTest {
 
   /** One cluster of one node, killed; each fault is then found on its files by itself. */
   @Test
+  @Tag("long")
   void faultsOfTheDataDirectoryAreNamed() throws IOException {
     try (TestCluster cluster = TestCluster.start(1, 2, "--set", "snapshot.after-bytes=64kb");
         Launcher launcher = new Launcher("startup")) {

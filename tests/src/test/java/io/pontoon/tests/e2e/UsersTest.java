@@ -346,6 +346,7 @@ class UsersTest {
   }
 
   @Test
+  @Tag("long")
   void aChangedFileIsFollowedAndWhatCommandsDidOutlivesARestart() throws IOException {
     Path file = dir.resolve("users.acl");
     Files.writeString(file, FILE + "user kept on >1 +ping\nuser dropped on >1 +ping\n");

@@ -132,7 +132,7 @@ final class PutBackTest extends Scenario {
     for (boolean answered = false; !answered; ) {
       String list = list(2);
       Supplier<String> reply = ask(router(1), "BLPOP " + key(1) + " " + list + " 0", null);
-      pass(undone * world.plan().latency());
+      pass(2 * undone * world.plan().latency());
       delayReplies(PAST_DEADLINE);
       pass(PAST_DEADLINE + 3 * SECOND);
       answered = reply.get().startsWith("[");

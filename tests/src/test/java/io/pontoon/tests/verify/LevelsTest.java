@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * reaches it. {@code -Dlevels.rounds} says how often it is looked.
  */
 @Tag("integration")
+@Tag("long")
 class LevelsTest {
   private static final Logger LOG = LoggerFactory.getLogger(LevelsTest.class);
   private static final int ROUNDS = Integer.getInteger("levels.rounds", 1_000);

@@ -1,8 +1,8 @@
 package io.pontoon.common.acl;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

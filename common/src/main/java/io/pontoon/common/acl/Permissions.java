@@ -2,9 +2,9 @@ package io.pontoon.common.acl;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.pontoon.common.acl;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.resp.Args;
 
 /**
  * How one command stands in a peer frame and in the log: id (2 bytes), flags (1), number of

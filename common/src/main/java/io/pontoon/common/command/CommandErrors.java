@@ -1,5 +1,6 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

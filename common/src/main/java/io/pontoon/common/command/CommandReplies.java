@@ -2,6 +2,7 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.command.CommandSpec.Flag;
 import io.pontoon.common.command.CommandSpec.KeySpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

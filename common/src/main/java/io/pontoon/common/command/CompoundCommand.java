@@ -1,6 +1,7 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;

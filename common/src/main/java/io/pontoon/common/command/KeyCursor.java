@@ -1,6 +1,7 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.command.CommandSpec.KeySpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 
 /**

@@ -1,5 +1,6 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import java.util.Arrays;
 

@@ -1,9 +1,9 @@
 package io.pontoon.common.message;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

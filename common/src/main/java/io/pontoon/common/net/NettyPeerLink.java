@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

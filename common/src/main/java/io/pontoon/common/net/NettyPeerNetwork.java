@@ -6,6 +6,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.socket.AcceptFailures;
+import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
 import java.net.InetSocketAddress;
 import java.util.function.Function;

@@ -9,6 +9,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.TooLongFrameException;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

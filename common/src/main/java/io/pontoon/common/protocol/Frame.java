@@ -3,8 +3,6 @@ package io.pontoon.common.protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.net.PeerChannel;
-import io.pontoon.common.net.PeerLink;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -12,7 +10,7 @@ import java.util.zip.CRC32C;
  * The envelope of everything that peers say: length (4 bytes, of all that follows), CRC32C (4, of
  * all that follows it), kind (1), body.
  *
- * <p>A frame is begun, its body written by the caller, and finished; {@link PeerChannel} and {@link
+ * <p>A frame is begun, its body written by the caller, and finished; {@code PeerChannel} and {@code
  * PeerLink} take finished frames only.
  */
 public final class Frame {

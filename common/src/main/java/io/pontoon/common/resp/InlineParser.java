@@ -1,7 +1,5 @@
 package io.pontoon.common.resp;
 
-import io.pontoon.common.command.Args;
-
 /**
  * Splits an inline command into words with Redis's quoting rules ({@code sdssplitargs}); escapes
  * are resolved in place.

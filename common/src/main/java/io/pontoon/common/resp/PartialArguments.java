@@ -1,6 +1,5 @@
 package io.pontoon.common.resp;
 
-import io.pontoon.common.command.Args;
 import java.util.Arrays;
 
 /**

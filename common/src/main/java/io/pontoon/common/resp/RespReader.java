@@ -1,7 +1,5 @@
 package io.pontoon.common.resp;
 
-import io.pontoon.common.command.Args;
-
 /**
  * Cuts what a client sends into commands: multibulk or inline, as many as came, however the bytes
  * were split on their way. Words are slices of the array they stand in; only the unfinished rest of

@@ -1,9 +1,9 @@
 package io.pontoon.common.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.pontoon.common.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.lua.vm.Arguments;
@@ -10,6 +9,7 @@ import io.pontoon.common.lua.vm.Machine;
 import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.lua.vm.NumberText;
 import io.pontoon.common.lua.vm.Values;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.DoubleText;
 
 /** The command of the latest {@code redis.call} or {@code redis.pcall}. */

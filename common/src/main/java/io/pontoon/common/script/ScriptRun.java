@@ -1,7 +1,6 @@
 package io.pontoon.common.script;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.lua.library.Library;
 import io.pontoon.common.lua.library.Rand48;
@@ -13,6 +12,7 @@ import io.pontoon.common.lua.vm.MemoryExceeded;
 import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.lua.vm.Position;
 import io.pontoon.common.lua.vm.Values;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.pontoon.common.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.lua.syntax.Ascii;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.pontoon.common.tls;
 
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
-import io.pontoon.common.net.PrivateMembers;
+import io.pontoon.common.socket.PrivateMembers;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;

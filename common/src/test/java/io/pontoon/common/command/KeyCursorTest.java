@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.pontoon.common.resp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.resp.RespReader.Limits;
 import io.pontoon.common.resp.RespReader.Outcome;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
@@ -11,6 +10,7 @@ import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;

@@ -5,7 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.ValueType.STRING;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Numbers;
 
 /**

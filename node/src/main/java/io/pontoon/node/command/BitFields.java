@@ -4,7 +4,7 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.STRING;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Numbers;
 import java.util.ArrayList;
 import java.util.List;

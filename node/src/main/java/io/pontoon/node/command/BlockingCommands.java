@@ -2,11 +2,11 @@ package io.pontoon.node.command;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.pontoon.node.command;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Glob;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.ValueType;
 
 /** HSCAN, SSCAN and ZSCAN: the elements of a collection, some at each call. */

@@ -3,11 +3,11 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 

@@ -4,7 +4,7 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.SORTED_SET;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.SortedSets;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

@@ -5,8 +5,8 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.ValueType.HASH;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Hashes.FieldVisitor;
 import io.pontoon.node.store.Numbers;

@@ -4,8 +4,8 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.LIST;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Lists.ElementVisitor;
 

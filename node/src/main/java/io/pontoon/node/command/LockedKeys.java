@@ -1,6 +1,5 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -9,6 +8,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;

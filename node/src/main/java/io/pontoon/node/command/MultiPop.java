@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 
 /** What LMPOP and ZMPOP have in common: {@code numkeys key [key …] end [COUNT count]}. */
 final class MultiPop {

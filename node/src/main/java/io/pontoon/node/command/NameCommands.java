@@ -2,7 +2,7 @@ package io.pontoon.node.command;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import java.util.Arrays;
 

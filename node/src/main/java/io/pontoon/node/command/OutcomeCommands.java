@@ -1,6 +1,5 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CommandTrace;
@@ -8,6 +7,7 @@ import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Outcome;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.transaction.Transactions.Id;
 import io.pontoon.node.transaction.Transactions.State;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Conditions;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;

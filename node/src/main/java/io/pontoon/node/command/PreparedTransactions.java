@@ -1,12 +1,12 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;

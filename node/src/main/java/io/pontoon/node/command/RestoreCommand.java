@@ -3,11 +3,11 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.common.resp.Args;
 
 /**
  * RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]. Payloads are

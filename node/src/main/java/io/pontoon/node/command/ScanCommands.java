@@ -2,9 +2,9 @@ package io.pontoon.node.command;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.store.Numbers;
 

@@ -1,11 +1,11 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.resp.Args;
 
 /**
  * Writes that clients number, so that one which is sent again after a lost connection is not

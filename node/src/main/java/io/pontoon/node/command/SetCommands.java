@@ -4,7 +4,7 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.SET;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Sets;
 import java.util.function.BooleanSupplier;
 

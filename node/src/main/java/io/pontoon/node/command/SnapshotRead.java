@@ -1,7 +1,7 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Keyspace;
 
 /**

@@ -2,8 +2,8 @@ package io.pontoon.node.command;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.ValueType;

@@ -4,7 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.SET;
 import static io.pontoon.node.store.ValueType.SORTED_SET;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.ValueType;

@@ -3,7 +3,7 @@ package io.pontoon.node.command;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.ValueType.SORTED_SET;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.ScoreRange.Kind;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.SortedSets.MemberVisitor;

@@ -1,13 +1,13 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.Keyspace;

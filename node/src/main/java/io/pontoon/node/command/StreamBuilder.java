@@ -1,8 +1,8 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.StreamConsumer;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamId;

@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.StreamId;
 
 /** Ids of a stream's entries as clients write them. Where they are wrong the error is the reply. */

@@ -4,9 +4,9 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.STREAM;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.StreamConsumer;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;

@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
 

@@ -1,9 +1,9 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

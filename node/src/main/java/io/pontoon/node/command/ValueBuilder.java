@@ -3,10 +3,10 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;

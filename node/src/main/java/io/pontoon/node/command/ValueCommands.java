@@ -3,13 +3,13 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.message.Notice;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;

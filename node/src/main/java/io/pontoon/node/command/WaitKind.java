@@ -1,9 +1,9 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.ValueType;
 import org.jspecify.annotations.NullMarked;
 

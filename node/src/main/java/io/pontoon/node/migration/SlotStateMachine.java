@@ -1,9 +1,9 @@
 package io.pontoon.node.migration;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;

@@ -1,7 +1,6 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
@@ -14,6 +13,7 @@ import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.BatchOutcomes;

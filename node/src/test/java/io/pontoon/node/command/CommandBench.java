@@ -1,7 +1,7 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.command.RedisServer.Client;
 import io.pontoon.node.store.Keyspace;

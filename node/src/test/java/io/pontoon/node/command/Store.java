@@ -1,10 +1,10 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;

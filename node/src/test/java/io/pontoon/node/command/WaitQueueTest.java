@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.BlockedCommands.Command;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;

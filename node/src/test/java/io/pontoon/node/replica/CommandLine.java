@@ -1,8 +1,8 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

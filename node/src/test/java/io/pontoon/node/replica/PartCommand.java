@@ -1,6 +1,5 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -8,6 +7,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.pontoon.node.server;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.net.NettyLoops;
@@ -18,6 +17,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;

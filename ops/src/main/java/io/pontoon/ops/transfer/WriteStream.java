@@ -1,10 +1,10 @@
 package io.pontoon.ops.transfer;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Route;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.pontoon.router.auth;
 
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.acl.User;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricsServer;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Function;

@@ -1,7 +1,6 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -10,6 +9,7 @@ import io.pontoon.common.command.Refusal;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;

@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;

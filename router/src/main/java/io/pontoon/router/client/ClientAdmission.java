@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.ClientShare;

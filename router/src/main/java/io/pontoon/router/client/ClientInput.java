@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
 import java.util.ArrayDeque;

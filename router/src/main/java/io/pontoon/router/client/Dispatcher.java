@@ -1,6 +1,5 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
@@ -8,6 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.AccessControl;

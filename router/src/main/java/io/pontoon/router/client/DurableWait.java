@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.ClusterClient;

@@ -1,6 +1,5 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -8,6 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CommandTrace;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;

@@ -1,8 +1,8 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.command.CommandExcerpt;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.command.ReplyScan;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 
 /**
  * Commands that write with some arguments only, SORT and GEORADIUS with STORE: without, they are

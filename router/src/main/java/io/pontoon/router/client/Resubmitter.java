@@ -1,6 +1,5 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -9,6 +8,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.GroupLink;

@@ -1,13 +1,13 @@
 package io.pontoon.router.client;
 
 import io.netty.channel.Channel;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.net.KeepAlive;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.socket.KeepAlive;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;

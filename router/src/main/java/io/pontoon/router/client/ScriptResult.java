@@ -1,11 +1,11 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.transaction.Countdown;

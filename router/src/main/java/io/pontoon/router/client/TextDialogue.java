@@ -1,6 +1,6 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.command.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

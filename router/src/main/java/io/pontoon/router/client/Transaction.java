@@ -1,12 +1,12 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.transaction.CommandList;
 import java.nio.ByteBuffer;

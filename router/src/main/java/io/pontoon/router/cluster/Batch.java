@@ -1,11 +1,11 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.resp.Args;
 import java.util.Arrays;
 
 /**

@@ -1,7 +1,7 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.read.ReadMeters;
 import java.util.ArrayList;

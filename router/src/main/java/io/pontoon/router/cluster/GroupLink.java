@@ -1,9 +1,9 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.resp.Args;
 import java.util.Collection;
 
 /**

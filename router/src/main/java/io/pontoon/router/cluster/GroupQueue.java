@@ -1,7 +1,7 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.resp.Args;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 

@@ -1,8 +1,8 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
 
 /**
  * A command that a group did not execute because its slot has moved; it must be sent to the slot's

@@ -1,8 +1,8 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.IntConsumer;

@@ -1,8 +1,8 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTrace;
+import io.pontoon.common.resp.Args;
 
 /**
  * Ends batches that a group has refused for good or not replied to in time: each client gets an

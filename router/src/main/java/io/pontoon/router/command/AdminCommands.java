@@ -1,10 +1,10 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.User;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;

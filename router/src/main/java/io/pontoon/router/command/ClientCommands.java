@@ -1,8 +1,8 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.AdminCommands.Writing;

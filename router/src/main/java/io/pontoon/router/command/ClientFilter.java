@@ -1,6 +1,6 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;

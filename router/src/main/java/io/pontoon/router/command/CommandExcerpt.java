@@ -1,8 +1,8 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.resp.Args;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

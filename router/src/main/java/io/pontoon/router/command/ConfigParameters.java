@@ -1,12 +1,12 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.User;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.Account;

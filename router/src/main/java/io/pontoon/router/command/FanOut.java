@@ -1,12 +1,12 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ClusterClient;

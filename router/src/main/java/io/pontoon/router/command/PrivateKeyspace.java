@@ -1,9 +1,9 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

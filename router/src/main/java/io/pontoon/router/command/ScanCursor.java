@@ -1,7 +1,7 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.pontoon.router.command;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.ArrayList;

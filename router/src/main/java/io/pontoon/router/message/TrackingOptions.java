@@ -1,6 +1,6 @@
 package io.pontoon.router.message;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;

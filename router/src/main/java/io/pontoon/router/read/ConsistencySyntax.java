@@ -1,6 +1,6 @@
 package io.pontoon.router.read;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 
 /**
  * Parses the arguments of {@code CONSISTENCY}. The result is kept here until the next parse, so

@@ -2,13 +2,13 @@ package io.pontoon.router.read;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Flag;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
+import io.pontoon.common.resp.Args;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 

@@ -1,6 +1,6 @@
 package io.pontoon.router.read;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 
 /**
  * Parses the arguments of {@code WAIT} and {@code WAITAOF}, with Redis's errors in its order. The

@@ -1,6 +1,6 @@
 package io.pontoon.router.read;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 
 /** Parses integers as Redis does: no plus sign, no leading zero, no blank. */
 final class WholeNumber {

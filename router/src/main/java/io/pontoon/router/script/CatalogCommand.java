@@ -1,11 +1,11 @@
 package io.pontoon.router.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.rdb.FunctionPayload;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;

@@ -1,8 +1,8 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 

@@ -1,11 +1,11 @@
 package io.pontoon.router.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;

@@ -1,11 +1,11 @@
 package io.pontoon.router.script;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;

@@ -1,8 +1,8 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.CombinedReply;
 import io.pontoon.router.command.ScanCursor;

@@ -1,10 +1,10 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.GroupLink;

@@ -1,12 +1,12 @@
 package io.pontoon.router.transaction;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.ReplyScan;
 import io.pontoon.router.transaction.TransactionParts.Part;

@@ -1,10 +1,10 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
@@ -8,6 +7,7 @@ import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

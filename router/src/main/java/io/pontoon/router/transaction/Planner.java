@@ -1,10 +1,10 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.ReplyScan;

@@ -1,11 +1,11 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.command.ReplyScan;
 import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.Submitter;
 import io.pontoon.router.transaction.TransactionQueue.Batch;

@@ -2,7 +2,6 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Combine;
@@ -13,6 +12,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.EventOrder;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
@@ -16,6 +15,7 @@ import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupReply.Status;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.BackupRequest.Kind;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.pontoon.router.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.WriteNumber;
 import io.pontoon.common.config.LimitConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

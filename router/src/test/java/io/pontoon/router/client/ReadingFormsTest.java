@@ -2,8 +2,8 @@ package io.pontoon.router.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

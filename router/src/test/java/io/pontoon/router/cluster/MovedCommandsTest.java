@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Args;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.read.ConsistencySyntax.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Args;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

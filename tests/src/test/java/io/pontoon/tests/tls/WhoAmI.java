@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.pontoon.common.net.NettyLoops;
-import io.pontoon.common.net.Transport;
+import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.common.tls.TlsLayer;

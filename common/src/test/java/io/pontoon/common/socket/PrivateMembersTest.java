@@ -1,4 +1,4 @@
-package io.pontoon.common.net;
+package io.pontoon.common.socket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

@@ -1,4 +1,4 @@
-package io.pontoon.common.net;
+package io.pontoon.common.socket;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -46,7 +46,7 @@ public final class Transport {
    * seconds it would be silent for as long again; a new connection is made at once. Only where the
    * system offers it (RFC 5482), which is with epoll.
    */
-  static void giveUpSoon(Channel channel) {
+  public static void giveUpSoon(Channel channel) {
     if (EPOLL) {
       channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, UNHEARD_MILLIS);
     }

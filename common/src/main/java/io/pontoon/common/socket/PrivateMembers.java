@@ -1,4 +1,4 @@
-package io.pontoon.common.net;
+package io.pontoon.common.socket;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

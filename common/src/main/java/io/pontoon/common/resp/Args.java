@@ -1,4 +1,4 @@
-package io.pontoon.common.command;
+package io.pontoon.common.resp;
 
 import java.util.List;
 

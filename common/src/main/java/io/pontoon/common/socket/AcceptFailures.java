@@ -1,4 +1,4 @@
-package io.pontoon.common.net;
+package io.pontoon.common.socket;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

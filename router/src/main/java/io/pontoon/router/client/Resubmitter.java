@@ -15,8 +15,8 @@ import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.MovedCommand;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Rerouter;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.command.FanOut;
-import io.pontoon.router.command.Submitter;
 import io.pontoon.router.transaction.TransactionCoordinator;
 
 /**

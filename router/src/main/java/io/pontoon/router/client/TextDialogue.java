@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.cluster.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

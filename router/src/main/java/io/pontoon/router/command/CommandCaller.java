@@ -4,6 +4,7 @@ import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;

@@ -3,6 +3,7 @@ package io.pontoon.router.command;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
 import java.util.Arrays;
 
 /**

@@ -12,7 +12,7 @@ import io.pontoon.common.script.Script;
 import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.Submitter;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.Countdown;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -10,7 +10,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.Submitter;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

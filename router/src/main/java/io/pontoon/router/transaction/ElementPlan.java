@@ -5,7 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

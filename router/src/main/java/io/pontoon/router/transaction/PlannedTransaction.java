@@ -5,7 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.Submitter;
+import io.pontoon.router.cluster.Submitter;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

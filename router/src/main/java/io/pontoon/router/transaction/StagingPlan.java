@@ -6,7 +6,7 @@ import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.command.ReplyScan;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.Submitter;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.util.List;
 

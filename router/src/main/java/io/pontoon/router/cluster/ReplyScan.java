@@ -1,4 +1,4 @@
-package io.pontoon.router.command;
+package io.pontoon.router.cluster;
 
 /** Parses RESP replies of nodes. */
 public final class ReplyScan {

@@ -1,9 +1,7 @@
-package io.pontoon.router.command;
+package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.ReplySink;
 
 /**
  * Sends the parts of a command to groups on behalf of a client, in its protocol version and in

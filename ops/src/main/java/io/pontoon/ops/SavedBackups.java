@@ -8,6 +8,7 @@ import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.router.Router;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.BackupFiles;
+import io.pontoon.router.cluster.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -34,24 +35,26 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
   }
 
   @Override
-  public void save(String name, Consumer<String> then) {
+  public void save(String name, Consumer<String> saved, Consumer<Failure> failed) {
     Path file;
     try {
       file = directory.resolve(name).normalize();
     } catch (InvalidPathException unclear) {
-      then.accept("-ERR no name of a file: " + unclear.getReason());
+      failed.accept(Failure.of("ERR no name of a file: " + unclear.getReason()));
       return;
     }
     if (!file.startsWith(directory) || file.equals(directory)) {
-      then.accept("-ERR backups are saved below " + directory + ", see the setting backup.dir");
+      failed.accept(
+          Failure.of("ERR backups are saved below " + directory + ", see the setting backup.dir"));
     } else if (!busy.compareAndSet(false, true)) {
-      then.accept("-BUSY another backup is being saved here");
+      failed.accept(Failure.of("BUSY another backup is being saved here"));
     } else {
-      Thread.ofPlatform().name("backup").daemon().start(() -> then.accept(saved(file)));
+      Thread.ofPlatform().name("backup").daemon().start(() -> write(file, saved, failed).run());
     }
   }
 
-  private String saved(Path file) {
+  /** Returns the call that reports the result; by then the next backup may begin. */
+  private Runnable write(Path file, Consumer<String> saved, Consumer<Failure> failed) {
     try {
       Files.createDirectories(file.getParent());
       Access access =
@@ -60,11 +63,12 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
               AccessControl.OWN_USER,
               router.access().ownPassword());
       Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
-      return file + ": " + new BackupFile(self, file).save();
+      String summary = file + ": " + new BackupFile(self, file).save();
+      return () -> saved.accept(summary);
     } catch (IllegalStateException refused) {
-      return "-ERR " + refused.getMessage();
-    } catch (IOException failed) {
-      return "-ERR " + ErrorText.of(failed);
+      return () -> failed.accept(Failure.of("ERR " + refused.getMessage()));
+    } catch (IOException broken) {
+      return () -> failed.accept(Failure.of("ERR " + ErrorText.of(broken)));
     } finally {
       busy.set(false);
     }

@@ -2,6 +2,7 @@ package io.pontoon.router.auth;
 
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.router.cluster.Failure;
 import java.util.function.Consumer;
 
 /** One {@code AUTH}, from its arrival to its verdict. Begins and ends on the client's loop. */
@@ -20,7 +21,7 @@ public final class Login {
   private final String name;
   private final byte[] digest;
   private final Consumer<Account> accepted;
-  private final Consumer<String> refused;
+  private final Consumer<Failure> refused;
   private long began;
 
   /**
@@ -34,7 +35,7 @@ public final class Login {
       String name,
       byte[] password,
       Consumer<Account> accepted,
-      Consumer<String> refused) {
+      Consumer<Failure> refused) {
     this.access = access;
     this.loop = loop;
     this.origin =
@@ -78,7 +79,7 @@ public final class Login {
           loop.execute(() -> decided(account, good));
         };
     if (!access.hashing().submit(origin, work)) {
-      refused.accept(AccessControl.BUSY);
+      refused.accept(Failure.of(AccessControl.BUSY));
     }
   }
 
@@ -89,7 +90,8 @@ public final class Login {
     }
     access.passwords().failed(origin);
     long left = began + FAILURE_NANOS - access.clock().monotonicNanos();
-    loop.schedule(() -> unlessChanged(account, () -> refused.accept(WRONG)), Math.max(0, left));
+    loop.schedule(
+        () -> unlessChanged(account, () -> refused.accept(Failure.of(WRONG))), Math.max(0, left));
   }
 
   /** A verdict on what the user was a moment ago does not count: it is checked again. */

@@ -7,6 +7,7 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.AdminResult;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -94,9 +95,8 @@ public final class UsersUpdate {
   private void answered(UserChange change, AdminResult result) {
     if (result.done()) {
       awaitMap(change, Long.parseLong(result.text()));
-    } else if (result
-        .text()
-        .startsWith("CLUSTERDOWN")) { // an earlier try may have reached a leader
+    } else if (result.failure().is(Failure.Kind.CLUSTERDOWN)) {
+      // an earlier try may have reached a leader
       then.accept(UNCONFIRMED);
     } else {
       then.accept(result.text());

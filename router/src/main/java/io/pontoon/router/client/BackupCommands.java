@@ -11,6 +11,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.Endings;
 import java.nio.ByteBuffer;
@@ -41,14 +42,15 @@ final class BackupCommands {
   /** Carries out a command, whose arguments begin with the subcommand. */
   void run(CommandSpec spec, Args args, ReplySink sink) {
     if (loop.clusterClient().table() == null) {
-      sink.onError(Dispatcher.NO_MAP);
+      sink.onError(Failure.of(Dispatcher.NO_MAP));
       return;
     }
     ClusterMap map = loop.clusterClient().table().map();
     if (map.version() < ClusterVersion.TRANSACTIONS) {
       sink.onError(
-          "ERR backups are new, and some members of the cluster may not know them: upgrade all,"
-              + " then UPGRADE FINISH");
+          Failure.of(
+              "ERR backups are new, and some members of the cluster may not know them: upgrade all,"
+                  + " then UPGRADE FINISH"));
       return;
     }
     switch (spec.name()) {
@@ -62,24 +64,28 @@ final class BackupCommands {
   private void save(String file, ReplySink sink) {
     BackupFiles files = loop.clients().backupFiles();
     if (files == null) {
-      sink.onError(NOWHERE);
+      sink.onError(Failure.of(NOWHERE));
       return;
     }
     files.save(
         file,
-        said ->
-            loop.scheduler()
-                .execute(
-                    () -> {
-                      loop.wake();
-                      if (said.startsWith("-")) {
-                        sink.onError(said.substring(1));
-                      } else {
-                        RespWriter to = new RespWriter(256);
-                        to.bulk(said);
-                        reply(to, sink);
-                      }
-                    }));
+        summary ->
+            onLoop(
+                () -> {
+                  RespWriter to = new RespWriter(256);
+                  to.bulk(summary);
+                  reply(to, sink);
+                }),
+        failure -> onLoop(() -> sink.onError(failure)));
+  }
+
+  private void onLoop(Runnable task) {
+    loop.scheduler()
+        .execute(
+            () -> {
+              loop.wake();
+              task.run();
+            });
   }
 
   private static void reply(RespWriter reply, ReplySink sink) {
@@ -106,7 +112,7 @@ final class BackupCommands {
     @Override
     public void failed(String error) {
       meters.failed();
-      sink.onError(error);
+      sink.onError(Failure.of(error));
     }
   }
 
@@ -117,7 +123,7 @@ final class BackupCommands {
     if (!isName(name)
         || !part.matches("[0-9]{1,9}@[0-9]{1,9}")
         || !offset.matches("-1|[0-9]{1,18}")) {
-      sink.onError("ERR syntax error");
+      sink.onError(Failure.of("ERR syntax error"));
       return;
     }
     int group = Integer.parseInt(part.substring(0, part.indexOf('@')));
@@ -184,10 +190,11 @@ final class BackupCommands {
       }
       case GONE, REFUSED ->
           sink.onError(
-              "ERR the snapshot of group "
-                  + piece.group
-                  + " for this backup is gone: its node was restarted, or nobody read it for two"
-                  + " minutes. Begin another one");
+              Failure.of(
+                  "ERR the snapshot of group "
+                      + piece.group
+                      + " for this backup is gone: its node was restarted, or nobody read it for"
+                      + " two minutes. Begin another one"));
     }
   }
 
@@ -195,7 +202,7 @@ final class BackupCommands {
     String name = args.text(1);
     boolean saved = args.count() == 3 && args.is(2, "SAVED");
     if (!isName(name) || (args.count() > 2 && !saved)) {
-      sink.onError("ERR syntax error");
+      sink.onError(Failure.of("ERR syntax error"));
       return;
     }
     if (saved) {

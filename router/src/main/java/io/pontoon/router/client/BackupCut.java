@@ -13,7 +13,9 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.Endings;
 import java.nio.charset.StandardCharsets;
@@ -106,7 +108,7 @@ final class BackupCut {
           };
       GroupLink link = cluster().link(group);
       if (link == null || !link.add(dbsize.id(), 0, false, own, none, answer, loop.now())) {
-        answer.onError("it has too much to do");
+        answer.onError(Failure.of("it has too much to do"));
       }
     }
   }
@@ -123,8 +125,8 @@ final class BackupCut {
     }
 
     @Override
-    public final void onError(String text) {
-      failed(text);
+    public final void onError(Failure failure) {
+      failed(failure.text());
     }
 
     @Override
@@ -235,7 +237,7 @@ final class BackupCut {
     private void send(CommandSpec spec, int group, Args args, Answer answer) {
       GroupLink link = cluster().link(group);
       if (link == null || !link.add(spec.id(), 0, true, own, args, answer, loop.now())) {
-        answer.onError("BUSY no backup: group " + group + " has too much to do");
+        answer.onError(Failure.of("BUSY no backup: group " + group + " has too much to do"));
       }
     }
 
@@ -248,7 +250,7 @@ final class BackupCut {
         of.inOrder = true;
         of.attempts--;
         again("", 0);
-      } else if (refusal != null || reply[0] == '-') {
+      } else if (refusal != null || ReplyScan.isError(reply, 0)) {
         String why = refusal == null ? new String(reply, StandardCharsets.UTF_8).strip() : "";
         again("BUSY no backup: group " + group + " does not give its keys " + why, PAUSE_NANOS);
       } else {

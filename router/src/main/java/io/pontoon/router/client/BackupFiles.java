@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.router.cluster.Failure;
 import java.util.function.Consumer;
 
 /** Saves backups in files of this machine. */
@@ -8,8 +9,8 @@ public interface BackupFiles {
   /**
    * Saves all keys as they are at one moment.
    *
-   * @param then is told how it ended, on any thread: a line about what was saved, or an error with
-   *     its minus
+   * @param saved gets a line about what was saved, on any thread
+   * @param failed is called instead when nothing was saved
    */
-  void save(String file, Consumer<String> then);
+  void save(String file, Consumer<String> saved, Consumer<Failure> failed);
 }

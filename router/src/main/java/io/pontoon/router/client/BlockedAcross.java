@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
@@ -139,8 +140,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   @Override
   public void refuse() {
     fail(
-        "CLUSTERDOWN The cluster is down: its groups did not answer within the deadline; not"
-            + " executed");
+        Failure.of(
+            "CLUSTERDOWN The cluster is down: its groups did not answer within the deadline; not"
+                + " executed"));
   }
 
   /** Most find nothing at first, and for that no key need be locked. */
@@ -175,10 +177,10 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (from[offset] == '-' && !over && !hasTime()) {
+      if (ReplyScan.isError(from, offset) && !over && !hasTime()) {
         reply(from, offset, length);
       }
-      failed |= from[offset] == '-'; // then the command will tell, too
+      failed |= ReplyScan.isError(from, offset); // then the command will tell, too
       if (from[offset] == '$') {
         found.add(keyIn(from, offset, length));
       }
@@ -208,8 +210,8 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
 
     @Override
-    public void onError(String text) {
-      byte[] line = BlockingCommands.errorReply(text);
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
       onReply(line, 0, line.length);
     }
   }
@@ -283,12 +285,12 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     private final PutBacks.Pop pop = dispatcher.putBacks().track(popForm);
 
     /** The error for a client that stops waiting before the result is known; null if on time. */
-    private String overdue;
+    private Failure overdue;
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (from[offset] == '-') {
-        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
         return;
       }
       taking = null;
@@ -306,13 +308,13 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
     /** A client that has been waiting goes on waiting until its own timeout. */
     @Override
-    public ReplySink onOverdue(String error) {
+    public ReplySink onOverdue(Failure failure) {
       if (pop == null) {
-        onError(error);
+        onError(failure);
         return null;
       }
       int group =
-          switch (OutcomeToken.of(error)) {
+          switch (failure.token()) {
             case OutcomeToken.OfCommand one -> one.group();
             case OutcomeToken.OfTransaction several -> several.groups().getFirst();
           };
@@ -332,24 +334,24 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
 
     @Override
-    public void onError(String text) {
-      boolean unknown = text.startsWith(OutcomeToken.INDETERMINATE);
+    public void onError(Failure failure) {
+      boolean unknown = failure.isIndeterminate();
       if (pop != null
           && overdue == null
-          && OutcomeToken.of(text) instanceof OutcomeToken.OfTransaction token) {
-        dispatcher.outcomes().follow(token, onOverdue(text));
+          && failure.token() instanceof OutcomeToken.OfTransaction token) {
+        dispatcher.outcomes().follow(token, onOverdue(failure));
         return;
       }
       taking = null;
       if (pop != null && unknown) {
-        pop.lost(text);
+        pop.lost(failure.text());
       } else if (pop != null) {
         pop.end();
       }
       boolean mayRetry =
-          text.startsWith("BUSY")
+          failure.is(Failure.Kind.BUSY)
               || overdue != null && !unknown
-              || text.startsWith("CLUSTERDOWN") && (timed || isInBurst());
+              || failure.is(Failure.Kind.CLUSTERDOWN) && (timed || isInBurst());
       if (over) {
         return;
       }
@@ -358,7 +360,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
-        fail(text);
+        fail(failure);
       }
     }
 
@@ -368,8 +370,8 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
   }
 
-  private void fail(String error) {
-    byte[] line = BlockingCommands.errorReply(error);
+  private void fail(Failure failure) {
+    byte[] line = failure.reply();
     reply(line, 0, line.length);
   }
 
@@ -528,14 +530,15 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
       if (over || calls.isEmpty()) {
         return; // another group was first
       }
-      boolean isBusy = from[offset] == '-' && from[offset + 1] == 'B' && from[offset + 2] == 'U';
-      if (from[offset] == '-' && !isStream() && isInBurst()) {
+      boolean isBusy =
+          ReplyScan.isError(from, offset) && Failure.ofReply(from, offset).is(Failure.Kind.BUSY);
+      if (ReplyScan.isError(from, offset) && !isStream() && isInBurst()) {
         leave();
         later(PAUSE_NANOS, this::lookAgain);
       } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
         leave();
         later(PAUSE_NANOS, this::again);
-      } else if (isRead() || from[offset] == '-') {
+      } else if (isRead() || ReplyScan.isError(from, offset)) {
         reply(from, offset, length);
       } else {
         leave();
@@ -558,8 +561,8 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
 
     @Override
-    public void onError(String text) {
-      byte[] line = BlockingCommands.errorReply(text);
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
       onReply(line, 0, line.length);
     }
   }

@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +61,8 @@ final class BlockedClient {
     }
 
     @Override
-    public void onError(String text) {
-      sink.onError(text);
+    public void onError(Failure failure) {
+      sink.onError(failure);
       passed.run();
     }
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.ReplySource;
 import io.pontoon.router.command.ClientState;
@@ -108,8 +109,8 @@ final class CachedReads {
     }
 
     @Override
-    public void onError(String text) {
-      pendingReply.onError(text);
+    public void onError(Failure failure) {
+      pendingReply.onError(failure);
     }
   }
 
@@ -139,13 +140,13 @@ final class CachedReads {
     }
 
     @Override
-    public void onError(String text) {
-      sink.onError(text);
+    public void onError(Failure failure) {
+      sink.onError(failure);
     }
 
     @Override
-    public ReplySink onOverdue(String error) {
-      return sink.onOverdue(error);
+    public ReplySink onOverdue(Failure failure) {
+      return sink.onOverdue(failure);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.command.ClientState;
@@ -557,7 +558,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       return;
     }
     pipelineLimit.replied(length);
-    boolean failed = length > 0 && from[offset] == '-';
+    boolean failed = length > 0 && ReplyScan.isError(from, offset);
     long took = Math.max(0, loop.now() - pendingReply.since);
     if (pendingReply.writes >= 0 || pendingReply.level != null) {
       pipelineLimit.took(took, pendingReply.ahead);

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
@@ -220,7 +221,7 @@ final class ClientSession implements Submitter {
   }
 
   private static String busy(int group) {
-    return "BUSY group " + group + " has too much to do; not executed";
+    return Failure.busy(group).text();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.read.SessionIndexes;
 
@@ -120,7 +121,7 @@ final class DurableWait {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       came(0, 0);
     }
   }

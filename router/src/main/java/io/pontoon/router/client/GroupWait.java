@@ -1,7 +1,9 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.Blocked;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.OutcomeToken;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -212,23 +214,23 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   }
 
   @Override
-  public ReplySink onOverdue(String error) {
-    fail(error, false);
+  public ReplySink onOverdue(Failure failure) {
+    fail(failure, false);
     return this;
   }
 
   /** The command was not executed, or it was abandoned and its reply is lost. */
   @Override
-  public void onError(String text) {
-    if (OutcomeToken.of(text) instanceof OutcomeToken.OfCommand token) {
-      fail(text, false);
+  public void onError(Failure failure) {
+    if (failure.token() instanceof OutcomeToken.OfCommand token) {
+      fail(failure, false);
       if (pop != null && !done) {
-        pop.lost(text);
+        pop.lost(failure.text());
       }
       group = token.group(); // it may wait there
       cancel();
     } else {
-      byte[] line = BlockingCommands.errorReply(text);
+      byte[] line = failure.reply();
       finish(line, 0, line.length);
     }
   }
@@ -239,16 +241,16 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   }
 
   /** {@code unblocking}: whether the cause is an error for the cancellation. */
-  private void fail(String cause, boolean unblocking) {
+  private void fail(Failure cause, boolean unblocking) {
     Owner told = owner;
     if (done || told == null) {
       return;
     }
-    int at = OutcomeToken.of(cause) instanceof OutcomeToken.OfCommand sent ? sent.group() : group;
+    int at = cause.token() instanceof OutcomeToken.OfCommand sent ? sent.group() : group;
     outcomeWanted = effect == Effect.LASTING;
-    String error =
+    Failure error =
         outcomeWanted
-            ? OutcomeToken.ofWaiting(cause, at, resp3, id, unblocking)
+            ? OutcomeToken.ofWaiting(cause.token(), at, resp3, id, unblocking)
                 .error(
                     "group "
                         + at
@@ -256,7 +258,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
                         + " command may or may not be executed before that")
             : late.cancelledError(at, resp3);
     abandon();
-    told.failed(error);
+    told.failed(error.text());
   }
 
   /** The group's reply to the cancellation. */
@@ -270,7 +272,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       if (Blocked.is(Blocked.ENDED, from, offset, length)
           || Blocked.is(Blocked.AGAIN, from, offset, length)) {
         cancelled();
-      } else if (owner == null && from[offset] == '-') {
+      } else if (owner == null && ReplyScan.isError(from, offset)) {
         onMoved(); // the error may be for the cancellation itself
       } else {
         finish(from, offset, length);
@@ -278,14 +280,14 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
 
     @Override
-    public ReplySink onOverdue(String error) {
-      fail(error, true);
+    public ReplySink onOverdue(Failure failure) {
+      fail(failure, true);
       return this;
     }
 
     @Override
-    public void onError(String text) {
-      fail(text, true);
+    public void onError(Failure failure) {
+      fail(failure, true);
       onMoved();
     }
 
@@ -309,7 +311,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       loop.later(RETRY_NANOS, GroupWait.this::waitOn);
     }
 

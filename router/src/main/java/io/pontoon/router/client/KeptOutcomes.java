@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.Outcome;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
@@ -78,7 +79,7 @@ final class KeptOutcomes {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       loop.later(RETRY_NANOS, this::send);
     }
 

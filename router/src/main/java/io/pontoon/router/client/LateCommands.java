@@ -11,6 +11,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.LateReplies;
 import io.pontoon.router.cluster.MovedCommand;
@@ -164,7 +165,7 @@ final class LateCommands implements LateReplies {
   }
 
   /** The error for a client whose blocking command is cancelled because its group is silent. */
-  String cancelledError(int group, boolean resp3) {
+  Failure cancelledError(int group, boolean resp3) {
     return OutcomeToken.ofCancelled(group, resp3, self)
         .error(
             "group "
@@ -252,9 +253,9 @@ final class LateCommands implements LateReplies {
         return !unknown;
       }
       if (unknown) {
-        String error =
+        Failure error =
             unknown(
-                "",
+                null,
                 "group "
                     + group
                     + " has forgotten the command, which waited for a transaction; it may or may"
@@ -273,9 +274,9 @@ final class LateCommands implements LateReplies {
       return true;
     }
 
-    private String unknown(String error, String text) {
+    private Failure unknown(OutcomeToken sent, String text) {
       boolean resp3 = (command.flags() & CommandCodec.RESP3) != 0;
-      return OutcomeToken.ofWaiting(error, group, resp3, id, true).error(text);
+      return OutcomeToken.ofWaiting(sent, group, resp3, id, true).error(text);
     }
 
     /** The deadline has passed. */
@@ -294,21 +295,22 @@ final class LateCommands implements LateReplies {
         onLate(from, offset, length);
       } else if (end()) {
         sink.onError(
-            "BUSY a transaction holds keys of group "
-                + group
-                + " for longer than the deadline; not executed");
+            Failure.of(
+                "BUSY a transaction holds keys of group "
+                    + group
+                    + " for longer than the deadline; not executed"));
       }
     }
 
     /** A command that is followed stays here, and the timer asks again to end it. */
     @Override
-    public ReplySink onOverdue(String error) {
+    public ReplySink onOverdue(Failure failure) {
       if (locked.containsKey(id)) {
         String text =
             "the command has waited for a transaction in group "
                 + group
                 + ", which does not answer; it may or may not be executed, now or later";
-        sink = sink.onOverdue(unknown(error, text));
+        sink = sink.onOverdue(unknown(failure.token(), text));
         if (sink != null) {
           return this;
         }
@@ -318,8 +320,8 @@ final class LateCommands implements LateReplies {
     }
 
     @Override
-    public void onError(String text) {
-      onOverdue(text);
+    public void onError(Failure failure) {
+      onOverdue(failure);
       givesUp = false;
     }
 
@@ -396,7 +398,7 @@ final class LateCommands implements LateReplies {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       batches.forEach(batch -> keepReplies(group, session, batch));
     }
 
@@ -414,7 +416,7 @@ final class LateCommands implements LateReplies {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       late.loop.later(
           RETRY_NANOS, () -> Arrays.stream(ids).forEach(id -> late.mayForget(group, id)));
     }
@@ -505,7 +507,7 @@ final class LateCommands implements LateReplies {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       group.askedBy = 0; // it is asked again soon
     }
   }

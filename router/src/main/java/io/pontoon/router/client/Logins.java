@@ -9,6 +9,7 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.Login;
 import io.pontoon.router.auth.UserDirectory;
 import io.pontoon.router.auth.UsersUpdate;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.ClientState.Standing;
 import java.util.function.Consumer;
@@ -79,12 +80,12 @@ final class Logins {
           }
           then.accept(tooMany);
         };
-    Consumer<String> refused =
+    Consumer<Failure> refused =
         error -> {
-          if (error.equals(Login.WRONG)) {
+          if (error.is(Failure.Kind.WRONGPASS)) {
             authorization.loginFailed(client, name);
           }
-          then.accept(error);
+          then.accept(error.text());
         };
     Login login =
         new Login(access, loop.waking(), client.state().host(), name, password, accepted, refused);

@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -131,8 +132,8 @@ final class NumberedWrites {
     }
 
     @Override
-    public void onError(String text) {
-      client.answerError(pendingReply, text);
+    public void onError(Failure failure) {
+      client.answerError(pendingReply, failure.text());
     }
   }
 

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.OutcomeToken.OfCommand;
@@ -84,7 +85,9 @@ final class Outcomes {
     BiConsumer<Outcome, byte[]> then =
         (outcome, reply) -> {
           if (outcome == Outcome.NEVER) {
-            sink.onError("CLUSTERDOWN a group did not respond within the deadline; not executed");
+            sink.onError(
+                Failure.of(
+                    "CLUSTERDOWN a group did not respond within the deadline; not executed"));
           } else if (reply != null) {
             sink.onReply(reply, 0, reply.length);
           } else if (outcome != Outcome.FORGOTTEN && loop.now() - until < 0) {
@@ -156,7 +159,7 @@ final class Outcomes {
 
     /** The group does not answer. */
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       say(Outcome.OPEN, null);
     }
 
@@ -189,7 +192,7 @@ final class Outcomes {
         byte[] known = ByteBuffer.allocate(Long.BYTES).putLong(token.known().get(i)).array();
         OfGroup sink = new OfGroup(groups.get(i));
         if (!send(groups.get(i), outcomeOfPart, id, known, token, sink)) {
-          sink.onError("");
+          sink.onError(Failure.busy(groups.get(i)));
         }
       }
     }
@@ -249,7 +252,7 @@ final class Outcomes {
       }
 
       @Override
-      public void onError(String text) {
+      public void onError(Failure failure) {
         came(group, Outcome.OPEN, null);
       }
 

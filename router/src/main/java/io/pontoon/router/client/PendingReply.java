@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.command.CommandExcerpt;
 import io.pontoon.router.read.Level;
@@ -76,17 +77,17 @@ final class PendingReply implements ReplySink {
   }
 
   @Override
-  public void onError(String text) {
-    owner.answerError(this, text);
+  public void onError(Failure failure) {
+    owner.answerError(this, failure.text());
   }
 
   @Override
-  public ReplySink onOverdue(String error) {
+  public ReplySink onOverdue(Failure failure) {
     if (!(parts instanceof Follower follower)) {
-      return ReplySink.super.onOverdue(error);
+      return ReplySink.super.onOverdue(failure);
     }
     owner.settle(this);
-    return follower.onOverdue(error);
+    return follower.onOverdue(failure);
   }
 
   @Override

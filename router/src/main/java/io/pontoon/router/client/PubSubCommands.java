@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.Subscriber;
@@ -156,9 +157,9 @@ final class PubSubCommands {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       publishing -= bytes;
-      sink.onError(text);
+      sink.onError(failure);
     }
   }
 
@@ -206,7 +207,8 @@ final class PubSubCommands {
               && names.stream().anyMatch(name -> Subscriptions.mayGetEvents(kind, name))) {
             ReplySink holding = client.blocked().until(sink);
             bus.whenGettingEvents(
-                () -> begin(client, kind, true, names, holding), holding::onError);
+                () -> begin(client, kind, true, names, holding),
+                error -> holding.onError(Failure.of(error)));
           } else {
             begin(client, kind, subscribes, names, sink);
           }
@@ -222,7 +224,7 @@ final class PubSubCommands {
       ReplySink sink) {
     Pushes pushes = client.pushes();
     if (client.isClosed()) {
-      sink.onError("ERR the connection is closed");
+      sink.onError(Failure.of("ERR the connection is closed"));
       return;
     }
     if (pushes.subscriber == null) {
@@ -253,8 +255,8 @@ final class PubSubCommands {
 
     /** Clients do not expect SUBSCRIBE to fail, but all subscribe again on a new connection. */
     @Override
-    public void onError(String text) {
-      pendingReply.onError(text);
+    public void onError(Failure failure) {
+      pendingReply.onError(failure);
       end(client);
       client.closeWhenWritten();
     }

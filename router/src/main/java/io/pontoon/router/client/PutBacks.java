@@ -8,12 +8,11 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.CommandList;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -186,9 +185,8 @@ final class PutBacks {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       int result = from[offset] == '*' ? ReplyScan.afterLine(from, offset) : offset;
-      if (from[result] == '-') {
-        int end = ReplyScan.afterLine(from, result) - 2;
-        onError(new String(from, result + 1, end - result - 1, StandardCharsets.ISO_8859_1));
+      if (ReplyScan.isError(from, result)) {
+        onError(Failure.ofReply(from, result));
       } else {
         loop.counters().putBacks().increment();
         finish();
@@ -196,16 +194,16 @@ final class PutBacks {
     }
 
     @Override
-    public ReplySink onOverdue(String error) {
+    public ReplySink onOverdue(Failure failure) {
       return this;
     }
 
     @Override
-    public void onError(String text) {
-      if (text.startsWith(OutcomeToken.INDETERMINATE)
-          || text.startsWith("WRONGTYPE")
-          || text.startsWith("ERR")) {
-        giveUp(text);
+    public void onError(Failure failure) {
+      if (failure.isIndeterminate()
+          || failure.is(Failure.Kind.WRONGTYPE)
+          || failure.is(Failure.Kind.ERR)) {
+        giveUp(failure.text());
       } else {
         loop.later(RETRY_NANOS, this::becomeDue);
       }

@@ -11,6 +11,7 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.MovedCommand;
 import io.pontoon.router.cluster.ReplySink;
@@ -60,7 +61,7 @@ final class Resubmitter implements Rerouter, Submitter {
     } else if (group != KeyGroups.SEVERAL) {
       String refused = submit(group, spec, args, command.sink(), 0);
       if (refused != null) {
-        command.sink().onError(refused);
+        command.sink().onError(Failure.of(refused));
       }
     } else if (Transactions.isOfWatch(spec)) {
       command.sink().onReply(Transactions.PARTED, 0, Transactions.PARTED.length);
@@ -76,7 +77,7 @@ final class Resubmitter implements Rerouter, Submitter {
     } else if (fanOut.splits(spec, clusterClient.table())) {
       fanOut.split(spec, args, this, command.sink());
     } else {
-      command.sink().onError(KeyGroups.crossSlot(spec));
+      command.sink().onError(Failure.of(KeyGroups.crossSlot(spec)));
     }
     current = null;
   }
@@ -126,7 +127,7 @@ final class Resubmitter implements Rerouter, Submitter {
               && link.addMoved(
                   spec.id(), all, current.ordered(), parts, sink, now, current.deadline());
     }
-    return added ? null : "BUSY group " + group + " has too much to do; not executed";
+    return added ? null : Failure.busy(group).text();
   }
 
   @Override

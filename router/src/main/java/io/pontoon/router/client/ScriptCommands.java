@@ -11,6 +11,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ScriptCatalog;
@@ -108,7 +109,10 @@ final class ScriptCommands {
     } else if (known != null) {
       call.alone(() -> call.route(known));
     } else {
-      call.alone(() -> catalog.resolve(spec, own, call::route, call.result::onError));
+      call.alone(
+          () ->
+              catalog.resolve(
+                  spec, own, call::route, error -> call.result.onError(Failure.of(error))));
     }
   }
 
@@ -224,13 +228,13 @@ final class ScriptCommands {
       } else if (pendingReply.next == null) {
         alone(this::plan);
       } else {
-        onError(refusal == ScriptRefusal.DENIED ? DENIED : OVERTAKEN);
+        onError(Failure.of(refusal == ScriptRefusal.DENIED ? DENIED : OVERTAKEN));
       }
     }
 
     @Override
-    public void onError(String text) {
-      (result == null ? pendingReply : result).onError(text);
+    public void onError(Failure failure) {
+      (result == null ? pendingReply : result).onError(failure);
     }
   }
 

@@ -6,13 +6,13 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.transaction.Countdown;
 import io.pontoon.router.transaction.PlannedTransaction;
 import io.pontoon.router.transaction.Procedure;
-import io.pontoon.router.transaction.TransactionCoordinator;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -115,7 +115,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public void onReply(byte[] from, int offset, int length) {
     publications.read(from, offset);
-    boolean watchFailed = isExec && (from[offset] == '_' || from[offset + 1] == '-');
+    boolean watchFailed = isExec && ReplyScan.isNil(from, offset);
     if (publications.bytes() == 0 || watchFailed) {
       sink.onReply(from, offset, length);
       return;
@@ -143,9 +143,9 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   }
 
   @Override
-  public void onError(String text) {
-    String error = isExec ? TransactionCoordinator.ofExec(text) : text;
-    sink.onError(error.replace('\r', ' ').replace('\n', ' '));
+  public void onError(Failure failure) {
+    Failure error = isExec ? failure.ofExec() : failure;
+    sink.onError(new Failure(error.kind(), error.text().replace('\r', ' ').replace('\n', ' ')));
   }
 
   private record Copying(Consumer<byte[]> then) implements ReplySink {
@@ -155,8 +155,8 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     }
 
     @Override
-    public void onError(String text) {
-      then.accept(("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    public void onError(Failure failure) {
+      then.accept(failure.reply());
     }
   }
 }

@@ -4,17 +4,16 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Combine;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.transaction.TransactionParts;
 import io.pontoon.router.transaction.TransactionParts.Part;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
@@ -87,11 +86,11 @@ final class SnapshotReads {
       }
 
       @Override
-      public void onError(String text) {
-        if (text.equals(GatheredCommand.TOO_LARGE)) {
+      public void onError(Failure failure) {
+        if (failure.is(Failure.Kind.TOO_LARGE)) {
           dispatcher.lock(session, spec, command, sink);
         } else {
-          sink.onError(text);
+          sink.onError(failure);
         }
       }
     };
@@ -136,7 +135,7 @@ final class SnapshotReads {
     private TransactionParts parts;
     private int missing;
     private long rest = Long.MAX_VALUE;
-    private String error;
+    private Failure error;
     private boolean moved;
 
     Read(
@@ -166,7 +165,7 @@ final class SnapshotReads {
         String refused =
             session.submit(part.group, compound.snapshotRead(), args, new Answer(this, part), 0);
         if (refused != null) {
-          failed(refused);
+          failed(Failure.of(refused));
         }
       }
     }
@@ -176,7 +175,7 @@ final class SnapshotReads {
         return;
       }
       if (error != null) {
-        client.fail(pendingReply, error);
+        client.fail(pendingReply, error.text());
         return;
       }
       long took = loop.clockNow() - began;
@@ -195,8 +194,8 @@ final class SnapshotReads {
       }
     }
 
-    private void failed(String text) {
-      error = text;
+    private void failed(Failure failure) {
+      error = failure;
       came();
     }
   }
@@ -206,8 +205,8 @@ final class SnapshotReads {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       read.session.answered();
-      if (from[offset] == '-') {
-        read.failed(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      if (ReplyScan.isError(from, offset)) {
+        read.failed(Failure.ofReply(from, offset));
         return;
       }
       int at = ReplyScan.afterLine(from, offset);
@@ -217,8 +216,8 @@ final class SnapshotReads {
     }
 
     @Override
-    public void onError(String text) {
-      read.failed(text);
+    public void onError(Failure failure) {
+      read.failed(failure);
     }
 
     @Override

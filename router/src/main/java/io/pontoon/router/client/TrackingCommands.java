@@ -3,6 +3,7 @@ package io.pontoon.router.client;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.TrackingOptions;
@@ -57,14 +58,14 @@ final class TrackingCommands {
     Consumer<ClientConnection> withTarget =
         target -> {
           if (target == null) {
-            sink.onError("ERR The client ID you want redirect to does not exist");
+            sink.onError(Failure.of("ERR The client ID you want redirect to does not exist"));
           } else if (options.on()) {
             bus.whenGettingInvalidations(
                 () -> {
                   begin(client, options, target, pendingReply.parts() != null);
                   sink.onReply(OK, 0, OK.length);
                 },
-                sink::onError);
+                error -> sink.onError(Failure.of(error)));
           } else {
             end(client);
             sink.onReply(OK, 0, OK.length);

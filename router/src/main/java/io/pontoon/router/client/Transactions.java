@@ -1,7 +1,5 @@
 package io.pontoon.router.client;
 
-import static io.pontoon.router.transaction.TransactionCoordinator.ABORTED_BY;
-
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -11,6 +9,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -49,9 +48,10 @@ final class Transactions {
   private static final String TOO_LARGE =
       "ERR the transaction is larger than 16 MiB, the most that one may bring";
   private static final String OF_ALL_KEYS =
-      ABORTED_BY
-          + "a command concerns all groups, and what changes something cannot be repeated safely"
-          + " with it: not in a session";
+      Failure.execAborted(
+              "a command concerns all groups, and what changes something cannot be repeated safely"
+                  + " with it: not in a session")
+          .text();
 
   private final Dispatcher dispatcher;
   private final Randomness randomness;
@@ -107,7 +107,7 @@ final class Transactions {
       ClientConnection client, CommandSpec spec, String refusal, PendingReply pendingReply) {
     if (spec.name().equals("exec")) {
       end(client);
-      client.fail(pendingReply, ABORTED_BY + refusal.replaceFirst("^ERR ", ""));
+      client.fail(pendingReply, Failure.of(refusal).ofExec().text());
     } else {
       client.transaction().abort();
       client.fail(pendingReply, refusal);
@@ -231,7 +231,7 @@ final class Transactions {
     public void onReply(byte[] from, int offset, int length) {
       if (Arrays.equals(from, offset, offset + length, PARTED, 0, PARTED.length)) {
         client.transaction().watchesSeveral();
-      } else if (from[offset] == '-' && error == null) {
+      } else if (ReplyScan.isError(from, offset) && error == null) {
         error = Arrays.copyOfRange(from, offset, offset + length);
       }
       if (--missing == 0) {
@@ -241,8 +241,8 @@ final class Transactions {
     }
 
     @Override
-    public void onError(String text) {
-      byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
       onReply(line, 0, line.length);
     }
   }
@@ -295,7 +295,7 @@ final class Transactions {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       session.settled(group);
     }
   }
@@ -309,7 +309,7 @@ final class Transactions {
     }
     String denied = dispatcher.authorization().refusalAtExec(client);
     if (transaction.isAborted() || denied != null) {
-      String error = transaction.isAborted() ? ABORTED : ABORTED_BY + denied;
+      String error = transaction.isAborted() ? ABORTED : Failure.execAborted(denied).text();
       end(client);
       client.fail(pendingReply, error);
       return;
@@ -397,11 +397,11 @@ final class Transactions {
         proceed();
         return;
       }
-      boolean failed = from[offset] == '-';
+      boolean failed = ReplyScan.isError(from, offset);
       if (failed || ofSeveral) {
         unwatch(client, watched); // a group may not have ended it
       }
-      if (failed || from[offset] != '*' || from[offset + 1] == '-' || besides.isEmpty()) {
+      if (failed || from[offset] != '*' || ReplyScan.isNil(from, offset) || besides.isEmpty()) {
         answer(from, offset, length);
         return;
       }
@@ -454,8 +454,8 @@ final class Transactions {
     }
 
     @Override
-    public void onError(String text) {
-      byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
       onReply(line, 0, line.length);
     }
   }

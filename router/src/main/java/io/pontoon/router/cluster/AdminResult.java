@@ -5,4 +5,9 @@ package io.pontoon.router.cluster;
  *
  * @param text the leader's reply, may be empty; if not done, the error with its code
  */
-public record AdminResult(boolean done, String text) {}
+public record AdminResult(boolean done, String text) {
+  /** Why it was not done. */
+  public Failure failure() {
+    return Failure.of(text);
+  }
+}

@@ -183,8 +183,9 @@ public final class FollowerReads {
         each.command
             .sink()
             .onError(
-                "CLUSTERDOWN The cluster is down: a slot did not arrive within the deadline; not"
-                    + " executed");
+                Failure.of(
+                    "CLUSTERDOWN The cluster is down: a slot did not arrive within the deadline;"
+                        + " not executed"));
       } else if (nodeSender.epoch() > each.epoch || now - each.since >= PAUSE_NANOS) {
         nodeSender.reroute(each.command, now);
       } else {

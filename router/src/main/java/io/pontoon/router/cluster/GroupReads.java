@@ -301,7 +301,7 @@ final class GroupReads {
         return;
       }
       case TOO_BIG -> {
-        end(batch, at, "ERR the command is larger than a request may be");
+        end(batch, at, Failure.of("ERR the command is larger than a request may be"));
         return;
       }
       case STALE_MAP -> nodeSender.mapIsStale();
@@ -314,7 +314,7 @@ final class GroupReads {
     }
   }
 
-  private void end(ReadBatch batch, int at, String error) {
+  private void end(ReadBatch batch, int at, Failure error) {
     underWay.remove(at);
     open.left(batch.commands.length());
     errors.fail(batch, error);

@@ -15,7 +15,6 @@ import java.util.zip.CRC32C;
  * write. It holds all that is needed, so no router has to remember it.
  */
 public sealed interface OutcomeToken {
-  String INDETERMINATE = "INDETERMINATE ";
 
   /** Whether the write's reply is in RESP3. */
   boolean resp3();
@@ -34,8 +33,8 @@ public sealed interface OutcomeToken {
       implements OutcomeToken {}
 
   /** The error for the client. */
-  default String error(String text) {
-    return INDETERMINATE + word() + " " + text;
+  default Failure error(String text) {
+    return new Failure(Failure.Kind.INDETERMINATE, "INDETERMINATE " + word() + " " + text);
   }
 
   /** The word that {@link #parse} reads. */
@@ -107,24 +106,17 @@ public sealed interface OutcomeToken {
     }
   }
 
-  /** The one that an error has; null when it has none. */
-  static OutcomeToken of(String error) {
-    String[] words = error.split(" ", 3);
-    return error.startsWith(INDETERMINATE) && words.length > 1 ? parse(words[1]) : null;
-  }
-
   /**
    * For a command that waits in a group, or was to wait no longer.
    *
-   * @param error that was the answer when that was asked for
+   * @param sent the token of the failed request for that; null if there is none
    * @param id under which it waits
    * @param ends whether it was to wait no longer
    */
-  static OutcomeToken ofWaiting(String error, int group, boolean resp3, long id, boolean ends) {
+  static OutcomeToken ofWaiting(
+      OutcomeToken sent, int group, boolean resp3, long id, boolean ends) {
     CommandTrace trace =
-        of(error) instanceof OfCommand asked
-            ? asked.trace()
-            : new CommandTrace(0, 0, 0, 0, id, ends);
+        sent instanceof OfCommand asked ? asked.trace() : new CommandTrace(0, 0, 0, 0, id, ends);
     return new OfCommand(resp3, group, trace.waitsAs(id, ends));
   }
 
@@ -137,10 +129,5 @@ public sealed interface OutcomeToken {
   static OutcomeToken ofCancelled(int group, boolean resp3, long unusedSession) {
     return new OfCommand(
         resp3, group, new CommandTrace(unusedSession, 1, 0, Long.MAX_VALUE, 0, false));
-  }
-
-  /** The error without its first words. */
-  static String text(String error) {
-    return of(error) == null ? error.substring(INDETERMINATE.length()) : error.split(" ", 3)[2];
   }
 }

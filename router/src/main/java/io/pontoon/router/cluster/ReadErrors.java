@@ -24,33 +24,36 @@ final class ReadErrors {
   }
 
   /** A voter does not reply, so a read at ALL cannot be confirmed. */
-  String voterMissing(int node) {
+  Failure voterMissing(int node) {
     NodeInfo info = map.node(node);
     String who =
         info == null
             ? "a node that the map does not name"
             : "node " + node + " (" + info.host() + ":" + info.port() + ")";
-    return "CLUSTERDOWN ALL cannot be met: "
-        + who
-        + " holds a voter of group "
-        + group
-        + " and does not answer; ask for QUORUM, or wait until it is back"
-        + NOTHING;
+    return Failure.of(
+        "CLUSTERDOWN ALL cannot be met: "
+            + who
+            + " holds a voter of group "
+            + group
+            + " and does not answer; ask for QUORUM, or wait until it is back"
+            + NOTHING);
   }
 
   /** The deadline has passed. */
-  String late(ReadBatch batch) {
+  Failure late(ReadBatch batch) {
     if (batch.refusal == Status.BUSY) {
-      return "BUSY group " + group + " has too much to do; not executed";
+      return Failure.busy(group);
     }
     if (batch.mode == ReadTerms.Mode.LOCAL) {
-      return DOWN + "no replica of group " + group + what(batch) + " within the deadline" + NOTHING;
+      return Failure.of(
+          DOWN + "no replica of group " + group + what(batch) + " within the deadline" + NOTHING);
     }
-    return DOWN
-        + "no majority of group "
-        + group
-        + " confirmed the read within the deadline"
-        + NOTHING;
+    return Failure.of(
+        DOWN
+            + "no majority of group "
+            + group
+            + " confirmed the read within the deadline"
+            + NOTHING);
   }
 
   private static String what(ReadBatch batch) {
@@ -60,10 +63,10 @@ final class ReadErrors {
     return batch.refusal == Status.BEHIND ? " has what was asked for" : " answered";
   }
 
-  void fail(ReadBatch batch, String text) {
+  void fail(ReadBatch batch, Failure failure) {
     meters.settled().add(batch.commands.count());
     for (int i = 0; i < batch.commands.count(); i++) {
-      batch.commands.sink(i).onError(text);
+      batch.commands.sink(i).onError(failure);
     }
   }
 }

@@ -4,6 +4,17 @@ package io.pontoon.router.cluster;
 public final class ReplyScan {
   private ReplyScan() {}
 
+  /** Whether the reply that begins at {@code at} is an error; {@link Failure} classifies it. */
+  public static boolean isError(byte[] from, int at) {
+    return from[at] == '-';
+  }
+
+  /** Whether the reply that begins at {@code at} is nil, in RESP2 or RESP3. */
+  public static boolean isNil(byte[] from, int at) {
+    byte type = from[at];
+    return type == '_' || (type == '*' || type == '$') && from[at + 1] == '-';
+  }
+
   /** The number after the type byte at {@code at}. */
   public static long number(byte[] from, int at) {
     int i = at + 1;

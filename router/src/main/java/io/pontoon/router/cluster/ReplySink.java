@@ -8,19 +8,19 @@ public interface ReplySink {
   /** The whole reply in RESP. The array is valid until the loop's tick ends. */
   void onReply(byte[] from, int offset, int length);
 
-  /** {@code text} begins with the error code. */
-  void onError(String text);
+  /** The command has failed; unless that is indeterminate, nothing was done. */
+  void onError(Failure failure);
 
   /**
    * Called instead of {@link #onError} when a write may or may not be executed and its result can
    * still arrive.
    *
-   * @param error the INDETERMINATE error for the client
+   * @param failure the INDETERMINATE error for the client
    * @return the sink that follows the write and gets its actual result, or the same error if that
    *     is never learned; null if nobody needs it
    */
-  default ReplySink onOverdue(String error) {
-    onError(error);
+  default ReplySink onOverdue(Failure failure) {
+    onError(failure);
     return null;
   }
 
@@ -34,6 +34,6 @@ public interface ReplySink {
    * started again.
    */
   default void onMoved() {
-    onError("TRYAGAIN slots are on the move; not executed");
+    onError(Failure.SLOTS_MOVED);
   }
 }

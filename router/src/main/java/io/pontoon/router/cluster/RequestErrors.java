@@ -23,7 +23,7 @@ final class RequestErrors {
 
   /** The deadline has passed and nothing of the batch was done. */
   void late(Batch batch) {
-    fail(batch, batch.busy ? busyText() : downText());
+    fail(batch, batch.busy ? Failure.busy(group) : down());
   }
 
   /**
@@ -59,20 +59,21 @@ final class RequestErrors {
     command
         .sink()
         .onError(
-            "CLUSTERDOWN The cluster is down: a slot of group "
-                + group
-                + " did not arrive elsewhere within the deadline; not executed");
+            Failure.of(
+                "CLUSTERDOWN The cluster is down: a slot of group "
+                    + group
+                    + " did not arrive elsewhere within the deadline; not executed"));
   }
 
   /** The batch is too large for the group, which has executed nothing of it. */
   void tooBig(Batch batch, int at) {
     if (batch.ordered) {
       groupQueue.takeBackOrdered(at);
-      fail(batch, "ERR the command is larger than one entry of the log may be");
+      fail(batch, Failure.of("ERR the command is larger than one entry of the log may be"));
       groupQueue.expire(batch);
     } else {
       groupQueue.leaves(groupQueue.reads, at);
-      fail(batch, "ERR the command is larger than a request may be");
+      fail(batch, Failure.of("ERR the command is larger than a request may be"));
       groupQueue.recycle(batch);
     }
   }
@@ -91,14 +92,14 @@ final class RequestErrors {
     if (!batch.expired) {
       failWrites(batch, groupQueue.isEmptyBefore(at), now);
     } else {
-      fail(batch, diskFullText());
+      fail(batch, diskFull());
     }
     groupQueue.expire(batch);
     return true;
   }
 
   private void failWrites(Batch batch, boolean first, long now) {
-    String text = diskFullText();
+    Failure failure = diskFull();
     meters.settled().add(batch.count());
     Args args = new Args();
     int at = 0;
@@ -110,19 +111,19 @@ final class RequestErrors {
       if (plain == flags
           || !first
           || !groupQueue.add(id, plain, false, null, args, batch.sink(i), now, batch.deadline)) {
-        batch.sink(i).onError(text);
+        batch.sink(i).onError(failure);
       }
     }
   }
 
-  void fail(Batch batch, String text) {
+  void fail(Batch batch, Failure failure) {
     if (batch.expired && !batch.followed) {
       return;
     }
     meters.settled().add(batch.expired ? 0 : batch.count());
     for (int i = 0; i < batch.count(); i++) {
       if (batch.sink(i) != null) {
-        batch.sink(i).onError(text);
+        batch.sink(i).onError(failure);
       }
     }
   }
@@ -132,8 +133,8 @@ final class RequestErrors {
     for (int i = 0; batch.followed && i < batch.count(); i++) {
       if (batch.sink(i) != null) {
         CommandTrace trace = new CommandTrace(session, batch.seq, i, known, 0, false);
-        String unknown = new OutcomeToken.OfCommand(false, group, trace).error(unknownText());
-        batch.sink(i).onError(batch.surelyNotDone() ? downText() : unknown);
+        Failure unknown = new OutcomeToken.OfCommand(false, group, trace).error(unknownText());
+        batch.sink(i).onError(batch.surelyNotDone() ? down() : unknown);
       }
     }
   }
@@ -162,24 +163,25 @@ final class RequestErrors {
       boolean resp3 = (flags & CommandCodec.RESP3) != 0;
       ReplySink sink = batch.sink(i);
       if (read) {
-        sink.onError(downText());
+        sink.onError(down());
         batch.follow(i, null);
       } else {
-        String error = new OutcomeToken.OfCommand(resp3, group, trace).error(unknownText());
+        Failure error = new OutcomeToken.OfCommand(resp3, group, trace).error(unknownText());
         batch.follow(i, sink.onOverdue(error));
       }
     }
     return asked;
   }
 
-  private String downText() {
-    return leaderCache.leader() == 0
-        ? "CLUSTERDOWN The cluster is down: no leader for group "
-            + group
-            + " within the deadline; not executed"
-        : "CLUSTERDOWN The cluster is down: group "
-            + group
-            + " did not answer within the deadline; not executed";
+  private Failure down() {
+    return Failure.of(
+        leaderCache.leader() == 0
+            ? "CLUSTERDOWN The cluster is down: no leader for group "
+                + group
+                + " within the deadline; not executed"
+            : "CLUSTERDOWN The cluster is down: group "
+                + group
+                + " did not answer within the deadline; not executed");
   }
 
   private String unknownText() {
@@ -189,13 +191,10 @@ final class RequestErrors {
         + " later";
   }
 
-  private String diskFullText() {
-    return "MISCONF Errors writing to the log of group "
-        + group
-        + ": No space left on device; not executed";
-  }
-
-  private String busyText() {
-    return "BUSY group " + group + " has too much to do; not executed";
+  private Failure diskFull() {
+    return Failure.of(
+        "MISCONF Errors writing to the log of group "
+            + group
+            + ": No space left on device; not executed");
   }
 }

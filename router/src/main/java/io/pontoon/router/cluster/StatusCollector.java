@@ -104,7 +104,7 @@ final class StatusCollector {
     for (NodeInfo node : ended.map.nodes()) {
       NodeStatus status = ended.answers.get(node.id());
       String silence = status != null ? "" : ended.silent.getOrDefault(node.id(), NO_ANSWER);
-      boolean connected = status != null || silence.equals(NO_ANSWER);
+      boolean connected = status != null || !ended.silent.containsKey(node.id());
       answers.add(new ClusterStatus.Answer(node, status, silence, connected));
     }
     ClusterStatus result = new ClusterStatus(ended.map, answers);

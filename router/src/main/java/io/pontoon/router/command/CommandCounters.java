@@ -7,8 +7,11 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import io.pontoon.router.cluster.Failure;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,11 +53,21 @@ public final class CommandCounters {
     }
   }
 
+  /** Errors that are the cluster's fault: the same command succeeds when the cluster is healthy. */
+  private static final List<Failure.Kind> CLUSTER_FAILURES =
+      List.of(
+          Failure.Kind.BUSY,
+          Failure.Kind.CLUSTERDOWN,
+          Failure.Kind.INDETERMINATE,
+          Failure.Kind.MISCONF,
+          Failure.Kind.OOM,
+          Failure.Kind.TRYAGAIN);
+
   private final Metrics metrics;
   private final CommandTable table;
   private final Instruments[] commands;
   private final SingleWriterCounter[] failures =
-      new SingleWriterCounter[ClusterFailure.values().length];
+      new SingleWriterCounter[Failure.Kind.values().length];
   private volatile LongSupplier cachedScripts = () -> 0;
   private final SingleWriterCounter scriptsInGroup;
   private final SingleWriterCounter scriptsPlanned;
@@ -96,8 +109,9 @@ public final class CommandCounters {
     this.protocolErrors = metrics.counter(MetricName.PROTOCOL_ERRORS);
     this.bytesIn = metrics.counter(MetricName.CLIENT_BYTES_IN);
     this.bytesOut = metrics.counter(MetricName.CLIENT_BYTES_OUT);
-    for (ClusterFailure failure : ClusterFailure.values()) {
-      failures[failure.ordinal()] = metrics.counter(MetricName.COMMAND_FAILURES, failure.word());
+    for (Failure.Kind kind : CLUSTER_FAILURES) {
+      String label = kind.name().toLowerCase(Locale.ROOT);
+      failures[kind.ordinal()] = metrics.counter(MetricName.COMMAND_FAILURES, label);
     }
   }
 
@@ -136,9 +150,9 @@ public final class CommandCounters {
     boolean own =
         errors.containsKey(word) || errors.size() < ERROR_KINDS_MAX && word.matches("[\\w-]+");
     errors.merge(own ? word : "ERR", 1L, Long::sum);
-    ClusterFailure failure = ClusterFailure.of(reply, offset, length);
-    if (failure != null) {
-      failures[failure.ordinal()].increment();
+    SingleWriterCounter counter = failures[Failure.ofReply(reply, offset).kind().ordinal()];
+    if (counter != null) {
+      counter.increment();
     }
   }
 

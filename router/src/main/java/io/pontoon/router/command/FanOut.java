@@ -10,6 +10,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -122,21 +123,21 @@ public final class FanOut {
         new ReplySink() {
           @Override
           public void onReply(byte[] from, int offset, int length) {
-            if (from[offset] == '-') {
-              onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+            if (ReplyScan.isError(from, offset)) {
+              onError(Failure.ofReply(from, offset));
               return;
             }
             Args all = withValues(spec, args, from, offset, length);
             if (all == null) {
-              sink.onError(GatheredCommand.TOO_LARGE);
+              sink.onError(Failure.of(GatheredCommand.TOO_LARGE));
             } else if (!client.compute(computing, compute, flags, all, sink)) {
-              sink.onError("BUSY group " + computing + " has too much to do; not executed");
+              sink.onError(Failure.busy(computing));
             }
           }
 
           @Override
-          public void onError(String text) {
-            sink.onError(text);
+          public void onError(Failure failure) {
+            sink.onError(failure);
           }
         };
     gatherer.gather(keys, gathered);
@@ -177,9 +178,10 @@ public final class FanOut {
   private void every(CommandSpec spec, Args args, Submitter submitter, ReplySink sink, int tries) {
     if (tries > TRIES_MAX) {
       sink.onError(
-          spec.isWrite()
-              ? "INDETERMINATE slots are on the move; the command may be executed in part"
-              : "TRYAGAIN slots are on the move; not executed");
+          Failure.of(
+              spec.isWrite()
+                  ? "INDETERMINATE slots are on the move; the command may be executed in part"
+                  : "TRYAGAIN slots are on the move; not executed"));
       return;
     }
     int[] groups = submitter.groups();
@@ -236,7 +238,7 @@ public final class FanOut {
     ScanCursor cursor =
         ScanCursor.of(args, groups, submitter.clusterClient().table().map().version());
     if (cursor == null) {
-      sink.onError("ERR invalid cursor");
+      sink.onError(Failure.of("ERR invalid cursor"));
       return;
     }
     Args given = args.copy();
@@ -314,7 +316,7 @@ public final class FanOut {
             sink,
             1,
             replies -> {
-              boolean none = replies[0][0] == '_' || replies[0][0] == '$' && replies[0][1] == '-';
+              boolean none = ReplyScan.isNil(replies[0], 0);
               if (none && again) {
                 randomKey(
                     spec, submitter, sink, tries - 1); // its keys expired or were deleted meanwhile
@@ -345,7 +347,7 @@ public final class FanOut {
           }
 
           @Override
-          public void onError(String text) {
+          public void onError(Failure failure) {
             then.accept(null);
           }
         });

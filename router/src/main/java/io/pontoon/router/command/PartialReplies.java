@@ -2,6 +2,8 @@ package io.pontoon.router.command;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import java.util.Arrays;
@@ -24,7 +26,7 @@ final class PartialReplies {
   private final byte[][] replies;
   private final Runnable again;
   private int missing;
-  private String error;
+  private Failure error;
 
   /** A group did not execute its part because slots have moved: the whole command starts again. */
   private boolean moved;
@@ -54,7 +56,7 @@ final class PartialReplies {
     String refused =
         submitter.submit(group, spec, args, new Part(part, spec.isWrite() ? group : -1), flags);
     if (refused != null) {
-      failed(refused);
+      failed(Failure.of(refused));
     }
   }
 
@@ -64,9 +66,9 @@ final class PartialReplies {
     came();
   }
 
-  private void failed(String text) {
-    if (error == null || text.startsWith("INDETERMINATE")) {
-      error = text;
+  private void failed(Failure failure) {
+    if (error == null || failure.isIndeterminate()) {
+      error = failure;
     }
     came();
   }
@@ -77,10 +79,12 @@ final class PartialReplies {
     }
     if (error != null) {
       // Not the plain error, which would promise that nothing was executed.
-      boolean partly = wrote && !error.startsWith("INDETERMINATE");
+      boolean partly = wrote && !error.isIndeterminate();
       sink.onError(
           partly
-              ? "INDETERMINATE a part of the command was executed and a part was not: " + error
+              ? Failure.of(
+                  "INDETERMINATE a part of the command was executed and a part was not: "
+                      + error.text())
               : error);
     } else if (moved) {
       again.run();
@@ -102,9 +106,8 @@ final class PartialReplies {
     public void onReply(byte[] from, int offset, int length) {
       submitter.answered();
       settle();
-      if (length > 0 && from[offset] == '-') {
-        failed(
-            new String(from, offset + 1, length - 3, java.nio.charset.StandardCharsets.ISO_8859_1));
+      if (length > 0 && ReplyScan.isError(from, offset)) {
+        failed(Failure.ofReply(from, offset));
       } else {
         replies[index] = Arrays.copyOfRange(from, offset, offset + length);
         wrote |= writes >= 0;
@@ -113,9 +116,9 @@ final class PartialReplies {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       settle();
-      failed(text);
+      failed(failure);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
@@ -99,7 +100,7 @@ final class SettingsChange {
           }
 
           @Override
-          public void onError(String text) {
+          public void onError(Failure failure) {
             again.run();
           }
         };
@@ -128,7 +129,7 @@ final class SettingsChange {
 
   private void again(Runnable step) {
     if (facts.clock().monotonicNanos() - deadline >= 0) {
-      sink.onError(UNCONFIRMED);
+      sink.onError(Failure.of(UNCONFIRMED));
     } else {
       cluster.later(step);
     }

@@ -2,6 +2,7 @@ package io.pontoon.router.message;
 
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.ArrayDeque;
 
@@ -110,7 +111,7 @@ final class MailboxReader {
             },
             error -> {
               polling = false;
-              if (error.equals(Requests.MOVED)) {
+              if (error.is(Failure.Kind.SLOTS_MOVED)) {
                 pollAt = now;
               } else {
                 unreachable.run();

@@ -8,7 +8,9 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,8 +29,9 @@ final class Requests {
   /** For commands that are repeated anyway, or need not arrive. */
   static final ReplySink UNHEARD = sink(number -> {}, error -> {});
 
-  /** The error of a command that was taken back because some slot has moved; the group is well. */
-  static final String MOVED = "TRYAGAIN a slot has moved meanwhile; not executed";
+  /** A command was taken back because some slot has moved; the group is well. */
+  private static final Failure MOVED =
+      new Failure(Failure.Kind.SLOTS_MOVED, "TRYAGAIN a slot has moved meanwhile; not executed");
 
   private final CommandTable table;
   private final ClusterClient cluster;
@@ -42,22 +45,22 @@ final class Requests {
     this.loop = loop;
   }
 
-  /** {@code done} gets the reply if it is a number, else 0; {@code failed} the text of an error. */
-  static ReplySink sink(LongConsumer done, Consumer<String> failed) {
+  /** {@code done} gets the reply if it is a number, else 0; {@code failed} an error. */
+  static ReplySink sink(LongConsumer done, Consumer<Failure> failed) {
     return new ReplySink() {
       @Override
       public void onReply(byte[] from, int offset, int length) {
-        String line = new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1);
-        if (from[offset] == '-') {
-          onError(line);
+
+        if (ReplyScan.isError(from, offset)) {
+          onError(Failure.ofReply(from, offset));
         } else {
-          done.accept(from[offset] == ':' ? Long.parseLong(line) : 0);
+          done.accept(from[offset] == ':' ? ReplyScan.number(from, offset) : 0);
         }
       }
 
       @Override
-      public void onError(String text) {
-        failed.accept(text);
+      public void onError(Failure failure) {
+        failed.accept(failure);
       }
 
       @Override
@@ -106,10 +109,11 @@ final class Requests {
     CommandSpec row = rows.computeIfAbsent(command, table::internal);
     GroupLink link = cluster.link(group);
     if (CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX) {
-      sink.onError("ERR the command is larger than 16 MiB, the most that one command may bring");
+      sink.onError(
+          Failure.of("ERR the command is larger than 16 MiB, the most that one command may bring"));
     } else if (link == null
         || !link.add(row.id(), 0, row.isWrite(), new ClientReads(), args, sink, loop.now())) {
-      sink.onError("BUSY group " + group + " has too much to do; not executed");
+      sink.onError(Failure.busy(group));
     }
   }
 

@@ -2,6 +2,7 @@ package io.pontoon.router.message;
 
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ public final class Subscriptions {
             ok -> {},
             error -> {
               outdated.get(kind).addAll(names);
-              failed.accept(error);
+              failed.accept(error.text());
             }));
   }
 
@@ -203,7 +204,7 @@ public final class Subscriptions {
 
   private void complete(Change change) {
     if (change.subscribes && !change.confirmed) {
-      change.sink.onError(change.error == null ? Inbox.UNCONFIRMED : change.error);
+      change.sink.onError(Failure.of(change.error == null ? Inbox.UNCONFIRMED : change.error));
       return;
     }
     for (String name : change.names) {

@@ -13,6 +13,7 @@ import io.pontoon.common.script.ScriptCache;
 import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
@@ -161,7 +162,7 @@ public final class ScriptCatalog {
               home(),
               table.internal("script_source"),
               List.of(bytes(sha1)),
-              reply -> then.accept(reply[1] == '-' ? null : compileStored(bulk(reply))),
+              reply -> then.accept(ReplyScan.isNil(reply, 0) ? null : compileStored(bulk(reply))),
               error -> then.accept(null));
         });
   }
@@ -384,7 +385,7 @@ public final class ScriptCatalog {
             args,
             new Answer(then, failed, again),
             loop.now())) {
-      failed.accept("BUSY group " + group + " has too much to do; not executed");
+      failed.accept(Failure.busy(group).text());
     }
   }
 
@@ -394,7 +395,7 @@ public final class ScriptCatalog {
 
   /** The content of a bulk string of RESP2; empty for nil. */
   private static byte[] bulk(byte[] reply) {
-    return reply[1] == '-'
+    return ReplyScan.isNil(reply, 0)
         ? new byte[0]
         : Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, 0), reply.length - 2);
   }
@@ -407,16 +408,16 @@ public final class ScriptCatalog {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (from[offset] == '-') {
-        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
       } else {
         then.accept(Arrays.copyOfRange(from, offset, offset + length));
       }
     }
 
     @Override
-    public void onError(String text) {
-      failed.accept(text);
+    public void onError(Failure failure) {
+      failed.accept(failure.text());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.command.CombinedReply;
 import io.pontoon.router.command.ScanCursor;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
       cursor.write(replies, to);
     } else if (spec.name().equals("randomkey")) {
       List<byte[]> keys = new ArrayList<>(replies);
-      keys.removeIf(key -> key[0] == '_' || key[1] == '-');
+      keys.removeIf(key -> ReplyScan.isNil(key, 0));
       int chosen = (int) Long.remainderUnsigned(randomness.nextLong(), Math.max(1, keys.size()));
       to.raw(keys.isEmpty() ? replies.getFirst() : keys.get(chosen));
     } else {

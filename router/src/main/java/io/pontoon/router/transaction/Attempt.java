@@ -7,13 +7,13 @@ import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.TransactionParts.Part;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,17 +158,17 @@ final class Attempt implements Endings.Listener {
       asked.add(part.group);
     }
     if (link == null) {
-      refused(part, "CLUSTERDOWN Hash slot not served");
+      refused(part, Failure.of("CLUSTERDOWN Hash slot not served"));
     } else if (!context.send(
         link, context.compound.part(), resp3, context.args, new Vote(this, part))) {
-      refused(part, "BUSY group " + part.group + " has too much to do; not executed");
+      refused(part, Failure.busy(part.group));
     }
   }
 
   private void granted(Part part, byte[] replies) {
     of.granted();
     part.replies = replies;
-    String ended = remembers ? null : part.sessionError();
+    Failure ended = remembers ? null : part.sessionError();
     if (ended != null) {
       failed(ended);
     } else if (++granted < groups.size()) {
@@ -224,9 +224,10 @@ final class Attempt implements Endings.Listener {
       of.first()
           .sink
           .onError(
-              "INDETERMINATE the transaction is carried out, but group "
-                  + group
-                  + " does not tell the replies");
+              Failure.of(
+                  "INDETERMINATE the transaction is carried out, but group "
+                      + group
+                      + " does not tell the replies"));
       of.end();
     }
   }
@@ -258,12 +259,12 @@ final class Attempt implements Endings.Listener {
     Args all = parts.withValues(first.alone());
     int protocol = first.session.resp3() ? CommandCodec.RESP3 : 0;
     if (CommandCodec.sizeBound(all) > GatheredCommand.BYTES_MAX) {
-      failed(GatheredCommand.TOO_LARGE);
+      failed(Failure.of(GatheredCommand.TOO_LARGE));
     } else if (!context
         .loop
         .clusterClient()
         .compute(groups.getFirst(), context.evaluate, protocol, all, new Evaluated(this))) {
-      failed("BUSY group " + groups.getFirst() + " has too much to do; not executed");
+      failed(Failure.busy(groups.getFirst()));
     }
   }
 
@@ -278,7 +279,7 @@ final class Attempt implements Endings.Listener {
     GroupLink link = context.link(piece.to().group);
     if (link == null
         || !context.send(link, context.stage, false, piece.args(), new Staged(this, piece.to()))) {
-      failed("BUSY group " + piece.to().group + " has too much to do; not executed");
+      failed(Failure.busy(piece.to().group));
     }
   }
 
@@ -342,7 +343,7 @@ final class Attempt implements Endings.Listener {
   }
 
   /** It ends for a reason that no group has given. */
-  private void failed(String error) {
+  private void failed(Failure error) {
     over = true;
     endings.abort(number, asked);
     of.failed(error);
@@ -357,7 +358,7 @@ final class Attempt implements Endings.Listener {
     endings.abort(number, asked);
   }
 
-  private void refused(Part part, String error) {
+  private void refused(Part part, Failure error) {
     giveUp(part);
     of.failed(error);
   }
@@ -389,7 +390,7 @@ final class Attempt implements Endings.Listener {
   }
 
   /** It is not known whether a group has granted its part: the groups find out. */
-  private void unknown(String error) {
+  private void unknown(Failure error) {
     over = true;
     endings.resolve(number, asked);
     for (int i = 0; i < of.members().size(); i++) {
@@ -398,7 +399,7 @@ final class Attempt implements Endings.Listener {
       boolean resp3 = each.session.resp3();
       OutcomeToken token =
           new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups, known, recipe);
-      each.failed(token.error(OutcomeToken.text(error)));
+      each.failed(token.error(error.detail()));
     }
     of.end();
   }
@@ -410,17 +411,17 @@ final class Attempt implements Endings.Listener {
       if (attempt.over) {
         return;
       }
-      if (from[offset] == '-') {
-        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
       } else {
         attempt.evaluated(Arrays.copyOfRange(from, offset, offset + length));
       }
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       if (!attempt.over) {
-        attempt.failed(text);
+        attempt.failed(failure);
       }
     }
   }
@@ -434,21 +435,22 @@ final class Attempt implements Endings.Listener {
     public void onReply(byte[] from, int offset, int length) {
       if (from[offset] == '+') {
         attempt.askPiece();
-      } else if (from[offset] == '-') {
-        onError(new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      } else if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
       } else {
         attempt.refused(part, Refusal.ENDED);
       }
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       attempt.failed(
-          text.startsWith("INDETERMINATE")
-              ? "CLUSTERDOWN The cluster is down: group "
-                  + part.group
-                  + " does not answer; not executed"
-              : text);
+          failure.isIndeterminate()
+              ? Failure.of(
+                  "CLUSTERDOWN The cluster is down: group "
+                      + part.group
+                      + " does not answer; not executed")
+              : failure);
     }
 
     @Override
@@ -467,23 +469,22 @@ final class Attempt implements Endings.Listener {
       Refusal refusal = Refusal.of(from, offset, length);
       if (refusal != null) {
         attempt.refused(part, refusal);
-      } else if (from[offset] == '-') {
-        attempt.refused(
-            part, new String(from, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
+      } else if (ReplyScan.isError(from, offset)) {
+        attempt.refused(part, Failure.ofReply(from, offset));
       } else {
         attempt.granted(part, Arrays.copyOfRange(from, offset, offset + length));
       }
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       if (attempt.over) {
         return;
       }
-      if (text.startsWith("INDETERMINATE")) {
-        attempt.unknown(text);
+      if (failure.isIndeterminate()) {
+        attempt.unknown(failure);
       } else {
-        attempt.refused(part, text);
+        attempt.refused(part, failure);
       }
     }
 

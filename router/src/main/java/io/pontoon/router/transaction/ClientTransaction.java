@@ -3,12 +3,13 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.TransactionParts.Part;
@@ -146,11 +147,8 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
   }
 
   /** Whether the next attempt will get round this error, by staging the values. */
-  boolean stagesAfter(String error) {
-    boolean large =
-        error.equals(GatheredCommand.TOO_LARGE)
-            || error.equals(GatheredCommand.FIELDS_EXPIRE)
-            || error.equals(JointTransaction.TOO_LARGE);
+  boolean stagesAfter(Failure error) {
+    boolean large = error.is(Failure.Kind.TOO_LARGE);
     if (!large || !mayStage || mustStage) {
       return false;
     }
@@ -220,7 +218,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
 
   /** The command may wait for its keys, and there was nothing in them. */
   boolean findsNothing(byte[] reply) {
-    return spec.has(CommandSpec.Flag.BLOCKING) && (reply[0] == '_' || reply[1] == '-');
+    return spec.has(CommandSpec.Flag.BLOCKING) && ReplyScan.isNil(reply, 0);
   }
 
   /**
@@ -270,13 +268,13 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     sink.onReply(reply, 0, reply.length);
   }
 
-  void failed(String error) {
-    boolean whole = error.startsWith("INDETERMINATE") || error.startsWith("NOSESSION");
-    String text = isExec() ? TransactionCoordinator.ofExec(error) : error;
+  void failed(Failure error) {
+    boolean whole = error.isIndeterminate() || error.is(Failure.Kind.NOSESSION);
+    Failure failure = isExec() ? error.ofExec() : error;
     if (numbered == null || whole) {
-      sink.onError(text);
+      sink.onError(failure);
     } else {
-      changedNothing(("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+      changedNothing(failure.reply());
     }
   }
 
@@ -288,7 +286,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       sink.onReply(reply, 0, reply.length);
     }
   }

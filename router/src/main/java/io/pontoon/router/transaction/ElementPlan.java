@@ -181,11 +181,11 @@ public final class ElementPlan {
     byte[] element = source.next();
     byte[] length = destination.next();
     parts.clearCommands();
-    boolean none = element[0] == '_' || element[0] == '$' && element[1] == '-';
-    if (none || element[0] == '-') {
+    boolean none = ReplyScan.isNil(element, 0);
+    if (none || ReplyScan.isError(element, 0)) {
       return element;
     }
-    if (length[0] == '-') {
+    if (ReplyScan.isError(length, 0)) {
       return length;
     }
     int at = ReplyScan.afterLine(element, 0);
@@ -203,10 +203,10 @@ public final class ElementPlan {
     byte[] member = source.next();
     byte[] length = destination.next();
     parts.clearCommands();
-    if (there && member[0] == '-') {
+    if (there && ReplyScan.isError(member, 0)) {
       return member;
     }
-    if (there && length[0] == '-') {
+    if (there && ReplyScan.isError(length, 0)) {
       return length;
     }
     boolean moves = there && member[1] != '0';

@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.ByteBuffer;
@@ -223,7 +224,7 @@ public final class Endings {
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       if (ending.listener != null) {
         ending.listener.isSilent(group);
       }

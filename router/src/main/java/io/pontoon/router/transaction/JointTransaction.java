@@ -1,12 +1,16 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.util.List;
 
 /** Transactions that are carried out as one, mostly a single one, through all their attempts. */
 final class JointTransaction {
-  static final String TOO_LARGE =
-      "ERR the transaction is larger than 16 MiB in one shard group, the most that one may bring";
+  static final Failure TOO_LARGE =
+      new Failure(
+          Failure.Kind.TOO_LARGE,
+          "ERR the transaction is larger than 16 MiB in one shard group, the most that one may"
+              + " bring");
 
   private final TransactionCoordinator coordinator;
   private final TransactionContext context;
@@ -93,7 +97,7 @@ final class JointTransaction {
     long then = context.loop.now() + nanos;
     List<ClientTransaction> late = members.stream().filter(each -> then >= each.deadline).toList();
     members = members.stream().filter(each -> then < each.deadline).toList();
-    late.forEach(each -> each.sink.onError(why));
+    late.forEach(each -> each.sink.onError(Failure.of(why)));
     if (members.isEmpty()) {
       end();
       return;
@@ -105,7 +109,7 @@ final class JointTransaction {
     members.forEach(each -> each.session.granted());
   }
 
-  void failed(String error) {
+  void failed(Failure error) {
     if (first().stagesAfter(error)) {
       context.loop.later(0, this::begin);
     } else if (members.size() == 1) {

@@ -9,6 +9,7 @@ import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
@@ -16,7 +17,6 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.transaction.Plan.Call;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -179,7 +179,10 @@ final class PlannedAttempt {
           if (Arrays.equals(reply, kept.bytes(2))) {
             prepare();
           } else {
-            fail(reply[0] == '-' ? text(reply) : "ERR the write was executed before");
+            fail(
+                ReplyScan.isError(reply, 0)
+                    ? Failure.ofReply(reply, 0)
+                    : Failure.of("ERR the write was executed before"));
           }
         });
   }
@@ -297,7 +300,7 @@ final class PlannedAttempt {
   /** Has any replica of the group run a command on values that were fetched. */
   void evaluate(int group, int flags, Args command, Consumer<byte[]> then) {
     if (CommandCodec.sizeBound(command) > GatheredCommand.BYTES_MAX) {
-      fail(GatheredCommand.TOO_LARGE);
+      fail(Failure.of(GatheredCommand.TOO_LARGE));
     } else if (!context
         .loop
         .clusterClient()
@@ -310,7 +313,7 @@ final class PlannedAttempt {
   boolean detach() {
     isLong = true;
     if (batch.members().size() > 1) {
-      fail("BUSY a long script holds its keys; not executed");
+      fail(Failure.of("BUSY a long script holds its keys; not executed"));
     } else {
       batch.release();
     }
@@ -330,7 +333,7 @@ final class PlannedAttempt {
     then.run();
   }
 
-  void fail(String error) {
+  void fail(Failure error) {
     giveUp(() -> batch.fail(error));
   }
 
@@ -340,12 +343,13 @@ final class PlannedAttempt {
 
   void tooLarge() {
     fail(
-        "ERR the script's commands are larger than 16 MiB, the most that one transaction may bring;"
-            + " not executed");
+        Failure.of(
+            "ERR the script's commands are larger than 16 MiB, the most that one transaction may"
+                + " bring; not executed"));
   }
 
   private void busy(int group) {
-    fail("BUSY group " + group + " has too much to do; not executed");
+    fail(Failure.busy(group));
   }
 
   private void moved() {
@@ -389,7 +393,7 @@ final class PlannedAttempt {
   }
 
   /** It is not known whether a group has granted its part: the groups find out. */
-  private void unknown(String error) {
+  private void unknown(Failure error) {
     over = true;
     List<Integer> groups = List.copyOf(known.keySet());
     endings.resolve(number, groups);
@@ -403,13 +407,9 @@ final class PlannedAttempt {
               groups,
               List.copyOf(known.values()),
               recipe);
-      each.sink.onError(token.error(OutcomeToken.text(error)));
+      each.sink.onError(token.error(error.detail()));
     }
     batch.release();
-  }
-
-  private static String text(byte[] error) {
-    return new String(error, 1, error.length - 3, StandardCharsets.ISO_8859_1);
   }
 
   /** What a group answers in any of the steps. Only an array lets the attempt go on. */
@@ -431,26 +431,30 @@ final class PlannedAttempt {
       switch (reply[0]) {
         case '*' -> then.accept(reply);
         case ':' -> stale(group, (int) ReplyScan.number(reply, 0));
-        case '-' -> onError(text(reply));
+        case '-' -> onError(Failure.ofReply(reply, 0));
         default -> refused(Refusal.of(reply, 0, length));
       }
     }
 
     @Override
-    public void onError(String text) {
+    public void onError(Failure failure) {
       if (over) {
         return;
       }
-      if (text.startsWith("TRYAGAIN")) {
-        retry(PAUSE_NANOS, text);
-      } else if (text.startsWith("OOM") && batch.members().size() == 1 && !isOverMemory()) {
+      if (failure.is(Failure.Kind.TRYAGAIN)) {
+        retry(PAUSE_NANOS, failure.text());
+      } else if (failure.is(Failure.Kind.OOM) && batch.members().size() == 1 && !isOverMemory()) {
         giveUp(batch::overMemory);
-      } else if (!text.startsWith("INDETERMINATE")) {
-        fail(text);
+      } else if (!failure.isIndeterminate()) {
+        fail(failure);
       } else if (prepares) {
-        unknown(text);
+        unknown(failure);
       } else {
-        fail("CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
+        fail(
+            Failure.of(
+                "CLUSTERDOWN The cluster is down: group "
+                    + group
+                    + " does not answer; not executed"));
       }
     }
 

@@ -2,6 +2,7 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.router.cluster.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -74,7 +75,7 @@ final class PlannedBatch {
     long now = context.loop.now();
     List<PlannedTransaction> late = members.stream().filter(each -> now >= each.deadline).toList();
     members.removeAll(late);
-    late.forEach(each -> each.sink.onError(error));
+    late.forEach(each -> each.sink.onError(Failure.of(error)));
     if (members.isEmpty()) {
       release();
     } else {
@@ -141,12 +142,12 @@ final class PlannedBatch {
   }
 
   /** Nothing was done. Of several, each begins again by itself: perhaps only one is to blame. */
-  void fail(String error) {
+  void fail(Failure error) {
     if (members.size() == 1) {
       members.getFirst().sink.onError(error);
     } else {
       members.forEach(
-          each -> new PlannedBatch(coordinator, queue, List.of(each), null).retry(0, error));
+          each -> new PlannedBatch(coordinator, queue, List.of(each), null).retry(0, error.text()));
     }
     release();
   }

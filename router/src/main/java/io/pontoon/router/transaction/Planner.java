@@ -6,6 +6,7 @@ import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.transaction.Plan.Call;
@@ -129,7 +130,7 @@ public final class Planner {
 
   /** Ends the procedure with an error, and nothing done. */
   public void cancel(String error) {
-    attempt.fail(error);
+    attempt.fail(Failure.of(error));
   }
 
   /**
@@ -202,7 +203,7 @@ public final class Planner {
         () -> {
           for (Part part : parts.parts()) {
             int first = ReplyScan.afterLine(part.replies, 0);
-            if (first < part.replies.length && part.replies[first] == '-') {
+            if (first < part.replies.length && ReplyScan.isError(part.replies, first)) {
               then.accept(Arrays.copyOfRange(part.replies, first, part.replies.length));
               return;
             }

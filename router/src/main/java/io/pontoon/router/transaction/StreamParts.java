@@ -81,7 +81,7 @@ public final class StreamParts {
     int[] at = new int[replies.length];
     int found = 0;
     for (int i = 0; i < replies.length; i++) {
-      boolean none = replies[i][0] == '_' || replies[i][1] == '-';
+      boolean none = ReplyScan.isNil(replies[i], 0);
       at[i] = none ? replies[i].length : ReplyScan.afterLine(replies[i], 0);
       found += none ? 0 : (int) ReplyScan.number(replies[i], 0);
     }

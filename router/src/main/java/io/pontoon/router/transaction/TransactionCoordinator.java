@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
@@ -16,8 +17,6 @@ import java.util.List;
  * groups what has come of each.
  */
 public final class TransactionCoordinator {
-  /** How the error of an EXEC begins that has done nothing. */
-  public static final String ABORTED_BY = "EXECABORT Transaction discarded because of: ";
 
   private static final String HELD =
       "BUSY transactions hold its keys for longer than the deadline; not executed";
@@ -50,12 +49,6 @@ public final class TransactionCoordinator {
     } else {
       begin(new ClientTransaction(context, session, spec, command, null, since, sink));
     }
-  }
-
-  /** The error of an EXEC that has failed for this reason. */
-  public static String ofExec(String error) {
-    boolean stays = error.startsWith("INDETERMINATE") || error.startsWith("NOSESSION");
-    return stays ? error : ABORTED_BY + error.replaceFirst("^ERR ", "");
   }
 
   public Endings endings() {
@@ -101,7 +94,7 @@ public final class TransactionCoordinator {
   private void failOverdue() {
     waitingWatched = false;
     long now = context.loop.now();
-    queue.removeIf(each -> now >= each.deadline).forEach(each -> each.failed(HELD));
+    queue.removeIf(each -> now >= each.deadline).forEach(each -> each.failed(Failure.of(HELD)));
     begin(queue.next());
     if (!queue.isEmpty()) {
       watchWaiting();

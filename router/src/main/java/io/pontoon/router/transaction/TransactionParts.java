@@ -17,11 +17,11 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.CombinedReply;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -75,7 +75,7 @@ public final class TransactionParts {
     }
 
     /** The error when the client's session cannot keep the reply; else null. */
-    String sessionError() {
+    Failure sessionError() {
       if (!remembers) {
         return null;
       }
@@ -83,10 +83,7 @@ public final class TransactionParts {
       for (long left = ReplyScan.number(replies, 0); left > 1; left--) {
         last = ReplyScan.after(replies, last);
       }
-      int length = replies.length - last - 3;
-      return replies[last] == '-'
-          ? new String(replies, last + 1, length, StandardCharsets.ISO_8859_1)
-          : null;
+      return Failure.in(replies, last);
     }
 
     /** The reply to the next of its commands. */
@@ -743,7 +740,7 @@ public final class TransactionParts {
 
   private static byte[] firstError(List<byte[]> replies) {
     for (byte[] reply : replies) {
-      if (reply[0] == '-') {
+      if (ReplyScan.isError(reply, 0)) {
         return reply;
       }
     }

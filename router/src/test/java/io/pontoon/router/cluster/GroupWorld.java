@@ -171,8 +171,8 @@ final class GroupWorld implements NodeSender {
           }
 
           @Override
-          public void onError(String text) {
-            got.add("-" + text);
+          public void onError(Failure failure) {
+            got.add("-" + failure.text());
           }
         };
     boolean taken =

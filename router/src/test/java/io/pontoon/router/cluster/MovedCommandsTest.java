@@ -77,8 +77,8 @@ class MovedCommandsTest {
       }
 
       @Override
-      public void onError(String text) {
-        errors.add(name + ": " + text);
+      public void onError(Failure failure) {
+        errors.add(name + ": " + failure.text());
       }
     };
   }

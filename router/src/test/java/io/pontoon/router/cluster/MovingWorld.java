@@ -139,8 +139,8 @@ final class MovingWorld implements NodeSender {
           }
 
           @Override
-          public void onError(String text) {
-            answer("-" + text);
+          public void onError(Failure failure) {
+            answer("-" + failure.text());
           }
 
           private void answer(String text) {

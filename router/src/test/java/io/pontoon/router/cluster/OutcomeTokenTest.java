@@ -15,10 +15,10 @@ class OutcomeTokenTest {
   @Test
   void anErrorTellsItsToken() {
     OutcomeToken token = new OutcomeToken.OfCommand(true, 4, TRACE);
-    String error = token.error("group 4 did not confirm");
-    assertTrue(error.startsWith("INDETERMINATE "));
-    assertEquals(token, OutcomeToken.of(error));
-    assertEquals("group 4 did not confirm", OutcomeToken.text(error));
+    Failure error = token.error("group 4 did not confirm");
+    assertTrue(error.text().startsWith("INDETERMINATE "));
+    assertEquals(token, error.token());
+    assertEquals("group 4 did not confirm", error.detail());
   }
 
   @Test
@@ -40,15 +40,15 @@ class OutcomeTokenTest {
         List.of("", "the", "AAAA", "é", word.substring(1), word + "A", word + "=", "kasCAQEAAA")) {
       assertNull(OutcomeToken.parse(wrong), wrong);
     }
-    assertNull(OutcomeToken.of("INDETERMINATE the leader did not confirm"));
-    assertEquals("the leader", OutcomeToken.text("INDETERMINATE the leader"));
+    assertNull(Failure.of("INDETERMINATE the leader did not confirm").token());
+    assertEquals("the leader", Failure.of("INDETERMINATE the leader").detail());
   }
 
   @Test
   void aCommandThatWaitsIsFoundByItsId() {
-    String asked = new OutcomeToken.OfCommand(false, 4, TRACE).error("x");
+    Failure asked = new OutcomeToken.OfCommand(false, 4, TRACE).error("x");
     OutcomeToken.OfCommand token =
-        (OutcomeToken.OfCommand) OutcomeToken.ofWaiting(asked, 4, false, 77, true);
+        (OutcomeToken.OfCommand) OutcomeToken.ofWaiting(asked.token(), 4, false, 77, true);
     assertEquals(TRACE.waitsAs(77, true), token.trace());
   }
 }

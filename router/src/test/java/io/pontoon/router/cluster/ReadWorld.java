@@ -117,8 +117,8 @@ final class ReadWorld implements NodeSender {
           }
 
           @Override
-          public void onError(String text) {
-            heard.add("-" + text);
+          public void onError(Failure failure) {
+            heard.add("-" + failure.text());
           }
         };
     if (!reads.add(GROUP, mode, atLeast, lag, 1, 0, args, sink, now)) {

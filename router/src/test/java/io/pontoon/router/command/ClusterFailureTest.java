@@ -1,18 +1,23 @@
 package io.pontoon.router.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterFailureTest {
-  private static ClusterFailure of(String reply) {
+  /** The labels of the failure counters that this reply increments. */
+  private static List<String> of(String reply) {
+    Metrics metrics = new Metrics(MetricName.Of.ROUTER, "1");
     byte[] bytes = ("+OK\r\n" + reply + "\r\n").getBytes(StandardCharsets.US_ASCII);
-    return ClusterFailure.of(bytes, 5, bytes.length - 5);
+    new CommandCounters(metrics, CommandTable.standard()).countFailure(bytes, 5, bytes.length - 5);
+    return List.of("busy", "clusterdown", "indeterminate", "misconf", "oom", "tryagain").stream()
+        .filter(label -> metrics.count(MetricName.COMMAND_FAILURES, label) > 0)
+        .toList();
   }
 
   @Test
@@ -26,16 +31,15 @@ class ClusterFailureTest {
           "-MOVED 1 127.0.0.1:7000",
           "-"
         }) {
-      assertNull(of(error), error);
+      assertEquals(List.of(), of(error), error);
     }
   }
 
   @Test
   void theFirstWordOfTheErrorIsTheReason() {
-    assertEquals(
-        ClusterFailure.OOM, of("-OOM command not allowed when used memory > 'maxmemory'."));
-    assertEquals(ClusterFailure.BUSY, of("-BUSY group 1 has too much to do; not executed"));
-    assertEquals(ClusterFailure.CLUSTERDOWN, of("-CLUSTERDOWN Hash slot not served"));
+    assertEquals(List.of("oom"), of("-OOM command not allowed when used memory > 'maxmemory'."));
+    assertEquals(List.of("busy"), of("-BUSY group 1 has too much to do; not executed"));
+    assertEquals(List.of("clusterdown"), of("-CLUSTERDOWN Hash slot not served"));
   }
 
   @Test

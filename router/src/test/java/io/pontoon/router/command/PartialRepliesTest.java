@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +49,8 @@ class PartialRepliesTest {
         }
 
         @Override
-        public void onError(String text) {
-          said.add(text);
+        public void onError(Failure failure) {
+          said.add(failure.text());
         }
       };
 
@@ -65,7 +66,7 @@ class PartialRepliesTest {
   void aWriteThatWasDoneInPartIsNotCalledNotDone() {
     ask("mset");
     parts.get(0).onReply(OK, 0, OK.length);
-    parts.get(1).onError(DOWN);
+    parts.get(1).onError(Failure.of(DOWN));
     assertEquals(1, said.size());
     assertTrue(said.getFirst().startsWith("INDETERMINATE "), said.getFirst());
     assertTrue(said.getFirst().contains("CLUSTERDOWN"), said.getFirst());
@@ -74,7 +75,7 @@ class PartialRepliesTest {
   @Test
   void theOrderOfAnswersDoesNotMatter() {
     ask("mset");
-    parts.get(1).onError(DOWN);
+    parts.get(1).onError(Failure.of(DOWN));
     parts.get(0).onReply(OK, 0, OK.length);
     assertTrue(said.getFirst().startsWith("INDETERMINATE "), said.getFirst());
   }
@@ -82,8 +83,8 @@ class PartialRepliesTest {
   @Test
   void aWriteOfWhichNoPartWasDoneIsCalledNotDone() {
     ask("mset");
-    parts.get(0).onError(DOWN);
-    parts.get(1).onError(DOWN);
+    parts.get(0).onError(Failure.of(DOWN));
+    parts.get(1).onError(Failure.of(DOWN));
     assertEquals(List.of(DOWN), said);
   }
 
@@ -91,7 +92,7 @@ class PartialRepliesTest {
   void aReadThatWasDoneInPartChangedNothing() {
     ask("mget");
     parts.get(0).onReply(OK, 0, OK.length);
-    parts.get(1).onError(DOWN);
+    parts.get(1).onError(Failure.of(DOWN));
     assertEquals(List.of(DOWN), said);
   }
 
@@ -120,7 +121,7 @@ class PartialRepliesTest {
   void anErrorIsNotBegunAnew() {
     askAll("flushall");
     parts.get(0).onMoved();
-    parts.get(1).onError(DOWN);
+    parts.get(1).onError(Failure.of(DOWN));
     assertEquals(0, begun);
     assertEquals(List.of(DOWN), said);
   }

@@ -245,7 +245,7 @@ final class TransactionVariants {
                   "a WATCH whose keys were split is rejected",
                   ROUTER + "client/Resubmitter.java",
                   "onReply(Transactions.PARTED, 0, Transactions.PARTED.length)",
-                  "onError(KeyGroups.crossSlot(spec))",
+                  "onError(Failure.of(KeyGroups.crossSlot(spec)))",
                   10,
                   "WATCH .* was: <-")
               .under("watched-keys-split", 0),

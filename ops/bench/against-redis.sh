@@ -6,7 +6,6 @@
 # that all server processes together spent on one command. The first round warms up and does not count.
 set -euo pipefail
 
-pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 requests=200000 rounds=3 nodes=3 shards=6
 settings=()
 while [ $# -gt 0 ]; do
@@ -20,33 +19,10 @@ while [ $# -gt 0 ]; do
     *) echo "unknown: $1; see --help" >&2; exit 2 ;;
   esac
 done
-for tool in redis-server redis-cli redis-benchmark; do
-  command -v "$tool" >/dev/null || { echo "$tool is needed: apt-get install redis-server redis-tools" >&2; exit 1; }
-done
-
-work=$(mktemp -d)
-redis_pid=""
-finish() {
-  "$pontoon" cluster stop --dir "$work/cluster" >/dev/null 2>&1 || true
-  [ -z "$redis_pid" ] || kill "$redis_pid" 2>/dev/null || true
-  [ -z "$redis_pid" ] || wait "$redis_pid" 2>/dev/null || true
-  rm -rf "$work"
-}
-trap finish EXIT
-trap 'exit 130' INT TERM
-
-"$pontoon" cluster start --dir "$work/cluster" --nodes "$nodes" --shards "$shards" --port 0 ${settings[@]+"${settings[@]}"} | tee "$work/started"
-pontoon_port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
-pontoon_pids=$(cat "$work"/cluster/*/pid | paste -sd' ' -)
-
-redis_port=$((30000 + RANDOM % 2000))
-mkdir "$work/redis"
-redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work/redis" --save '' --appendonly yes --appendfsync always --logfile log &
-redis_pid=$!
-until redis-cli -p "$redis_port" ping 2>/dev/null | grep -q PONG; do
-  kill -0 "$redis_pid" || { cat "$work/redis/log" >&2; exit 1; }
-  sleep 0.1
-done
+. "$(dirname "$0")/servers.sh"
+require "redis-server redis-tools" redis-server redis-benchmark
+start_cluster --nodes "$nodes" --shards "$shards" ${settings[@]+"${settings[@]}"}
+start_redis
 
 # ticks PID…: processor time of the processes so far, user and system, in clock ticks.
 ticks() {

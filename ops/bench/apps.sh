@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Real libraries, unchanged and without hash tags, on Pontoon and on redis-server (appendonly yes, appendfsync always) in turn:
+#   ops/bench/apps.sh [OPTION]… [WORKLOAD]…     all workloads unless some are named
+#     --list              print the workloads
+#     --shards N          groups of the cluster (6); it has three nodes and a router
+#     --set NAME=VALUE    a setting of the cluster
+#     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
+#     --seconds N         length of a measurement (3)
+#     --rounds N          measurements of each workload; the one with the median ratio is printed (1)
+#     --warm-up N         seconds after which the warm-up ends even if the JIT compilers are still busy (120); 0 skips it
+#     --commands N        SETs that the pipe workloads load (1000000)
+# Needs: apt-get install redis-server redis-tools npm ruby-sidekiq python3-celery python3-redis
+set -euo pipefail
+
+apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
+shards=6 dir="" list=""
+settings=() arguments=()
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --list) list=yes; shift ;;
+    --shards) shards=$2; shift 2 ;;
+    --set) settings+=(--set "$2"); shift 2 ;;
+    --dir) dir=$2; shift 2 ;;
+    --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
+    -h | --help) sed -n '2,12s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
+    *) arguments+=("$1"); shift ;;
+  esac
+done
+
+# shellcheck source=/dev/null
+. "$(dirname "$0")/servers.sh"
+require "redis-server redis-tools npm" redis-server redis-cli redis-benchmark node npm
+(cd "$apps" && { node -e 'Object.keys(require("./package.json").dependencies).forEach((name) => require.resolve(name))' 2>/dev/null ||
+  npm install --silent --ignore-scripts --no-package-lock; })
+bench() { node "$apps/bench/main.mjs" "$@" ${arguments[@]+"${arguments[@]}"}; }
+
+if [ -n "$list" ]; then
+  bench --list
+  exit
+fi
+bench --check
+if [ -n "$dir" ]; then
+  use_cluster "$dir"
+else
+  dir=${work:?}/cluster
+  arguments+=(--cold)
+  start_cluster --nodes 3 --shards "$shards" ${settings[@]+"${settings[@]}"}
+fi
+start_redis
+bench --work "$work" --cluster "$dir" --port "${pontoon_port:?}" --redis-port "${redis_port:?}" --redis-pid "${redis_pid:?}"

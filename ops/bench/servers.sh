@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# Sourced by benchmarks that compare Pontoon with redis-server. It creates the temporary directory $work; on exit it stops the servers that it
+# started and deletes the directory.
+
+pontoon=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)/pontoon
+work=$(mktemp -d)
+redis_pid=""
+
+stop_servers() {
+  [ ! -d "$work/cluster" ] || "$pontoon" cluster stop --dir "$work/cluster" >/dev/null 2>&1 || true
+  if [ -n "$redis_pid" ]; then
+    kill "$redis_pid" 2>/dev/null || true
+    wait "$redis_pid" 2>/dev/null || true
+  fi
+  rm -rf "$work"
+}
+trap stop_servers EXIT
+trap 'exit 130' INT TERM
+
+# require PACKAGES TOOL…: exits unless all tools are installed.
+require() {
+  local tool
+  for tool in "${@:2}"; do
+    command -v "$tool" >/dev/null || { echo "$tool is needed: apt-get install $1" >&2; exit 1; }
+  done
+}
+
+# start_cluster OPTION…: starts a cluster in $work/cluster with these options of `pontoon cluster start`, then calls use_cluster.
+start_cluster() {
+  "$pontoon" cluster start --dir "$work/cluster" --port 0 "$@" >&2
+  use_cluster "$work/cluster"
+}
+
+# use_cluster DIR: sets $pontoon_port (the first router's) and $pontoon_pids for the cluster that runs in DIR.
+# shellcheck disable=SC2034 # Read by the script that sources this file.
+use_cluster() {
+  pontoon_port=$(sed -n 's/^router listens on port //p' "$1/router1/log" 2>/dev/null | tail -n 1) || true
+  if [ -z "$pontoon_port" ] || [ ! -f "$1/router1/pid" ]; then
+    echo "no cluster runs in $1; start one with: pontoon cluster start --dir $1" >&2
+    exit 1
+  fi
+  pontoon_pids=$(cat "$1"/*/pid | paste -sd' ' -)
+}
+
+# start_redis: starts a redis-server that syncs every write, and sets $redis_port and $redis_pid.
+start_redis() {
+  redis_port=$((30000 + RANDOM % 2000))
+  mkdir "$work/redis"
+  redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work/redis" --save '' --appendonly yes --appendfsync always --logfile log &
+  redis_pid=$!
+  # Its own log, not a PING: another server may have that port.
+  until grep -q 'Ready to accept connections' "$work/redis/log" 2>/dev/null; do
+    kill -0 "$redis_pid" || { cat "$work/redis/log" >&2; exit 1; }
+    sleep 0.1
+  done
+}

@@ -1,0 +1,149 @@
+// The driver of ops/bench/apps.sh, which starts the servers and documents the options. Results go to stdout, progress to stderr.
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { Cluster, RedisServer } from "./servers.mjs";
+import { Trial } from "./trial.mjs";
+import { WORKLOADS } from "./workloads.mjs";
+
+const COLD_SECONDS = 10;
+const WARM_UP_SLICE_SECONDS = 3;
+const COLOCATION_SECONDS = 20;
+/** The compilers rest when they use less than this share of the cluster's CPU time. */
+const RESTING_SHARE = 0.05;
+
+const text = (fallback) => ({ type: "string", default: fallback });
+const flag = { type: "boolean" };
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    ...{ list: flag, check: flag, cold: flag },
+    ...{ work: text(), cluster: text(), port: text(), "redis-port": text(), "redis-pid": text() },
+    ...{ seconds: text("3"), rounds: text("1"), "warm-up": text("120"), commands: text("1000000") },
+  },
+});
+
+function quit(message) {
+  console.error(message);
+  process.exit(2);
+}
+
+function number(name, least) {
+  if (!(Number(options[name]) >= least)) quit(`--${name} must be a number of at least ${least}`);
+  return Number(options[name]);
+}
+
+const [seconds, rounds, warmUpSeconds, commands] = [number("seconds", 0.1), number("rounds", 1), number("warm-up", 0), number("commands", 1)];
+const names = new Set(positionals.length > 0 ? positionals : Object.keys(WORKLOADS));
+for (const name of names) if (!Object.hasOwn(WORKLOADS, name)) quit(`unknown workload ${name}; see --list`);
+if (options.list) for (const [name, { title }] of Object.entries(WORKLOADS)) console.log(name.padEnd(14) + title);
+if (options.list || options.check) process.exit();
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
+
+const pontoon = new Cluster(Number(options.port), options.cluster);
+const redis = new RedisServer(Number(options["redis-port"]), Number(options["redis-pid"]));
+if (/^db\d+:/m.test(await pontoon.control.info("keyspace"))) quit(`the cluster holds keys; empty it: redis-cli -p ${pontoon.port} FLUSHALL`);
+
+const notes = [];
+const compilerShare = (result) => result.compilerCpu / Math.max(result.cpu, 1);
+const percent = (share) => `${Math.round(100 * share)} %`;
+
+/** Runs a workload once. One that cannot run is reported and dropped, and the result is undefined. */
+async function run(name, server, overrides) {
+  const settle = () => sleep(Math.min(700, 1000 * seconds));
+  try {
+    return await new Trial({ server, work: options.work, seconds, commands, settle, ...overrides }).run(WORKLOADS[name]);
+  } catch (error) {
+    notes.push(`${name} failed on ${server.name}: ${error.message}`);
+    console.error(notes.at(-1));
+    names.delete(name);
+    process.exitCode = 1;
+  }
+}
+
+/** Runs the workloads in turn, each until the compilers rest during its slice, and all until the time limit. */
+async function warmUp() {
+  const deadline = Date.now() + 1000 * warmUpSeconds;
+  const slice = { seconds: Math.min(WARM_UP_SLICE_SECONDS, warmUpSeconds), commands: Math.min(commands, 100_000), settle: async () => {} };
+  const busy = [...names];
+  while (busy.length > 0 && Date.now() < deadline) {
+    const name = busy.shift();
+    const result = await run(name, pontoon, slice);
+    if (!result) continue;
+    console.error(`warm-up: ${name}, ${Math.round(result.rate)} ops/s, compilers ${percent(compilerShare(result))}`);
+    if (compilerShare(result) >= RESTING_SHARE) busy.push(name);
+  }
+  if (busy.length > 0 && warmUpSeconds > 0) notes.push(`The warm-up ended before the compilers rested for: ${busy.join(", ")}.`);
+}
+
+/** Keeps the load running until one group holds the workload's fixed keys, or the time for that is over. */
+async function awaitColocation(name) {
+  const deadline = Date.now() + 1000 * Math.min(COLOCATION_SECONDS, warmUpSeconds);
+  const colocated = () => pontoon.colocated(WORKLOADS[name].keys ?? []);
+  while (!(await colocated()) && Date.now() < deadline) await sleep(500);
+  if (!(await colocated())) notes.push(`${name}: its keys were in several groups.`);
+  await sleep(Math.min(700, 1000 * seconds));
+}
+
+/** Returns the round with the median ratio. */
+async function compare(name) {
+  const pairs = [];
+  for (let round = 0; round < rounds; round++) {
+    const ours = await run(name, pontoon, round === 0 ? { settle: () => awaitColocation(name) } : {});
+    const theirs = ours && (await run(name, redis));
+    if (!theirs) return undefined;
+    pairs.push({ ours, theirs, ratio: ours.rate / theirs.rate });
+  }
+  for (const [side, server] of [["ours", pontoon], ["theirs", redis]]) {
+    const errors = pairs.flatMap((pair) => pair[side].errors);
+    if (errors.length > 0) notes.push(`${name}: ${errors.length} errors on ${server.name}; the first: ${errors[0]}`);
+  }
+  return pairs.sort((a, b) => a.ratio - b.ratio)[Math.floor((pairs.length - 1) / 2)];
+}
+
+const printRow = (cells) => console.log(`| ${cells.join(" | ")} |`);
+const perOperation = (result, counter) => Number((result[counter] / result.operations).toPrecision(3));
+
+function printResult(label, ours, theirs) {
+  printRow([
+    ...[label, Math.round(ours.rate), Math.round(theirs.rate), (ours.rate / theirs.rate).toFixed(2)],
+    ...["entries", "messages", "syncs", "cpu", "routerCpu"].map((counter) => perOperation(ours, counter)),
+    ...[perOperation(theirs, "cpu"), percent(compilerShare(ours))],
+  ]);
+}
+
+function printComparisons(results) {
+  const both = (describe) => `Pontoon ${describe("ours")}, redis ${describe("theirs")}`;
+  const quotient = (a, b) => both((side) => (results[a][side].rate / results[b][side].rate).toFixed(2));
+  if (results["brpop-1"] && results["brpop-5"]) console.log(`Rate on five lists against one: ${quotient("brpop-5", "brpop-1")}.`);
+  const beside = results["pipe-beside"];
+  if (beside && results.pipe) console.log(`Duration of the load beside the light client against alone: ${quotient("pipe", "pipe-beside")}.`);
+  if (beside) {
+    const p99 = (side) => `${beside[side].p99Alone.toFixed(2)} and ${beside[side].p99Beside.toFixed(2)} ms`;
+    console.log(`The light client's p99 alone and beside the load: ${both(p99)}.`);
+  }
+}
+
+const [first] = names;
+const coldSeconds = Math.min(COLD_SECONDS, warmUpSeconds);
+let cold;
+if (options.cold && coldSeconds > 0) {
+  await run(first, redis); // The client's own JIT compiler must not count against the cluster.
+  if (names.has(first)) cold = await run(first, pontoon, { seconds: coldSeconds, settle: async () => {} });
+}
+await warmUp();
+
+const header = ["workload", "Pontoon ops/s", "redis ops/s", "ratio", "entries/op", "Raft messages/op", "syncs/op"];
+header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share");
+printRow(header);
+printRow(header.map(() => "---"));
+const results = {};
+for (const name of names) {
+  results[name] = await compare(name);
+  if (results[name]) printResult(name, results[name].ours, results[name].theirs);
+}
+if (cold && results[first]) printResult(`${first}, first ${coldSeconds} s`, cold, results[first].theirs);
+console.log();
+if (cold && results[first]) console.log(`Rate of ${first} in the first ${coldSeconds} s against warm: ${(cold.rate / results[first].ours.rate).toFixed(2)}.`);
+printComparisons(results);
+notes.forEach((note) => console.log(note));
+process.exit();

@@ -139,9 +139,9 @@ final class TransactionVariants {
           Variant.of(
                   "the client is answered before the last grant",
                   ROUTER + "transaction/Attempt.java",
-                  "part.replies = replies;\n    String ended",
+                  "part.replies = replies;\n    Failure ended",
                   "parts.parts().forEach(each -> each.replies = replies); granted = groups.size();"
-                      + " String ended",
+                      + " Failure ended",
                   10,
                   "MSETNX .* was: <:1>")
               .under("late-refusal", 0),

@@ -85,7 +85,7 @@ final class AddCommand {
   private boolean readScores(int first) {
     Args args = x.args;
     double[] place = new double[2];
-    x.forgetFound();
+    x.scratch.forgetFound();
     for (int i = first; i < args.count(); i += step) {
       double read;
       if (!addsPlaces) {
@@ -99,7 +99,7 @@ final class AddCommand {
         x.reply.error(Errors.NOT_A_FLOAT);
         return false;
       }
-      x.addFound(Double.doubleToLongBits(read));
+      x.scratch.addFound(Double.doubleToLongBits(read));
     }
     return true;
   }
@@ -132,7 +132,7 @@ final class AddCommand {
       return;
     }
     for (int i = first; i < x.args.count(); i += step) {
-      double given = Double.longBitsToDouble(x.found((i - first) / step));
+      double given = Double.longBitsToDouble(x.scratch.found((i - first) / step));
       set = add(set, given, i + step - 1);
       if (Double.isNaN(score)) {
         x.reply.error("ERR resulting score is not a number (NaN)");
@@ -140,13 +140,13 @@ final class AddCommand {
       }
     }
     if (added + updated > 0) {
-      x.changed(0);
-      x.event(increments ? "zincr" : "zadd", 0);
+      x.changes.changed(0);
+      x.changes.event(increments ? "zincr" : "zadd", 0);
     }
     if (!increments) {
       x.reply.integer(countsChanged ? added + updated : added);
     } else if (isProcessed) {
-      x.replyDouble(score);
+      x.result.number(score);
     } else {
       x.reply.nil();
     }

@@ -46,7 +46,7 @@ final class AppliedScript {
   private static final long MEMORY = 32 << 20;
 
   private final Execution x;
-  private final Commands commands;
+  private final CommandRunner commands;
   private final Invocation invocation;
   private final SplittableRandom random;
   private final KeyNames keyNames = new KeyNames();
@@ -71,16 +71,16 @@ final class AppliedScript {
   /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
   private long lastTime;
 
-  AppliedScript(Execution x, Commands commands, Invocation invocation) {
+  AppliedScript(Execution x, CommandRunner commands, Invocation invocation) {
     this.x = x;
     this.random = new SplittableRandom(x.seed);
     this.commands = commands;
     this.invocation = invocation;
-    this.mayGrow = !x.isOverMemory() || invocation.allowsOom();
+    this.mayGrow = !x.script.isOverMemory() || invocation.allowsOom();
   }
 
   void run(Permissions permissions) {
-    if (x.isOverMemory() && invocation.needsMemory()) {
+    if (x.script.isOverMemory() && invocation.needsMemory()) {
       x.reply.error(CommandErrors.OUT_OF_MEMORY);
       return;
     }
@@ -92,18 +92,18 @@ final class AppliedScript {
     x.keyspace.begin();
     ScriptRefusal refusal = finish(run);
     if (refusal == ScriptRefusal.OVER_BUDGET) {
-      x.overrun();
+      x.script.overrun();
     }
     x.reply.protocol(resp3);
     if (refusal == null) {
       publications.write(x.reply);
       run.writeResult(x.reply);
-      refusal = x.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
+      refusal = x.result.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
     }
     if (refusal == null) {
       x.keyspace.keep();
       if (lastTime != 0) {
-        x.scriptClock().advance(x, lastTime);
+        x.script.clock().advance(x, lastTime);
       }
     } else {
       x.keyspace.undo();
@@ -116,7 +116,7 @@ final class AppliedScript {
   /** Runs the script to its end; returns null, or why that cannot be here. */
   private ScriptRefusal finish(ScriptRun run) {
     long whole = ScriptRequest.has(x.args, ScriptRequest.PIPELINED) ? STEPS_PIPELINED : STEPS;
-    long budget = Math.max(STEPS_LEAST, whole >> Math.min(x.overruns(), Integer.SIZE));
+    long budget = Math.max(STEPS_LEAST, whole >> Math.min(x.script.overruns(), Integer.SIZE));
     int begin = x.reply.length();
     while (true) {
       long left =
@@ -176,7 +176,7 @@ final class AppliedScript {
       return x.toUnix(x.now) * 1000;
     }
     lastTime =
-        lastTime != 0 ? lastTime + 1 : x.scriptClock().first(x, ScriptRequest.sentMicros(x.args));
+        lastTime != 0 ? lastTime + 1 : x.script.clock().first(x, ScriptRequest.sentMicros(x.args));
     return lastTime;
   }
 
@@ -214,7 +214,7 @@ final class AppliedScript {
     touchedMost = Math.max(touchedMost, its);
     elements = x.endCall(each);
     mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end
-    return each.isAlike() ? null : ScriptRefusal.NOT_LOCAL;
+    return each.result.isAlike() ? null : ScriptRefusal.NOT_LOCAL;
   }
 
   private boolean isDeclared(Args args, int i) {

@@ -17,7 +17,7 @@ final class BitCommands {
 
   private BitCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("setbit", BitCommands::setBit);
     binder.bind("getbit", BitCommands::getBit);
     binder.bind("bitcount", BitCommands::count);
@@ -29,7 +29,7 @@ final class BitCommands {
 
   /**
    * Whether argument {@code i} tells a bit that a string can have; it is in {@link
-   * Execution#number} then. Else the error is the reply.
+   * ArgumentParser#number} then. Else the error is the reply.
    *
    * @param fieldBits {@code #n} stands for the nth field of so many bits; 0 when it means nothing
    */
@@ -38,9 +38,9 @@ final class BitCommands {
     int skipped =
         fieldBits > 0 && args.length(i) > 0 && args.array()[args.offset(i)] == '#' ? 1 : 0;
     long offset = Numbers.parse(args.array(), args.offset(i) + skipped, args.length(i) - skipped);
-    x.number = skipped == 0 ? offset : offset * fieldBits;
+    x.parser.number = skipped == 0 ? offset : offset * fieldBits;
     long end = 8L * x.limits.stringMax();
-    if (offset < 0 || offset >= end || x.number >= end) {
+    if (offset < 0 || offset >= end || x.parser.number >= end) {
       x.reply.error(NOT_AN_OFFSET);
       return false;
     }
@@ -54,7 +54,7 @@ final class BitCommands {
   static long grow(Execution x, long entry, int length) {
     long there = entry;
     if (there == ABSENT) {
-      x.put(0, x.args.array(), 0, 0, NO_EXPIRY);
+      x.changes.put(0, x.args.array(), 0, 0, NO_EXPIRY);
       there = x.find(0);
     }
     return x.keyspace.valueLength(there) < length ? x.keyspace.growString(there, length) : there;
@@ -64,7 +64,7 @@ final class BitCommands {
     if (!isOffset(x, 1, 0)) {
       return;
     }
-    long offset = x.number;
+    long offset = x.parser.number;
     Args args = x.args;
     byte digit = args.length(2) == 1 ? args.array()[args.offset(2)] : 0;
     if (digit != '0' && digit != '1') {
@@ -88,9 +88,9 @@ final class BitCommands {
     if (before != (digit == '1')) {
       one[0] ^= (byte) mask;
       x.keyspace.writeValue(entry, at, one, 0, 1);
-      x.changed(0);
+      x.changes.changed(0);
     } else if (isNew) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(before ? 1 : 0);
   }
@@ -99,7 +99,7 @@ final class BitCommands {
     if (!isOffset(x, 1, 0)) {
       return;
     }
-    long offset = x.number;
+    long offset = x.parser.number;
     long entry = x.use(0, STRING);
     if (entry == WRONG_TYPE) {
       return;
@@ -109,7 +109,7 @@ final class BitCommands {
       x.reply.integer(0);
       return;
     }
-    byte[] one = x.scratch(1);
+    byte[] one = x.scratch.bytes(1);
     x.keyspace.readValue(entry, at, one, 0, 1);
     x.reply.integer(one[0] >> (7 - (offset & 7)) & 1);
   }
@@ -131,21 +131,21 @@ final class BitCommands {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      if (!x.integer(1)) {
+      if (!x.parser.integer(1)) {
         return;
       }
-      long start = x.number;
-      if (!x.integer(2)) {
+      long start = x.parser.number;
+      if (!x.parser.integer(2)) {
         return;
       }
-      if (start < 0 && x.number < 0 && start > x.number) {
+      if (start < 0 && x.parser.number < 0 && start > x.parser.number) {
         x.reply.integer(0); // before the unit is looked at, as in Redis
         return;
       }
       if (!range.readUnit(3)) {
         return;
       }
-      range.cut(start, x.number);
+      range.cut(start, x.parser.number);
     }
     x.reply.integer(range.count());
   }
@@ -153,14 +153,14 @@ final class BitCommands {
   /** BITPOS key bit [start [end [BYTE | BIT]]]. */
   private static void position(Execution x) {
     Args args = x.args;
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    if (x.number != 0 && x.number != 1) {
+    if (x.parser.number != 0 && x.parser.number != 1) {
       x.reply.error("ERR The bit argument must be 1 or 0.");
       return;
     }
-    boolean wanted = x.number == 1;
+    boolean wanted = x.parser.number == 1;
     long entry = x.use(0, STRING);
     if (entry == WRONG_TYPE) {
       return;
@@ -176,14 +176,14 @@ final class BitCommands {
       return;
     }
     if (args.count() > 2) {
-      if (!x.integer(2)) {
+      if (!x.parser.integer(2)) {
         return;
       }
-      long start = x.number;
-      if (!range.readUnit(4) || hasEnd && !x.integer(3)) {
+      long start = x.parser.number;
+      if (!range.readUnit(4) || hasEnd && !x.parser.integer(3)) {
         return;
       }
-      range.cut(start, hasEnd ? x.number : -1);
+      range.cut(start, hasEnd ? x.parser.number : -1);
     }
     long found = range.find(wanted);
     // Behind a string without an end there are zeros.

@@ -55,7 +55,7 @@ final class BitFields {
       return;
     }
     long entry = x.use(0, STRING);
-    if (entry == WRONG_TYPE || !x.fitsElements(steps.size())) {
+    if (entry == WRONG_TYPE || !x.result.fitsElements(steps.size())) {
       return;
     }
     if (written > 0) {
@@ -68,7 +68,7 @@ final class BitFields {
       entry = carryOut(step, entry);
     }
     if (isChanged) {
-      x.changed(0);
+      x.changes.changed(0);
     }
   }
 
@@ -103,7 +103,7 @@ final class BitFields {
       x.reply.error("ERR BITFIELD_RO only supports the GET subcommand");
       return false;
     }
-    return x.stringFits(written + 7 >> 3);
+    return x.result.stringFits(written + 7 >> 3);
   }
 
   private Overflow overflow(int i) {
@@ -142,13 +142,13 @@ final class BitFields {
     if (!BitCommands.isOffset(x, type + 1, (int) bits)) {
       return null;
     }
-    long offset = x.number;
+    long offset = x.parser.number;
     if (deed == Deed.GET) {
       return new Step(deed, signed, (int) bits, offset, 0, overflow);
     }
     written = Math.max(written, offset + bits);
-    return x.integer(type + 2)
-        ? new Step(deed, signed, (int) bits, offset, x.number, overflow)
+    return x.parser.integer(type + 2)
+        ? new Step(deed, signed, (int) bits, offset, x.parser.number, overflow)
         : null;
   }
 
@@ -172,7 +172,7 @@ final class BitFields {
     }
     x.reply.integer(adds ? after : before);
     if (isChanged || after != before) {
-      x.event("setbit", 0);
+      x.changes.event("setbit", 0);
     }
     if (after == before) {
       return entry;

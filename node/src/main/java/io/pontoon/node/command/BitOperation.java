@@ -51,13 +51,13 @@ final class BitOperation {
         return;
       }
       length = Math.max(length, source == ABSENT ? 0 : x.keyspace.valueLength(source));
-      overwritesSource |= source != ABSENT && x.sameArgument(1, i);
+      overwritesSource |= source != ABSENT && x.parser.sameArgument(1, i);
     }
     if (!x.mayLookAt((long) length * count / BYTES_AN_ELEMENT)) {
       return;
     }
     if (length == 0) {
-      x.remove(1);
+      x.changes.remove(1);
     } else {
       write(x, kind, length, overwritesSource);
     }
@@ -68,9 +68,9 @@ final class BitOperation {
     Args args = x.args;
     if (overwritesSource) {
       x.keyspace.setExpireAt(x.find(1), NO_EXPIRY);
-      x.changed(1);
+      x.changes.changed(1);
     } else {
-      x.put(1, args.array(), 0, 0, NO_EXPIRY);
+      x.changes.put(1, args.array(), 0, 0, NO_EXPIRY);
     }
     long to = x.find(1);
     if (x.keyspace.valueLength(to) < length) {

@@ -76,7 +76,7 @@ final class BitRange {
 
   /** How many bits are 1. */
   long count() {
-    byte[] piece = x.scratch(PIECE);
+    byte[] piece = x.scratch.bytes(PIECE);
     long ones = 0;
     for (long bit = from; bit < to; bit = (bit >> 3) + PIECE << 3) {
       int length = read(bit, piece, false);
@@ -89,7 +89,7 @@ final class BitRange {
 
   /** The first bit that is 1, or 0; -1 when there is none. */
   long find(boolean one) {
-    byte[] piece = x.scratch(PIECE);
+    byte[] piece = x.scratch.bytes(PIECE);
     for (long bit = from; bit < to; bit = (bit >> 3) + PIECE << 3) {
       int length = read(bit, piece, !one);
       for (int i = 0; i < length; i += 8) {

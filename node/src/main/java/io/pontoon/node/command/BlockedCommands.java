@@ -156,7 +156,7 @@ public final class BlockedCommands {
       this.revised = revised;
       this.kind = keys.isEmpty() ? WaitKind.NONE : WaitKind.of(encoded);
       this.waitsForFirstKeyOnly = revised && WaitKind.isMove(encoded);
-      this.consumerGroup = kind == WaitKind.STREAM ? StreamReads.group(encoded) : null;
+      this.consumerGroup = kind == WaitKind.STREAM ? WaitKind.consumerGroup(encoded) : null;
     }
 
     /** What in this key wakes it. */

@@ -21,15 +21,15 @@ final class BlockingCommands {
   private static final String TOO_MANY =
       "BUSY too many commands wait for keys of this group; not executed";
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private BlockingCommands(CommandTable table, Commands commands) {
+  private BlockingCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static BlockingCommands bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static BlockingCommands bind(Binder binder, CommandTable table, CommandRunner commands) {
     BlockingCommands functions = new BlockingCommands(table, commands);
     binder.bind(functions.compound.block(), functions::block);
     binder.bind(table.internal("unblock"), BlockingCommands::unblock);
@@ -54,7 +54,7 @@ final class BlockingCommands {
     int begin = x.reply.length();
     held.beginWithin(x, compound.command(args, command), 0);
     commands.run(held);
-    if (!held.foundNothing()) {
+    if (!held.blocking.foundNothing()) {
       return;
     }
     x.reply.truncate(begin);
@@ -68,11 +68,12 @@ final class BlockingCommands {
     boolean revised = args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
     if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys), revised)) {
       int length = x.reply.length() - begin;
-      byte[] reply = Blocked.reply(held.timeoutMillis(), changed, x.reply.array(), begin, length);
+      byte[] reply =
+          Blocked.reply(held.parser.timeoutMillis(), changed, x.reply.array(), begin, length);
       x.reply.truncate(begin);
       x.reply.raw(reply);
     } else {
-      x.fail(TOO_MANY);
+      x.result.fail(TOO_MANY);
     }
   }
 
@@ -87,7 +88,7 @@ final class BlockingCommands {
 
   /** The command as it is to wait; null when that is as it was sent. */
   private static byte[] changed(Args args, int command, Execution held) {
-    Args other = held.waitsAs();
+    Args other = held.blocking.waitsAs();
     if (other == null) {
       return null;
     }
@@ -103,22 +104,23 @@ final class BlockingCommands {
    */
   private static void await(Execution x) {
     int last = x.args.count() - 1;
-    if (!x.isTimeout(last)) {
+    if (!x.parser.isTimeout(last)) {
       return;
     }
     for (int i = 1; i < last; i++) {
       byte[] key = x.args.bytes(i);
-      long entry = x.looksAt(i) ? x.find(i) : ABSENT;
+      long entry = x.blocking.looksAt(i) ? x.find(i) : ABSENT;
       boolean isAwaited =
           entry != ABSENT
               && WaitKind.poppingFrom(x.keyspace.type(entry)) == WaitKind.ofAwait(x.args);
-      if (isAwaited && (x.isWoken() || size(x, entry) > x.blocked.turns(ByteBuffer.wrap(key)))
-          || entry != ABSENT && !isAwaited && !x.isWoken()) {
+      if (isAwaited
+              && (x.blocking.isWoken() || size(x, entry) > x.blocked.turns(ByteBuffer.wrap(key)))
+          || entry != ABSENT && !isAwaited && !x.blocking.isWoken()) {
         x.reply.bulk(key);
         return;
       }
     }
-    x.findNothing();
+    x.blocking.findNothing();
     x.reply.nilArray();
   }
 
@@ -159,7 +161,7 @@ final class BlockingCommands {
       x.reply.raw(command == null ? Blocked.AGAIN : Blocked.ENDED);
     } else {
       x.reply.raw(command.reply());
-      x.repliedAs(command);
+      x.result.repliedAs(command);
     }
   }
 
@@ -182,7 +184,7 @@ final class BlockingCommands {
     }
     x.reply.array(replies.size());
     for (byte[] reply : replies) {
-      if (!x.fits(reply.length)) {
+      if (!x.result.fits(reply.length)) {
         return;
       }
       x.reply.bulk(reply);
@@ -246,11 +248,11 @@ final class BlockingCommands {
     x.reply.truncate(0);
     x.reply.protocol((CommandCodec.flags(encoded, 0) & CommandCodec.RESP3) != 0);
     held.beginWithin(x, compound.command(encoded, 0), place);
-    held.limitReply(x.blocked.room());
-    held.wokenBy(key);
+    held.result.limit(x.blocked.room());
+    held.blocking.wokenBy(key);
     commands.run(held);
     boolean isReader = command.kindAt(key) == WaitKind.STREAM;
-    if (held.foundNothing() && isReader) {
+    if (held.blocking.foundNothing() && isReader) {
       return false;
     }
     if (held.spec().isInternal() && !isReader) {

@@ -28,7 +28,7 @@ final class CollectionScan {
     if (!ScanCommands.isCursor(x, 1)) {
       return;
     }
-    long cursor = x.number;
+    long cursor = x.parser.number;
     long collection = x.use(0, type);
     CollectionScan scan = new CollectionScan(x);
     if (collection == WRONG_TYPE || collection != ABSENT && !scan.readOptions()) {
@@ -53,10 +53,10 @@ final class CollectionScan {
     Args args = x.args;
     for (int i = 2; i < args.count(); i += 2) {
       if (i + 1 < args.count() && args.is(i, "COUNT")) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return false;
         }
-        count = x.number;
+        count = x.parser.number;
       } else if (i + 1 < args.count() && args.is(i, "MATCH")) {
         pattern = ScanCommands.isStar(args, i + 1) ? -1 : i + 1;
       } else {

@@ -2,7 +2,6 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandSpec.Route;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.node.transaction.Transactions;
 
@@ -10,7 +9,7 @@ import io.pontoon.node.transaction.Transactions;
  * Every row of the table that nodes carry out, bound to its function. Immutable, so one instance
  * serves all lanes.
  */
-public final class Commands {
+public final class Commands implements CommandRunner {
   private final CommandFunction[] byId;
   private final BlockingCommands blocking;
   private final PreparedTransactions prepared;
@@ -71,6 +70,7 @@ public final class Commands {
    * one reply is written, and nothing is changed when that is an error. Never throws because of
    * what the arguments hold.
    */
+  @Override
   public void run(Execution x) {
     CommandSpec spec = x.spec();
     CommandFunction function = spec.id() < byId.length ? byId[spec.id()] : null;
@@ -78,7 +78,7 @@ public final class Commands {
       x.reply.error("ERR '" + spec.name() + "' is not carried out by a node");
     } else if (!spec.accepts(x.args.count())) {
       x.reply.error(CommandErrors.wrongArity(spec));
-    } else if (x.eventClasses() != 0) {
+    } else if (x.changes.eventClasses() != 0) {
       KeyspaceEvents.run(x, function);
     } else {
       function.run(x);
@@ -101,42 +101,5 @@ public final class Commands {
   /** The transaction will not be carried out: its keys are free again. */
   public void giveUp(Execution x, Transactions.Id id) {
     PreparedTransactions.giveUp(x, id, false);
-  }
-
-  /** Takes the functions one by one and sees to it that each row has exactly one. */
-  static final class Binder {
-    private final CommandTable table;
-    private final CommandFunction[] byId;
-
-    Binder(CommandTable table) {
-      this.table = table;
-      this.byId = new CommandFunction[table.rows().getLast().id() + 1];
-    }
-
-    void bind(String name, CommandFunction function) {
-      CommandSpec spec = table.find(name);
-      if (spec == null || spec.route() == Route.ROUTER) {
-        throw new IllegalStateException(
-            "the command table has no row '" + name + "' that nodes carry out");
-      }
-      bind(spec, function);
-    }
-
-    void bind(CommandSpec spec, CommandFunction function) {
-      if (byId[spec.id()] != null) {
-        throw new IllegalStateException("command '" + spec.name() + "' is bound twice");
-      }
-      byId[spec.id()] = function;
-    }
-
-    CommandFunction[] complete() {
-      for (CommandSpec spec : table.rows()) {
-        if (spec.route() != Route.ROUTER && byId[spec.id()] == null) {
-          throw new IllegalStateException(
-              "command '" + spec.name() + "' is in the table but nothing carries it out");
-        }
-      }
-      return byId;
-    }
   }
 }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 final class CounterCommands {
   private CounterCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("incr", x -> add(x, 1));
     binder.bind("decr", x -> add(x, -1));
     binder.bind("incrby", CounterCommands::incrBy);
@@ -21,20 +21,20 @@ final class CounterCommands {
   }
 
   private static void incrBy(Execution x) {
-    if (x.integer(1)) {
-      add(x, x.number);
+    if (x.parser.integer(1)) {
+      add(x, x.parser.number);
     }
   }
 
   private static void decrBy(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    if (x.number == Long.MIN_VALUE) {
+    if (x.parser.number == Long.MIN_VALUE) {
       x.reply.error("ERR decrement would overflow");
       return;
     }
-    add(x, -x.number);
+    add(x, -x.parser.number);
   }
 
   private static void add(Execution x, long step) {
@@ -44,7 +44,7 @@ final class CounterCommands {
     }
     long before = 0;
     int lengthBefore = 0;
-    byte[] digits = x.scratch(2 * Numbers.DIGITS_MAX);
+    byte[] digits = x.scratch.bytes(2 * Numbers.DIGITS_MAX);
     if (entry != ABSENT) {
       lengthBefore = x.keyspace.valueLength(entry);
       if (lengthBefore > Numbers.DIGITS_MAX) {
@@ -66,9 +66,9 @@ final class CounterCommands {
     int length = Numbers.write(after, digits, 0);
     if (entry != ABSENT && length == lengthBefore) {
       x.keyspace.writeValue(entry, 0, digits, 0, length);
-      x.changed(0);
+      x.changes.changed(0);
     } else {
-      x.put(0, digits, 0, length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
+      x.changes.put(0, digits, 0, length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
     }
     x.reply.integer(after);
   }
@@ -85,7 +85,7 @@ final class CounterCommands {
         x.reply.error(Errors.NOT_A_FLOAT);
         return;
       }
-      byte[] text = x.scratch(length);
+      byte[] text = x.scratch.bytes(length);
       x.keyspace.readValue(entry, 0, text, 0, length);
       before = ExtendedFloat.parse(text, 0, length);
     }
@@ -100,7 +100,8 @@ final class CounterCommands {
       return;
     }
     byte[] text = after.toText().getBytes(StandardCharsets.US_ASCII);
-    x.put(0, text, 0, text.length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
+    x.changes.put(
+        0, text, 0, text.length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
     x.reply.bulk(text);
   }
 }

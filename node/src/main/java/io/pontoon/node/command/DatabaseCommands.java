@@ -26,7 +26,7 @@ final class DatabaseCommands {
 
   private DatabaseCommands() {}
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind("dbsize", x -> x.reply.integer(x.keyspace.size(x.database())));
     binder.bind("flushall", DatabaseCommands::flush);
     binder.bind("flushdb", DatabaseCommands::flushDatabase);
@@ -44,10 +44,10 @@ final class DatabaseCommands {
       x.reply.error(Errors.SYNTAX);
       return;
     }
-    x.removingAll(false);
+    x.changes.removingAll(false);
     byte[] catalog = catalog(x);
     if (x.keyspace.isUndoable()) {
-      removeEach(x, x::addFound);
+      removeEach(x, x.scratch::addFound);
     } else {
       x.keyspace.clear();
     }
@@ -82,21 +82,21 @@ final class DatabaseCommands {
       x.reply.ok(); // and the others need not be looked at
       return;
     }
-    x.removingAll(true);
+    x.changes.removingAll(true);
     removeEach(x, entry -> addOwn(x, entry));
     x.reply.ok();
   }
 
   /** Removes the entries that {@code finder} adds to those found. */
   private static void removeEach(Execution x, Keyspace.EntryVisitor finder) {
-    x.forgetFound();
+    x.scratch.forgetFound();
     for (long cursor = 0; ; ) {
       cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, finder);
-      for (int i = 0; i < x.foundCount(); i++) {
+      for (int i = 0; i < x.scratch.foundCount(); i++) {
         // Removing one entry moves no other: these handles stay good.
-        x.keyspace.remove(x.found(i));
+        x.keyspace.remove(x.scratch.found(i));
       }
-      x.forgetFound();
+      x.scratch.forgetFound();
       if (cursor == 0) {
         break;
       }
@@ -105,7 +105,7 @@ final class DatabaseCommands {
 
   private static void addOwn(Execution x, long entry) {
     if (x.keyspace.database(entry) == x.database()) {
-      x.addFound(entry);
+      x.scratch.addFound(entry);
     }
   }
 
@@ -147,17 +147,17 @@ final class DatabaseCommands {
     if (!isIndex(x, 0, "ERR invalid first DB index")) {
       return;
     }
-    long one = x.number;
+    long one = x.parser.number;
     if (!isIndex(x, 1, "ERR invalid second DB index")) {
       return;
     }
-    long other = x.number;
+    long other = x.parser.number;
     if (Math.min(one, other) < 0 || Math.max(one, other) >= Database.COUNT) {
       x.reply.error("ERR DB index is out of range");
       return;
     }
     if (one != other) {
-      x.swapping((int) one, (int) other);
+      x.changes.swapping((int) one, (int) other);
       for (int slot = 0; slot < Slots.COUNT; slot++) {
         if (x.keyspace.slotSize(slot) > 0) {
           swap(x, slot, (int) one, (int) other);
@@ -168,10 +168,10 @@ final class DatabaseCommands {
   }
 
   private static boolean isIndex(Execution x, int i, String error) {
-    if (!x.isInteger(i, Long.MIN_VALUE, error)) {
+    if (!x.parser.isInteger(i, Long.MIN_VALUE, error)) {
       return false;
     }
-    if (x.number != (int) x.number) {
+    if (x.parser.number != (int) x.parser.number) {
       x.reply.error(error);
       return false;
     }

@@ -8,6 +8,9 @@ final class Deadlines {
   /** No time: the number is out of range. */
   static final long INVALID = Long.MIN_VALUE;
 
+  /** Redis takes no later time for a field, ms since 1970. */
+  static final long FIELD_LATEST = (1L << 46) - 1;
+
   private Deadlines() {}
 
   /**

@@ -21,7 +21,7 @@ final class DumpCommand {
             x.keyspace,
             writer,
             x.unixAhead(),
-            more -> x.fits((long) writer.length() + more + ValueWriter.FOOTER));
+            more -> x.result.fits((long) writer.length() + more + ValueWriter.FOOTER));
     if (dump.write(entry)) {
       writer.end();
       x.reply.bulk(writer.array(), 0, writer.length());

@@ -19,6 +19,12 @@ final class Errors {
 
   private Errors() {}
 
+  /** As Redis shows an argument in an error. */
+  static String untilZero(String text) {
+    int zero = text.indexOf('\0');
+    return zero < 0 ? text : text.substring(0, zero);
+  }
+
   static String expireTime(Execution x) {
     return "ERR invalid expire time in '" + x.spec().name() + "' command";
   }

@@ -3,8 +3,6 @@ package io.pontoon.node.command;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
-import io.pontoon.node.store.Keyspace;
-
 /** When keys expire. {@code now} is the entry's stamp, so that every replica decides alike. */
 public final class ExpiryCommands {
   private static final int NX = 1;
@@ -15,7 +13,7 @@ public final class ExpiryCommands {
 
   private ExpiryCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("expire", x -> expire(x, 1000, true));
     binder.bind("pexpire", x -> expire(x, 1, true));
     binder.bind("expireat", x -> expire(x, 1000, false));
@@ -27,40 +25,12 @@ public final class ExpiryCommands {
     binder.bind("pexpiretime", x -> when(x, x.unixBegan(), 1));
   }
 
-  /**
-   * Removes a key if its time is over at {@code now}: what an entry of the replicated sweep does
-   * for each key it names.
-   *
-   * @return whether it was removed
-   */
-  public static boolean sweep(Keyspace keyspace, byte[] key, int offset, int length, long now) {
-    long entry =
-        keyspace.find(key, offset, length, Long.MIN_VALUE); // sees a key whose time is up too
-    if (entry == ABSENT
-        || keyspace.expireAt(entry) == NO_EXPIRY
-        || keyspace.expireAt(entry) >= now) {
-      return false;
-    }
-    keyspace.remove(entry);
-    return true;
-  }
-
-  /**
-   * Removes fields of a hash whose time is over at {@code now}, about so many; returns how many.
-   * The key goes with its last field.
-   */
-  static int sweepFields(
-      Keyspace keyspace, byte[] key, int offset, int length, long now, int most) {
-    long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : ABSENT;
-    return entry == ABSENT ? 0 : keyspace.removeExpiredFields(entry, now, most);
-  }
-
   private static void expire(Execution x, int unit, boolean span) {
     int options = options(x);
-    if (options == BAD || !x.integer(1)) {
+    if (options == BAD || !x.parser.integer(1)) {
       return;
     }
-    long expireAt = Deadlines.any(x.number, unit, span ? x.now : 0);
+    long expireAt = Deadlines.any(x.parser.number, unit, span ? x.now : 0);
     if (expireAt == Deadlines.INVALID) {
       x.reply.error(Errors.expireTime(x));
       return;
@@ -73,7 +43,7 @@ public final class ExpiryCommands {
       x.reply.integer(0);
       return;
     }
-    x.expire(0, entry, expireAt);
+    x.changes.expire(0, entry, expireAt);
     x.reply.integer(1);
   }
 
@@ -102,7 +72,7 @@ public final class ExpiryCommands {
       } else if (x.args.is(i, "LT")) {
         options |= LT;
       } else {
-        x.reply.error("ERR Unsupported option " + untilZero(x.args.text(i)));
+        x.reply.error("ERR Unsupported option " + Errors.untilZero(x.args.text(i)));
         return BAD;
       }
     }
@@ -117,19 +87,13 @@ public final class ExpiryCommands {
     return options;
   }
 
-  /** As Redis shows an argument in an error. */
-  static String untilZero(String text) {
-    int zero = text.indexOf('\0');
-    return zero < 0 ? text : text.substring(0, zero);
-  }
-
   private static void persist(Execution x) {
     long entry = x.find(0);
     if (entry == ABSENT || x.keyspace.expireAt(entry) == NO_EXPIRY) {
       x.reply.integer(0);
       return;
     }
-    x.expire(0, entry, NO_EXPIRY);
+    x.changes.expire(0, entry, NO_EXPIRY);
     x.reply.integer(1);
   }
 

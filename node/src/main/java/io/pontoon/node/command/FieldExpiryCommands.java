@@ -26,7 +26,7 @@ final class FieldExpiryCommands {
 
   private FieldExpiryCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("hexpire", x -> expire(x, 1000, true));
     binder.bind("hpexpire", x -> expire(x, 1, true));
     binder.bind("hexpireat", x -> expire(x, 1000, false));
@@ -49,8 +49,8 @@ final class FieldExpiryCommands {
 
   private static long remove(Execution x, long hash, int field) {
     Args args = x.args;
-    x.changed(0);
-    x.event("hdel", 0);
+    x.changes.changed(0);
+    x.changes.event("hdel", 0);
     return x.keyspace.hashes().remove(hash, args.array(), args.offset(field), args.length(field));
   }
 
@@ -59,9 +59,9 @@ final class FieldExpiryCommands {
     if (isOver(x, expireAt)) {
       return remove(x, hash, field);
     }
-    x.changed(0);
+    x.changes.changed(0);
     Args args = x.args;
-    x.event(expireAt == NO_EXPIRY ? "hpersist" : "hexpire", 0);
+    x.changes.event(expireAt == NO_EXPIRY ? "hpersist" : "hexpire", 0);
     int offset = args.offset(field);
     return x.keyspace
         .hashes()
@@ -144,7 +144,7 @@ final class FieldExpiryCommands {
         x.reply.nil();
         continue;
       }
-      x.replyValue(hashes);
+      x.result.value(hashes);
       if (options.changesExpiry() && hashes.expireAt() != options.expireAt()) {
         hash = expire(x, hash, field, options.expireAt());
       }
@@ -158,7 +158,7 @@ final class FieldExpiryCommands {
       boolean found = find(x, hash, options.field(i));
       bytes += BULK_HEAD + (found ? x.keyspace.hashes().valueLength() : 0);
     }
-    return x.fits(bytes);
+    return x.result.fits(bytes);
   }
 
   private static void getDel(Execution x) {
@@ -172,7 +172,7 @@ final class FieldExpiryCommands {
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
       if (find(x, hash, field)) {
-        x.replyValue(hashes);
+        x.result.value(hashes);
         hash = remove(x, hash, field);
       } else {
         x.reply.nil();
@@ -203,7 +203,7 @@ final class FieldExpiryCommands {
         continue;
       }
       if (options.expireAt() != NO_EXPIRY) {
-        x.event("hexpire", 0);
+        x.changes.event("hexpire", 0);
       }
       boolean keeps = options.keepsExpiry() && find(x, hash, field);
       hash = HashCommands.put(x, hash, field, keeps ? hashes.expireAt() : options.expireAt());

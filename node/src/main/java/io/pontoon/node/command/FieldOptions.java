@@ -11,8 +11,6 @@ import io.pontoon.node.store.Numbers;
  * the error.
  */
 final class FieldOptions {
-  /** Redis takes no later time for a field, ms since 1970. */
-  static final long LATEST = (1L << 46) - 1;
 
   private static final String TOO_FEW = "ERR wrong number of arguments";
   private static final String TWICE = "ERR FIELDS keyword specified multiple times";
@@ -90,12 +88,12 @@ final class FieldOptions {
       x.reply.error("ERR Mandatory argument FIELDS is missing or not at the right position");
       return false;
     }
-    if (!x.isInteger(2, 1, "ERR Number of fields must be a positive integer")) {
+    if (!x.parser.isInteger(2, 1, "ERR Number of fields must be a positive integer")) {
       return false;
     }
     first = 3;
     fields = args.count() - first;
-    if (x.number != fields) {
+    if (x.parser.number != fields) {
       x.reply.error("ERR The `numfields` parameter must match the number of arguments");
       return false;
     }
@@ -161,7 +159,7 @@ final class FieldOptions {
   }
 
   private boolean unknown(int i) {
-    x.reply.error("ERR unknown argument: " + ExpiryCommands.untilZero(args.text(i)));
+    x.reply.error("ERR unknown argument: " + Errors.untilZero(args.text(i)));
     return false;
   }
 
@@ -223,20 +221,20 @@ final class FieldOptions {
 
   /** Reads a time from an argument; {@code span}: from now on. */
   boolean readTime(int i, int unit, boolean span) {
-    if (!x.integer(i)) {
+    if (!x.parser.integer(i)) {
       return false;
     }
-    if (x.number < 0) {
+    if (x.parser.number < 0) {
       x.reply.error("ERR invalid expire time, must be >= 0");
       return false;
     }
-    long time = Deadlines.any(x.number, unit, span ? x.now : 0);
-    if (time == Deadlines.INVALID || time > LATEST) {
+    long time = Deadlines.any(x.parser.number, unit, span ? x.now : 0);
+    if (time == Deadlines.INVALID || time > Deadlines.FIELD_LATEST) {
       x.reply.error(Errors.expireTime(x));
       return false;
     }
     // At the most twice as late by the log's time, which a field has room for.
-    expireAt = span ? time : Math.min(x.fromUnix(time), 2 * LATEST);
+    expireAt = span ? time : Math.min(x.fromUnix(time), 2 * Deadlines.FIELD_LATEST);
     given |= TIME;
     return true;
   }

@@ -16,15 +16,15 @@ import io.pontoon.node.transaction.Transactions;
  * one group carry out the command on that, so that it is answered as if all had been there.
  */
 final class GatherCommands {
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CommandTable table;
 
-  private GatherCommands(CommandTable table, Commands commands) {
+  private GatherCommands(CommandTable table, CommandRunner commands) {
     this.table = table;
     this.commands = commands;
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     binder.bind(table.internal("gather"), GatherCommands::gather);
     binder.bind(table.internal("compute"), new GatherCommands(table, commands)::compute);
   }
@@ -37,11 +37,11 @@ final class GatherCommands {
       long entry = x.use(i);
       whole.clear();
       if (entry != ABSENT && !x.keyspace.writeWhole(entry, left, whole)) {
-        x.fail(GatheredCommand.TOO_LARGE);
+        x.result.fail(GatheredCommand.TOO_LARGE);
         return;
       }
       left -= whole.length();
-      if (!x.fits(whole.length())) {
+      if (!x.result.fits(whole.length())) {
         return;
       }
       x.reply.bulk(whole.array(), 0, whole.length());
@@ -76,7 +76,7 @@ final class GatherCommands {
       on.begin(spec, x.now, x.seed);
       commands.run(on);
     } catch (IllegalArgumentException damaged) {
-      x.fail("ERR damaged values");
+      x.result.fail("ERR damaged values");
     }
   }
 }

@@ -16,7 +16,7 @@ final class GeoCommands {
 
   private GeoCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("geoadd", AddCommand::places);
     binder.bind("geodist", GeoCommands::dist);
     binder.bind("geohash", x -> each(x, true));

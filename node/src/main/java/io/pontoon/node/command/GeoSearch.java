@@ -62,7 +62,7 @@ final class GeoSearch {
     this.mayStore = mayStore;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("georadius", x -> new GeoSearch(x, Form.AROUND_POINT, true).run(0));
     binder.bind("georadius_ro", x -> new GeoSearch(x, Form.AROUND_POINT, false).run(0));
     binder.bind("georadiusbymember", x -> new GeoSearch(x, Form.AROUND_MEMBER, true).run(0));
@@ -239,10 +239,10 @@ final class GeoSearch {
   }
 
   private boolean readCount(int i) {
-    if (!x.integer(i)) {
+    if (!x.parser.integer(i)) {
       return false;
     }
-    count = x.number;
+    count = x.parser.number;
     if (count <= 0) {
       x.reply.error("ERR COUNT must be > 0");
     }
@@ -308,7 +308,7 @@ final class GeoSearch {
     int parts = 1 + (withDistance ? 1 : 0) + (withHash ? 1 : 0) + (withPlace ? 1 : 0);
     x.reply.array(places.size());
     for (Place place : places) {
-      if (!x.fits(place.member.length)) {
+      if (!x.result.fits(place.member.length)) {
         return;
       }
       if (parts > 1) {
@@ -330,7 +330,7 @@ final class GeoSearch {
   private void store(List<Place> places) {
     Args args = x.args;
     if (places.isEmpty()) {
-      x.remove(storeKey);
+      x.changes.remove(storeKey);
       x.reply.integer(0);
       return;
     }
@@ -343,7 +343,7 @@ final class GeoSearch {
       draft = sets.put(draft, score, place.member, 0, place.member.length, x.seed);
     }
     x.keyspace.give(draft, SORTED_SET, args.array(), offset, length);
-    x.changed(storeKey);
+    x.changes.changed(storeKey);
     x.reply.integer(places.size());
   }
 }

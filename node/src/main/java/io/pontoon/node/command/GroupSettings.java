@@ -32,7 +32,7 @@ public final class GroupSettings {
     this.keyspace = keyspace;
   }
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("settings_revision"), x -> x.reply.integer(x.settings().revision()));
   }
 

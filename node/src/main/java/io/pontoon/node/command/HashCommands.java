@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 final class HashCommands {
   private HashCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("hset", x -> set(x, false));
     binder.bind("hmset", x -> set(x, true));
     binder.bind("hsetnx", HashCommands::setNx);
@@ -51,7 +51,7 @@ final class HashCommands {
     Hashes hashes = x.keyspace.hashes();
     long there =
         hash == ABSENT ? hashes.create(args.array(), args.offset(0), args.length(0)) : hash;
-    x.changed(0);
+    x.changes.changed(0);
     return hashes.put(
         there,
         args.array(),
@@ -113,7 +113,7 @@ final class HashCommands {
 
   private static boolean value(Execution x, long hash, int field) {
     if (find(x, hash, field)) {
-      return x.replyValue(x.keyspace.hashes());
+      return x.result.value(x.keyspace.hashes());
     }
     x.reply.nil();
     return true;
@@ -126,7 +126,7 @@ final class HashCommands {
     }
     x.reply.array(x.args.count() - 1);
     for (int i = 1; i < x.args.count(); i++) {
-      if (!x.fits(0) || !value(x, hash, i)) {
+      if (!x.result.fits(0) || !value(x, hash, i)) {
         return;
       }
     }
@@ -146,7 +146,9 @@ final class HashCommands {
     if (hash != ABSENT) {
       x.keyspace
           .hashes()
-          .visit(hash, field -> (!names || x.replyName(field)) && (!values || x.replyValue(field)));
+          .visit(
+              hash,
+              field -> (!names || x.result.name(field)) && (!values || x.result.value(field)));
     }
   }
 
@@ -163,7 +165,7 @@ final class HashCommands {
       removed += hashes.found() ? 1 : 0;
     }
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
@@ -190,17 +192,17 @@ final class HashCommands {
   }
 
   private static void incrBy(Execution x) {
-    if (!x.integer(2)) {
+    if (!x.parser.integer(2)) {
       return;
     }
-    long step = x.number;
+    long step = x.parser.number;
     long hash = x.use(0, HASH);
     if (hash == WRONG_TYPE) {
       return;
     }
     long before = 0;
     long expireAt = NO_EXPIRY;
-    byte[] digits = x.scratch(2 * Numbers.DIGITS_MAX);
+    byte[] digits = x.scratch.bytes(2 * Numbers.DIGITS_MAX);
     if (find(x, hash, 1)) {
       int length = x.keyspace.hashes().valueLength();
       if (length <= Numbers.DIGITS_MAX) {
@@ -240,7 +242,7 @@ final class HashCommands {
     long expireAt = NO_EXPIRY;
     if (find(x, hash, 1)) {
       int length = x.keyspace.hashes().valueLength();
-      byte[] text = x.scratch(Math.min(length, ExtendedFloat.TEXT_BOUND));
+      byte[] text = x.scratch.bytes(Math.min(length, ExtendedFloat.TEXT_BOUND));
       if (length < ExtendedFloat.TEXT_BOUND) {
         x.keyspace.hashes().readValue(text, 0);
         before = ExtendedFloat.parse(text, 0, length);
@@ -273,14 +275,14 @@ final class HashCommands {
                 count,
                 field ->
                     !matches(x, scan, field)
-                        || scan.wrote(2, x.replyName(field) && x.replyValue(field))));
+                        || scan.wrote(2, x.result.name(field) && x.result.value(field))));
   }
 
   private static boolean matches(Execution x, CollectionScan scan, Hashes field) {
     if (!scan.hasPattern()) {
       return true;
     }
-    byte[] name = x.scratch(field.nameLength());
+    byte[] name = x.scratch.bytes(field.nameLength());
     field.readName(name, 0);
     return scan.matches(name, field.nameLength());
   }
@@ -293,14 +295,14 @@ final class HashCommands {
         x.reply.nil();
       } else if (hash != WRONG_TYPE) {
         x.keyspace.hashes().pick(hash, x.seed);
-        x.replyName(x.keyspace.hashes());
+        x.result.name(x.keyspace.hashes());
       }
       return;
     }
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long count = x.number;
+    long count = x.parser.number;
     boolean withValues = args.count() == 3 && args.is(2, "WITHVALUES");
     if (count == Long.MIN_VALUE) {
       x.reply.error(Errors.LONG_RANGE);
@@ -321,7 +323,7 @@ final class HashCommands {
     Hashes hashes = x.keyspace.hashes();
     long size = hash == ABSENT || count == 0 ? 0 : hashes.size(hash);
     long wanted = size == 0 ? 0 : count < 0 ? -count : Math.min(count, size);
-    if (!x.fitsElements(wanted)) {
+    if (!x.result.fitsElements(wanted)) {
       return;
     }
     boolean pairs = withValues && x.reply.resp3();
@@ -331,7 +333,7 @@ final class HashCommands {
           if (pairs) {
             x.reply.array(2);
           }
-          return x.replyName(field) && (!withValues || x.replyValue(field));
+          return x.result.name(field) && (!withValues || x.result.value(field));
         };
     if (count < 0) {
       boolean more = true;

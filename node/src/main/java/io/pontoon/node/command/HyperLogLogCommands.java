@@ -23,7 +23,7 @@ final class HyperLogLogCommands {
 
   private HyperLogLogCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("pfadd", HyperLogLogCommands::add);
     binder.bind("pfcount", HyperLogLogCommands::count);
     binder.bind("pfmerge", HyperLogLogCommands::merge);
@@ -45,7 +45,7 @@ final class HyperLogLogCommands {
   }
 
   private static byte[] head(Execution x, long entry) {
-    byte[] head = x.scratch(HyperLogLog.HEAD);
+    byte[] head = x.scratch.bytes(HyperLogLog.HEAD);
     x.keyspace.readValue(entry, 0, head, 0, HyperLogLog.HEAD);
     return head;
   }
@@ -63,7 +63,7 @@ final class HyperLogLogCommands {
   private static void put(Execution x, long entry, HyperLogLog value) {
     HyperLogLog.outdate(value.bytes());
     long expireAt = entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry);
-    x.put(0, value.bytes(), 0, value.length(), expireAt);
+    x.changes.put(0, value.bytes(), 0, value.length(), expireAt);
   }
 
   private static void add(Execution x) {
@@ -114,7 +114,7 @@ final class HyperLogLogCommands {
       x.keyspace.readValue(there, 0, bytes, 0, HyperLogLog.HEAD);
       HyperLogLog.outdate(bytes);
       x.keyspace.writeValue(there, 0, bytes, 0, HyperLogLog.HEAD);
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(isChanged ? 1 : 0);
   }

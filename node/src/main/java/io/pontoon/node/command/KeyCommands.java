@@ -8,7 +8,7 @@ import io.pontoon.node.store.ValueType;
 final class KeyCommands {
   private KeyCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("del", KeyCommands::del);
     binder.bind("unlink", KeyCommands::del);
     binder.bind("exists", KeyCommands::exists);
@@ -32,9 +32,9 @@ final class KeyCommands {
     for (int i = 0; i < x.args.count(); i++) {
       long entry = x.find(i);
       if (entry == ABSENT) {
-        x.remove(i); // it may be there, expired
+        x.changes.remove(i); // it may be there, expired
       } else {
-        x.remove(i, entry);
+        x.changes.remove(i, entry);
         removed++;
       }
     }

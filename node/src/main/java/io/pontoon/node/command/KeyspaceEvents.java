@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * The keyspace events of one command, by Redis's names and in its order:
  * https://redis.io/docs/latest/develop/pubsub/keyspace-notifications/. Most follow from the
  * command, the keys that it has changed, and whether these exist before and after. The few that do
- * not are named by the command itself, with {@link Execution#event}. Exists only while somebody
+ * not are named by the command itself, with {@link KeyChanges#event}. Exists only while somebody
  * listens, so that commands cost nothing more otherwise.
  */
 final class KeyspaceEvents {
@@ -58,9 +58,9 @@ final class KeyspaceEvents {
     } else if (spec.isWrite()) {
       KeyspaceEvents events = new KeyspaceEvents(x);
       events.before();
-      x.observer = events;
+      x.changes.observer = events;
       function.run(x);
-      x.observer = null;
+      x.changes.observer = null;
       events.after();
     } else {
       function.run(x);
@@ -70,14 +70,14 @@ final class KeyspaceEvents {
 
   private static void addMisses(Execution x) {
     String name = x.spec().name();
-    if (EventClass.MISS.isIn(x.eventClasses())
+    if (EventClass.MISS.isIn(x.changes.eventClasses())
         && !name.startsWith("object")
         && !name.startsWith("memory")) {
       KeyCursor cursor = new KeyCursor();
       for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
         byte[] key = x.args.bytes(cursor.index());
         if (x.keyspace.find(key, 0, key.length, x.now) == Keyspace.ABSENT) {
-          x.event(EventClass.MISS, "keymiss", key, 0);
+          x.changes.event(EventClass.MISS, "keymiss", key, 0);
         }
       }
     }
@@ -88,7 +88,7 @@ final class KeyspaceEvents {
     byte[] key = x.args.bytes(0);
     for (EventClass each : EventClass.values()) {
       if (x.args.is(1, Integer.toString(each.bit()))) {
-        x.event(each, x.args.text(2), key, x.events.nextPlace(Slots.of(key)));
+        x.changes.event(each, x.args.text(2), key, x.events.nextPlace(Slots.of(key)));
       }
     }
     x.reply.ok();
@@ -96,17 +96,17 @@ final class KeyspaceEvents {
 
   /** Removes a key whose time is up before it is overwritten: no sweep would tell of it later. */
   static void expire(Execution x, byte[] key, int place) {
-    if (x.eventClasses() != 0 && ExpiryCommands.sweep(x.keyspace, key, 0, key.length, x.now)) {
-      x.changed(key);
+    if (x.changes.eventClasses() != 0 && KeyChanges.sweep(x.keyspace, key, 0, key.length, x.now)) {
+      x.changes.changed(key);
       x.events.invalidate(key, 0, key.length);
-      x.event(EventClass.EXPIRED, "expired", key, place);
+      x.changes.event(EventClass.EXPIRED, "expired", key, place);
     }
   }
 
   private void before() {
     KeyCursor cursor = new KeyCursor();
     for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
-      if (cursor.spec().isWritten() && !StagingCommands.isStandIn(x.args, cursor.index())) {
+      if (cursor.spec().isWritten() && !x.parser.isStandIn(cursor.index())) {
         Key key = key(cursor.index());
         key.place = x.events.nextPlace(cursor.slot());
         expire(x, key.name, key.place);
@@ -239,7 +239,7 @@ final class KeyspaceEvents {
 
   private void moved(String verb, Key to) {
     // The source of a RENAME has the place before, perhaps in another group.
-    x.event(EventClass.NEW, "new", to.name, to == destination ? to.place : to.place - 1);
+    x.changes.event(EventClass.NEW, "new", to.name, to == destination ? to.place : to.place - 1);
     add(EventClass.GENERIC, verb + "_from", key(0));
     add(EventClass.GENERIC, verb + "_to", to);
   }
@@ -269,7 +269,7 @@ final class KeyspaceEvents {
   }
 
   private void add(EventClass of, String event, Key key) {
-    x.event(of, event, key.name, key.place);
+    x.changes.event(of, event, key.name, key.place);
   }
 
   private Key key(int argument) {

@@ -17,7 +17,7 @@ final class LcsCommand {
 
   private LcsCommand() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("lcs", LcsCommand::lcs);
   }
 
@@ -43,7 +43,7 @@ final class LcsCommand {
               + " bytes");
       return;
     }
-    if (x.isCalledByScript() && !x.mayLookAt(cells / CELLS_AN_ELEMENT)) {
+    if (x.script.isCalledByScript() && !x.mayLookAt(cells / CELLS_AN_ELEMENT)) {
       return;
     }
     byte[] a = value(x, first);
@@ -72,10 +72,10 @@ final class LcsCommand {
       } else if (x.args.is(i, "WITHMATCHLEN")) {
         withMatchLength = true;
       } else if (x.args.is(i, "MINMATCHLEN") && i + 1 < x.args.count()) {
-        if (!x.integer(++i)) {
+        if (!x.parser.integer(++i)) {
           return null;
         }
-        minMatchLength = Math.max(0, x.number);
+        minMatchLength = Math.max(0, x.parser.number);
       } else {
         x.reply.error(Errors.SYNTAX);
         return null;
@@ -167,7 +167,7 @@ final class LcsCommand {
         }
       }
     }
-    if (!x.fits(matches.length() + 64L)) {
+    if (!x.result.fits(matches.length() + 64L)) {
       return;
     }
     x.reply.map(2);

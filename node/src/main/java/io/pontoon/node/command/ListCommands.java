@@ -13,7 +13,7 @@ import io.pontoon.node.store.Lists.ElementVisitor;
 final class ListCommands {
   private ListCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("lpush", x -> push(x, true, false));
     binder.bind("rpush", x -> push(x, false, false));
     binder.bind("lpushx", x -> push(x, true, true));
@@ -45,7 +45,7 @@ final class ListCommands {
     Lists lists = x.keyspace.lists();
     long there =
         list == ABSENT ? lists.create(args.array(), args.offset(key), args.length(key)) : list;
-    x.changed(key);
+    x.changes.changed(key);
     return lists.insert(there, left ? 0 : lists.size(there), from, offset, length, x.seed);
   }
 
@@ -71,10 +71,10 @@ final class ListCommands {
       return;
     }
     boolean several = x.args.count() == 2;
-    if (several && !x.isInteger(1, 0, "ERR value is out of range, must be positive")) {
+    if (several && !x.parser.isInteger(1, 0, "ERR value is out of range, must be positive")) {
       return;
     }
-    long count = several ? x.number : 1;
+    long count = several ? x.parser.number : 1;
     long list = x.use(0, LIST);
     if (list == WRONG_TYPE) {
       return;
@@ -87,7 +87,7 @@ final class ListCommands {
       take(x, 0, list, left, count);
     } else if (one(x, list, left)) {
       x.keyspace.lists().removeSought(list);
-      x.changed(0);
+      x.changes.changed(0);
     }
   }
 
@@ -95,7 +95,7 @@ final class ListCommands {
   private static boolean one(Execution x, long list, boolean left) {
     Lists lists = x.keyspace.lists();
     lists.seek(list, left ? 0 : lists.size(list) - 1);
-    return x.replyElement(lists);
+    return x.result.element(lists);
   }
 
   /** Writes so many elements from an end as an array, and removes them. */
@@ -108,7 +108,7 @@ final class ListCommands {
       return;
     }
     long[] written = {0};
-    ElementVisitor writing = element -> x.replyElement(element) && ++written[0] < count;
+    ElementVisitor writing = element -> x.result.element(element) && ++written[0] < count;
     if (left) {
       lists.visit(list, 0, writing);
     } else {
@@ -116,7 +116,7 @@ final class ListCommands {
     }
     if (written[0] == count) { // else the error is the reply, and nothing is done
       lists.remove(list, left ? 0 : size - count, count);
-      x.changed(key);
+      x.changes.changed(key);
     }
   }
 
@@ -136,16 +136,16 @@ final class ListCommands {
       x.reply.nil();
       return;
     }
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
     long size = x.keyspace.lists().size(list);
-    long index = x.number < 0 ? x.number + size : x.number;
+    long index = x.parser.number < 0 ? x.parser.number + size : x.parser.number;
     if (index < 0 || index >= size) {
       x.reply.nil();
     } else {
       x.keyspace.lists().seek(list, index);
-      x.replyElement(x.keyspace.lists());
+      x.result.element(x.keyspace.lists());
     }
   }
 
@@ -158,30 +158,30 @@ final class ListCommands {
       x.reply.error(Errors.NO_SUCH_KEY);
       return;
     }
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
     long size = x.keyspace.lists().size(list);
-    long index = x.number < 0 ? x.number + size : x.number;
+    long index = x.parser.number < 0 ? x.parser.number + size : x.parser.number;
     if (index < 0 || index >= size) {
       x.reply.error("ERR index out of range");
       return;
     }
     Args args = x.args;
     x.keyspace.lists().set(list, index, args.array(), args.offset(2), args.length(2));
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.ok();
   }
 
   private static void range(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long start = x.number;
-    if (!x.integer(2)) {
+    long start = x.parser.number;
+    if (!x.parser.integer(2)) {
       return;
     }
-    long end = x.number;
+    long end = x.parser.number;
     long list = x.use(0, LIST);
     if (list == WRONG_TYPE) {
       return;
@@ -190,25 +190,25 @@ final class ListCommands {
     long first = Math.max(0, start < 0 ? start + size : start);
     long last = Math.min(size - 1, end < 0 ? end + size : end);
     long count = first > last ? 0 : last - first + 1;
-    if (!x.fitsElements(count)) {
+    if (!x.result.fitsElements(count)) {
       return;
     }
     x.reply.array((int) count);
     if (count > 0) {
       long[] left = {count};
-      x.keyspace.lists().visit(list, first, each -> x.replyElement(each) && --left[0] > 0);
+      x.keyspace.lists().visit(list, first, each -> x.result.element(each) && --left[0] > 0);
     }
   }
 
   private static void trim(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long start = x.number;
-    if (!x.integer(2)) {
+    long start = x.parser.number;
+    if (!x.parser.integer(2)) {
       return;
     }
-    long end = x.number;
+    long end = x.parser.number;
     long list = x.use(0, LIST);
     if (list == WRONG_TYPE) {
       return;
@@ -224,18 +224,18 @@ final class ListCommands {
         long rest = lists.remove(list, last + 1, size - 1 - last);
         lists.remove(rest, 0, first);
       }
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.ok();
   }
 
   private static void rem(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    boolean all = x.number == 0 || x.number == Long.MIN_VALUE;
-    long wanted = all ? Long.MAX_VALUE : Math.abs(x.number);
-    boolean fromEnd = x.number < 0;
+    boolean all = x.parser.number == 0 || x.parser.number == Long.MIN_VALUE;
+    long wanted = all ? Long.MAX_VALUE : Math.abs(x.parser.number);
+    boolean fromEnd = x.parser.number < 0;
     long list = x.use(0, LIST);
     if (list == WRONG_TYPE) {
       return;
@@ -248,7 +248,7 @@ final class ListCommands {
                 .lists()
                 .removeEqual(list, args.array(), args.offset(2), args.length(2), wanted, fromEnd);
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
@@ -272,7 +272,7 @@ final class ListCommands {
     Lists lists = x.keyspace.lists();
     long at = before ? found : found + 1;
     list = lists.insert(list, at, args.array(), args.offset(3), args.length(3), x.seed);
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(lists.size(list));
   }
 
@@ -293,7 +293,7 @@ final class ListCommands {
     }
     if (from == ABSENT) {
       x.reply.nil();
-      x.findNothing();
+      x.blocking.findNothing();
       return;
     }
     if (x.use(1, LIST) == WRONG_TYPE || !one(x, from, fromLeft)) {
@@ -303,38 +303,38 @@ final class ListCommands {
     byte[] element = new byte[lists.length()];
     lists.read(element, 0);
     // First put, then taken away: a list that is turned by its only element keeps its expiry.
-    boolean same = x.sameArgument(0, 1);
+    boolean same = x.parser.sameArgument(0, 1);
     long to = push(x, 1, same ? from : x.find(1), toLeft, element, 0, element.length);
     long list = same ? to : x.find(0);
     long first = same && toLeft ? 1 : 0;
     long last = lists.size(list) - (same && !toLeft ? 2 : 1);
     lists.remove(list, fromLeft ? first : last, 1);
-    x.changed(0);
+    x.changes.changed(0);
   }
 
   /** BLPOP and BRPOP key [key …] timeout. */
   private static void bPop(Execution x, boolean left) {
     int timeout = x.args.count() - 1;
-    if (!x.isTimeout(timeout)) {
+    if (!x.parser.isTimeout(timeout)) {
       return;
     }
     for (int key = 0; key < timeout; key++) {
-      long list = x.looksAt(key) ? x.use(key, LIST) : ABSENT;
+      long list = x.blocking.looksAt(key) ? x.use(key, LIST) : ABSENT;
       if (list == WRONG_TYPE) {
         return;
       }
       if (list != ABSENT) {
         x.reply.array(2);
-        x.replyKey(key);
+        x.result.key(key);
         if (one(x, list, left)) {
           x.keyspace.lists().removeSought(list);
-          x.changed(key);
+          x.changes.changed(key);
         }
         return;
       }
     }
     x.reply.nilArray();
-    x.findNothing();
+    x.blocking.findNothing();
   }
 
   private static void bMove(Execution x) {
@@ -348,13 +348,13 @@ final class ListCommands {
   }
 
   private static void bMove(Execution x, boolean fromLeft, boolean toLeft) {
-    if (x.isTimeout(x.args.count() - 1)) {
+    if (x.parser.isTimeout(x.args.count() - 1)) {
       move(x, fromLeft, toLeft);
     }
   }
 
   private static void bMPop(Execution x) {
-    if (x.isTimeout(0)) {
+    if (x.parser.isTimeout(0)) {
       mPop(x, 1);
     }
   }
@@ -367,20 +367,20 @@ final class ListCommands {
     }
     Args args = x.args;
     boolean left = args.is(where, "LEFT");
-    long count = x.number;
+    long count = x.parser.number;
     for (int key = first + 1; key < where; key++) {
-      long list = x.looksAt(key) ? x.use(key, LIST) : ABSENT;
+      long list = x.blocking.looksAt(key) ? x.use(key, LIST) : ABSENT;
       if (list == WRONG_TYPE) {
         return;
       }
       if (list != ABSENT) {
         x.reply.array(2);
-        x.replyKey(key);
+        x.result.key(key);
         take(x, key, list, left, count);
         return;
       }
     }
     x.reply.nilArray();
-    x.findNothing();
+    x.blocking.findNothing();
   }
 }

@@ -47,17 +47,17 @@ final class ListPositions {
         if (!isRank(x, i + 1)) {
           return;
         }
-        rank = x.number;
+        rank = x.parser.number;
       } else if (more && args.is(i, "COUNT")) {
-        if (!x.isInteger(i + 1, 0, "ERR COUNT can't be negative")) {
+        if (!x.parser.isInteger(i + 1, 0, "ERR COUNT can't be negative")) {
           return;
         }
-        count = x.number;
+        count = x.parser.number;
       } else if (more && args.is(i, "MAXLEN")) {
-        if (!x.isInteger(i + 1, 0, "ERR MAXLEN can't be negative")) {
+        if (!x.parser.isInteger(i + 1, 0, "ERR MAXLEN can't be negative")) {
           return;
         }
-        most = x.number;
+        most = x.parser.number;
       } else {
         x.reply.error(Errors.SYNTAX);
         return;
@@ -67,14 +67,14 @@ final class ListPositions {
   }
 
   private static boolean isRank(Execution x, int i) {
-    if (!x.integer(i)) {
+    if (!x.parser.integer(i)) {
       return false;
     }
-    if (x.number == Long.MIN_VALUE) {
+    if (x.parser.number == Long.MIN_VALUE) {
       x.reply.error(Errors.LONG_RANGE);
       return false;
     }
-    if (x.number == 0) {
+    if (x.parser.number == 0) {
       x.reply.error(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or"
               + " use negative to start from the end of the list");
@@ -89,7 +89,7 @@ final class ListPositions {
     if (list == WRONG_TYPE) {
       return;
     }
-    x.forgetFound();
+    x.scratch.forgetFound();
     long size = list == ABSENT ? 0 : x.keyspace.lists().size(list);
     boolean back = rank < 0;
     long wanted = count < 0 ? 1 : count == 0 ? Long.MAX_VALUE : count;
@@ -102,11 +102,11 @@ final class ListPositions {
         break;
       }
       if (skipped-- <= 0) {
-        x.addFound(found);
+        x.scratch.addFound(found);
         taken++;
       }
       at = back ? found - 1 : found + 1;
     }
-    x.replyFoundNumbers(count >= 0);
+    x.result.foundNumbers(count >= 0);
   }
 }

@@ -202,7 +202,8 @@ public final class LockedKeys {
    * Carries out the next command whose turn has come, at the time of the entry. Returns false when
    * there is none.
    */
-  public boolean resume(Execution x, Commands commands, Redirects redirects, long now, long seed) {
+  public boolean resume(
+      Execution x, CommandRunner commands, Redirects redirects, long now, long seed) {
     for (long id = x.transactions.locks().next(); id != 0; id = x.transactions.locks().next()) {
       x.transactions.remove(id);
       BlockedCommands.Command command = x.blocked.find(id);
@@ -222,7 +223,7 @@ public final class LockedKeys {
 
   private void carryOut(
       Execution x,
-      Commands commands,
+      CommandRunner commands,
       Redirects redirects,
       BlockedCommands.Command command,
       long now,
@@ -238,13 +239,13 @@ public final class LockedKeys {
     if (moved == null) {
       x.database(flags >>> CommandCodec.DATABASE_SHIFT);
       x.begin(spec, now, seed);
-      x.limitReply(x.blocked.room());
+      x.result.limit(x.blocked.room());
       commands.run(x);
     } else {
       x.reply.raw(moved);
     }
     byte[] reply = x.reply.toBytes();
-    x.blocked.reply(command, reply, spec.isWrite() ? reply.length - x.ownBytes() : 64, now);
+    x.blocked.reply(command, reply, spec.isWrite() ? reply.length - x.result.ownBytes() : 64, now);
     x.blocked.takeHeard(); // it was heard by another connection than this entry's
     heard.forEach(x.blocked::hear);
   }

@@ -31,7 +31,7 @@ final class MessageCommands {
 
   private MessageCommands() {}
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("publish"), ofKind(MessageCommands::publish));
     binder.bind(table.internal("subscribe"), ofKind(MessageCommands::subscribe));
     binder.bind(table.internal("list_channels"), ofKind(MessageCommands::listChannels));

@@ -15,7 +15,7 @@ final class NameCommands {
 
   private NameCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("rename", x -> rename(x, false));
     binder.bind("renamenx", x -> rename(x, true));
     binder.bind("copy", NameCommands::copy);
@@ -28,7 +28,7 @@ final class NameCommands {
       x.reply.error(Errors.NO_SUCH_KEY);
       return;
     }
-    boolean same = x.sameArgument(0, 1);
+    boolean same = x.parser.sameArgument(0, 1);
     if (onlyToNew && (same || x.find(1) != ABSENT)) {
       x.reply.integer(0);
       return;
@@ -36,8 +36,8 @@ final class NameCommands {
     if (!same) {
       Args args = x.args;
       x.keyspace.rename(entry, args.array(), args.offset(1), args.length(1), x.seed);
-      x.changed(0);
-      x.changed(1);
+      x.changes.changed(0);
+      x.changes.changed(1);
     }
     if (onlyToNew) {
       x.reply.integer(1);
@@ -56,7 +56,7 @@ final class NameCommands {
         if (!isDatabase(x, ++i)) {
           return;
         }
-        database = (int) x.number;
+        database = (int) x.parser.number;
       } else {
         x.reply.error(Errors.SYNTAX);
         return;
@@ -72,12 +72,12 @@ final class NameCommands {
       x.reply.integer(0);
       return;
     }
-    if (StagingCommands.isStandIn(x.args, 0)) {
+    if (x.parser.isStandIn(0)) {
       x.keyspace.rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {
       x.keyspace.copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
     }
-    x.changed(to);
+    x.changes.changed(to);
     x.reply.integer(1);
   }
 
@@ -85,19 +85,19 @@ final class NameCommands {
     if (!isDatabase(x, 1)) {
       return;
     }
-    if (x.number == databaseOf(x, 0)) {
+    if (x.parser.number == databaseOf(x, 0)) {
       x.reply.error(SAME);
       return;
     }
-    byte[] to = inDatabase(x, (int) x.number, 0);
+    byte[] to = inDatabase(x, (int) x.parser.number, 0);
     long entry = x.find(0);
     if (entry == ABSENT || x.keyspace.find(to, 0, to.length, x.now) != ABSENT) {
       x.reply.integer(0);
       return;
     }
     x.keyspace.rename(entry, to, 0, to.length, x.seed);
-    x.changed(0);
-    x.changed(to);
+    x.changes.changed(0);
+    x.changes.changed(to);
     x.reply.integer(1);
   }
 
@@ -111,16 +111,16 @@ final class NameCommands {
     return Database.renamed(database, x.args.array(), x.args.offset(i), x.args.length(i));
   }
 
-  /** The number is in {@link Execution#number} then; else the error is the reply. */
+  /** The number is in {@link ArgumentParser#number} then; else the error is the reply. */
   private static boolean isDatabase(Execution x, int i) {
-    if (!x.integer(i)) {
+    if (!x.parser.integer(i)) {
       return false;
     }
-    if (x.number != (int) x.number) {
+    if (x.parser.number != (int) x.parser.number) {
       x.reply.error("ERR value is out of range, value must between -2147483648 and 2147483647");
       return false;
     }
-    if (x.number < 0 || x.number >= Database.COUNT) {
+    if (x.parser.number < 0 || x.parser.number >= Database.COUNT) {
       x.reply.error("ERR DB index is out of range");
       return false;
     }

@@ -33,7 +33,7 @@ final class ObjectCommands {
 
   private ObjectCommands() {}
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("debug_object"), ObjectCommands::debug);
     binder.bind("object|encoding", ObjectCommands::encoding);
     binder.bind("object|refcount", ObjectCommands::refCount);
@@ -87,7 +87,7 @@ final class ObjectCommands {
             whole ? dump.length() - 1 : x.keyspace.usedBytes(entry, SAMPLES),
             (x.toUnix(x.now) / 1000 - idle) % LRU_CLOCK_SECONDS,
             idle));
-    x.repliedByChance();
+    x.result.repliedAtRandom();
   }
 
   /** Redis shares the objects of small whole numbers and counts them without end. */
@@ -96,7 +96,8 @@ final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else {
-      boolean shared = isInteger(x, entry) && x.number >= 0 && x.number < SHARED_INTEGERS;
+      boolean shared =
+          isInteger(x, entry) && x.parser.number >= 0 && x.parser.number < SHARED_INTEGERS;
       x.reply.integer(shared ? Integer.MAX_VALUE : 1);
     }
   }
@@ -107,9 +108,9 @@ final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else if (x.keyspace.countsUse()) {
-      x.failOwn(NO_IDLE_TIME);
+      x.result.failOwn(NO_IDLE_TIME);
     } else {
-      x.replyOwn(x.keyspace.idleSeconds(entry, x.now));
+      x.result.ownInteger(x.keyspace.idleSeconds(entry, x.now));
     }
   }
 
@@ -118,9 +119,9 @@ final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else if (x.keyspace.countsUse()) {
-      x.replyOwn(x.keyspace.frequency(entry, x.now));
+      x.result.ownInteger(x.keyspace.frequency(entry, x.now));
     } else {
-      x.failOwn(NO_FREQUENCY);
+      x.result.failOwn(NO_FREQUENCY);
     }
   }
 
@@ -132,14 +133,14 @@ final class ObjectCommands {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      if (!x.integer(i + 1)) {
+      if (!x.parser.integer(i + 1)) {
         return;
       }
-      if (x.number < 0) {
+      if (x.parser.number < 0) {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      samples = x.number;
+      samples = x.parser.number;
     }
     long entry = x.find(KEY);
     if (entry == ABSENT) {
@@ -149,15 +150,15 @@ final class ObjectCommands {
     }
   }
 
-  /** The number is in {@link Execution#number} then. */
+  /** The number is in {@link ArgumentParser#number} then. */
   private static boolean isInteger(Execution x, long entry) {
     int length = x.keyspace.valueLength(entry);
     if (length > Numbers.DIGITS_MAX || x.keyspace.type(entry) != ValueType.STRING) {
       return false;
     }
-    byte[] digits = x.scratch(Numbers.DIGITS_MAX);
+    byte[] digits = x.scratch.bytes(Numbers.DIGITS_MAX);
     x.keyspace.readValue(entry, 0, digits, 0, length);
-    x.number = Numbers.parse(digits, 0, length);
+    x.parser.number = Numbers.parse(digits, 0, length);
     return Numbers.isNumber(digits, 0, length);
   }
 }

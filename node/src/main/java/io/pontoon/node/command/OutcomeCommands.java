@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 final class OutcomeCommands {
   private OutcomeCommands() {}
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("outcome"), OutcomeCommands::outcome);
     binder.bind(table.internal("keep_replies"), OutcomeCommands::keep);
     binder.bind(table.internal("outcome_of_part"), OutcomeCommands::ofPart);
@@ -55,7 +55,7 @@ final class OutcomeCommands {
         || ScriptRefusal.of(reply, 0, reply.length) != null
         || Blocked.is(Blocked.ENDED, reply, 0, reply.length)) {
       x.reply.raw(Outcome.NEVER.word());
-    } else if (x.fits(reply.length)) {
+    } else if (x.result.fits(reply.length)) {
       int prefix = reply.length == 0 ? 0 : Publications.prefixLength(reply, 0);
       x.reply.raw(Outcome.DONE.word());
       x.reply.raw(reply, prefix, reply.length - prefix);
@@ -74,7 +74,7 @@ final class OutcomeCommands {
       x.blocked.reply(command, Blocked.ENDED, x.now);
     }
     done(x, command.reply());
-    x.repliedAs(command);
+    x.result.repliedAs(command);
   }
 
   private static void keep(Execution x) {
@@ -94,7 +94,7 @@ final class OutcomeCommands {
     if (state == State.COMMITTED) {
       x.reply.raw(Outcome.DONE.word());
       byte[] reply = x.transactions.reply(id);
-      if (x.fits(reply.length)) {
+      if (x.result.fits(reply.length)) {
         x.reply.raw(reply);
       }
     } else if (state == State.GRANTED) {

@@ -25,15 +25,15 @@ final class PlannedCommands {
   /** Memory is checked between entries, and one that exhausts it would do so at every restart. */
   private static final long GROWTH_MAX = 1 << 30;
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private PlannedCommands(CommandTable table, Commands commands) {
+  private PlannedCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static PlannedCommands bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static PlannedCommands bind(Binder binder, CommandTable table, CommandRunner commands) {
     PlannedCommands functions = new PlannedCommands(table, commands);
     binder.bind(table.internal("trial"), functions::trial);
     binder.bind(table.internal("conditions"), x -> x.reply.error(Errors.SYNTAX));
@@ -68,7 +68,7 @@ final class PlannedCommands {
     x.reply.integer(x.now);
     x.reply.integer(x.unixAhead());
     if (tryAll(x, begin)) {
-      x.fits(0);
+      x.result.fits(0);
     }
   }
 
@@ -127,16 +127,16 @@ final class PlannedCommands {
     boolean hold = true;
     long grown = 0;
     x.keyspace.begin();
-    x.tries();
+    x.changes.beginTrial();
     for (int i = first; hold && i < x.args.count(); i++) {
       x.reply.truncate(at);
       long before = x.keyspace.traffic().grown();
       run(x, conditions, i, i - first);
       grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
       if (grown > GROWTH_MAX) {
-        x.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
+        x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
         hold = false;
-      } else if (x.nested().isAlike()
+      } else if (x.nested().result.isAlike()
           && !conditions.allows(i - first, x.reply.array(), at, x.reply.length() - at)) {
         x.reply.truncate(begin);
         x.reply.integer(i - first);

@@ -42,7 +42,7 @@ final class PreparedTransactions {
   }
 
   static PreparedTransactions bind(
-      Commands.Binder binder,
+      Binder binder,
       CommandTable table,
       TransactionCommands transactions,
       PlannedCommands planned) {
@@ -119,7 +119,7 @@ final class PreparedTransactions {
     long now = x.now;
     long seed = x.seed;
     long ahead = x.unixAhead();
-    int room = x.room();
+    int room = x.result.room();
     x.asTried(held.stamp(), held.seed(), held.unixAhead(), held.room());
     grant(x, header, id, held);
     x.asTried(now, seed, ahead, room);
@@ -147,7 +147,15 @@ final class PreparedTransactions {
     byte[] command = header.has(PartHeader.HOLDS) ? new byte[0] : encoded(x);
     x.transactions.put(
         new Part(
-            id, header.groups(), locked, command, x.now, x.seed, x.unixAhead(), x.room(), holding));
+            id,
+            header.groups(),
+            locked,
+            command,
+            x.now,
+            x.seed,
+            x.unixAhead(),
+            x.result.room(),
+            holding));
   }
 
   /** Carries out the commands, and takes that back. Returns the first error among the replies. */
@@ -161,7 +169,7 @@ final class PreparedTransactions {
       return null;
     }
     x.keyspace.begin();
-    x.tries();
+    x.changes.beginTrial();
     x.events.invalidateInTrial(true);
     String error = runAll(x, id);
     x.events.invalidateInTrial(false);
@@ -248,7 +256,7 @@ final class PreparedTransactions {
     long now = x.now;
     long seed = x.seed;
     long ahead = x.unixAhead();
-    int room = x.room();
+    int room = x.result.room();
     byte[] command = part.command();
     CommandCodec.readArgs(command, 0, command.length, x.args);
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
@@ -262,7 +270,7 @@ final class PreparedTransactions {
       runAll(x, part.id());
     }
     x.events.invalidateInTrial(false);
-    boolean same = wanted && x.isAlike();
+    boolean same = wanted && x.result.isAlike();
     final byte[] replies =
         java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);
     if (isTried || wanted) {
@@ -270,7 +278,7 @@ final class PreparedTransactions {
     }
     x.watches.end(PartHeader.read(x.args).watch());
     x.transactions.end(part, true);
-    x.unlocked(part.keys());
+    x.changes.unlocked(part.keys());
     x.asTried(now, seed, ahead, room);
     return replies;
   }
@@ -313,7 +321,7 @@ final class PreparedTransactions {
     Part part = x.transactions.part(id);
     long waiting = x.transactions.giveUp(id, refused, x.now);
     if (part != null) {
-      x.unlocked(part.keys());
+      x.changes.unlocked(part.keys());
     }
     if (waiting != 0) {
       x.transactions.remove(waiting);

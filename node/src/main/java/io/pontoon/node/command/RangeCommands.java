@@ -13,7 +13,7 @@ final class RangeCommands {
 
   private RangeCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("append", RangeCommands::append);
     binder.bind("getrange", RangeCommands::getRange);
     binder.bind("substr", RangeCommands::getRange);
@@ -27,32 +27,32 @@ final class RangeCommands {
       return;
     }
     if (entry == ABSENT) {
-      x.put(0, 1, NO_EXPIRY);
+      x.changes.put(0, 1, NO_EXPIRY);
       x.reply.integer(args.length(1));
       return;
     }
     int before = x.keyspace.valueLength(entry);
     long after = (long) before + args.length(1);
-    if (!x.stringFits(after)) {
+    if (!x.result.stringFits(after)) {
       return;
     }
     if (after > before) {
       entry = x.keyspace.growString(entry, (int) after);
       x.keyspace.writeValue(entry, before, args.array(), args.offset(1), args.length(1));
     }
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(after);
   }
 
   private static void getRange(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long start = x.number;
-    if (!x.integer(2)) {
+    long start = x.parser.number;
+    if (!x.parser.integer(2)) {
       return;
     }
-    long end = x.number;
+    long end = x.parser.number;
     long entry = x.use(0, STRING);
     if (entry == WRONG_TYPE) {
       return;
@@ -67,15 +67,15 @@ final class RangeCommands {
     if (start > end) {
       x.reply.bulk(EMPTY);
     } else {
-      x.replyPart(entry, (int) start, (int) (end - start + 1));
+      x.result.part(entry, (int) start, (int) (end - start + 1));
     }
   }
 
   private static void setRange(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long offset = x.number;
+    long offset = x.parser.number;
     if (offset < 0) {
       x.reply.error(Errors.OUT_OF_RANGE_OFFSET);
       return;
@@ -91,11 +91,11 @@ final class RangeCommands {
       x.reply.integer(before);
       return;
     }
-    if (!x.stringFits(offset > Long.MAX_VALUE - count ? Long.MAX_VALUE : offset + count)) {
+    if (!x.result.stringFits(offset > Long.MAX_VALUE - count ? Long.MAX_VALUE : offset + count)) {
       return;
     }
     if (entry == ABSENT) {
-      x.put(0, EMPTY, 0, 0, NO_EXPIRY);
+      x.changes.put(0, EMPTY, 0, 0, NO_EXPIRY);
       entry = x.find(0);
     }
     int after = (int) Math.max(before, offset + count);
@@ -103,7 +103,7 @@ final class RangeCommands {
       entry = x.keyspace.growString(entry, after);
     }
     x.keyspace.writeValue(entry, (int) offset, args.array(), args.offset(2), count);
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(after);
   }
 }

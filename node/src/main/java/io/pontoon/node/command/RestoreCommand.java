@@ -47,12 +47,12 @@ final class RestoreCommand {
         if (!isNumber(++i, Long.MAX_VALUE, "ERR Invalid IDLETIME value, must be >= 0")) {
           return false;
         }
-        idleSeconds = x.number;
+        idleSeconds = x.parser.number;
       } else if (more && idleSeconds < 0 && args.is(i, "FREQ")) {
         if (!isNumber(++i, 255, "ERR Invalid FREQ value, must be >= 0 and <= 255")) {
           return false;
         }
-        frequency = x.number;
+        frequency = x.parser.number;
       } else {
         x.reply.error(Errors.SYNTAX);
         return false;
@@ -62,10 +62,10 @@ final class RestoreCommand {
   }
 
   private boolean isNumber(int i, long most, String error) {
-    if (!x.integer(i)) {
+    if (!x.parser.integer(i)) {
       return false;
     }
-    if (x.number < 0 || x.number > most) {
+    if (x.parser.number < 0 || x.parser.number > most) {
       x.reply.error(error);
       return false;
     }
@@ -80,7 +80,7 @@ final class RestoreCommand {
     if (!isNumber(1, Long.MAX_VALUE, "ERR Invalid TTL value, must be >= 0")) {
       return false;
     }
-    ttl = x.number;
+    ttl = x.parser.number;
     if (!ValueWriter.isSound(x.args.array(), x.args.offset(2), x.args.length(2))) {
       x.reply.error("ERR DUMP payload version or checksum are wrong");
       return false;
@@ -99,7 +99,7 @@ final class RestoreCommand {
     long expireAt = expireAt();
     if (expireAt != NO_EXPIRY && expireAt <= x.now) {
       builder.discard();
-      x.remove(0);
+      x.changes.remove(0);
     } else {
       builder.give();
       long entry = x.find(0);

@@ -24,14 +24,14 @@ final class ScanCommands {
 
   private ScanCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("keys", ScanCommands::keys);
     binder.bind("scan", ScanCommands::scan);
     binder.bind("randomkey", ScanCommands::randomKey);
   }
 
   private static void keys(Execution x) {
-    x.forgetFound();
+    x.scratch.forgetFound();
     int pattern = isStar(x.args, 0) ? -1 : 0;
     for (long cursor = 0; ; ) {
       cursor = x.keyspace.scan(cursor, COUNT_MAX, entry -> addIfWanted(x, entry, pattern));
@@ -39,15 +39,15 @@ final class ScanCommands {
         break;
       }
     }
-    x.replyFoundKeys();
-    x.repliedInAnyOrder();
+    x.result.foundKeys();
+    x.result.repliedInAnyOrder();
   }
 
   private static void scan(Execution x) {
     if (!isCursor(x, 0)) {
       return;
     }
-    long cursor = x.number & CURSOR_MASK;
+    long cursor = x.parser.number & CURSOR_MASK;
     long count = COUNT_DEFAULT;
     int pattern = -1;
     int type = -1;
@@ -55,10 +55,10 @@ final class ScanCommands {
     for (int i = 1; i < args.count(); i += 2) {
       boolean more = i + 1 < args.count();
       if (more && args.is(i, "COUNT")) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return;
         }
-        count = x.number;
+        count = x.parser.number;
         if (count < 1) {
           x.reply.error(Errors.SYNTAX);
           return;
@@ -76,7 +76,7 @@ final class ScanCommands {
   }
 
   private static void page(Execution x, long cursor, int count, int pattern, int type) {
-    x.forgetFound();
+    x.scratch.forgetFound();
     String wantedType = type < 0 ? null : x.args.text(type);
     ScanPage page =
         new ScanPage(
@@ -89,10 +89,10 @@ final class ScanCommands {
             });
     long next = page.walk(cursor, count);
     x.reply.array(2);
-    byte[] digits = x.scratch(Numbers.DIGITS_MAX);
+    byte[] digits = x.scratch.bytes(Numbers.DIGITS_MAX);
     x.reply.bulk(digits, 0, Numbers.write(next, digits, 0));
-    x.replyFoundKeys();
-    x.repliedByChance();
+    x.result.foundKeys();
+    x.result.repliedAtRandom();
   }
 
   /** {@code pattern}: the argument that holds it, or -1 for all keys. */
@@ -102,7 +102,7 @@ final class ScanCommands {
     }
     if (pattern >= 0) {
       int length = x.keyspace.keyLength(entry);
-      byte[] key = x.scratch(length);
+      byte[] key = x.scratch.bytes(length);
       x.keyspace.readKey(entry, key, 0);
       int prefix = Database.prefixLength(key, 0, length);
       if (!Glob.matches(
@@ -115,7 +115,7 @@ final class ScanCommands {
         return;
       }
     }
-    x.addFound(entry);
+    x.scratch.addFound(entry);
   }
 
   static boolean isStar(Args args, int i) {
@@ -145,7 +145,7 @@ final class ScanCommands {
     if (!sound) {
       x.reply.error("ERR invalid cursor");
     }
-    x.number = negative ? -value : value;
+    x.parser.number = negative ? -value : value;
     return sound;
   }
 
@@ -154,8 +154,8 @@ final class ScanCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else {
-      x.replyKey(entry);
+      x.result.key(entry);
     }
-    x.repliedByChance();
+    x.result.repliedAtRandom();
   }
 }

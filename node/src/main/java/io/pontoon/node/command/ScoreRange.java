@@ -41,10 +41,10 @@ final class ScoreRange {
   static ScoreRange read(Execution x, Kind kind, int min, int max) {
     ScoreRange range = new ScoreRange(x, kind);
     if (kind == Kind.RANK) {
-      boolean sound = x.integer(min);
-      range.start = x.number;
-      sound = sound && x.integer(max);
-      range.end = x.number;
+      boolean sound = x.parser.integer(min);
+      range.start = x.parser.number;
+      sound = sound && x.parser.integer(max);
+      range.end = x.parser.number;
       return sound ? range : null;
     }
     range.least = range.bound(min, false);

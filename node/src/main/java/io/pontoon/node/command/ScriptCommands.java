@@ -22,15 +22,15 @@ final class ScriptCommands {
   private static final long COMPILED_BYTES_MAX = 16 << 20;
   private static final String DAMAGED = "ERR a damaged script request";
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final ScriptCache compiled = new ScriptCache(COMPILED_BYTES_MAX);
   private final ScriptCache compiledAsInVersion5 = new ScriptCache(COMPILED_BYTES_MAX);
 
-  private ScriptCommands(Commands commands) {
+  private ScriptCommands(CommandRunner commands) {
     this.commands = commands;
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     ScriptCommands functions = new ScriptCommands(commands);
     binder.bind(table.internal("run_script"), functions::run);
     binder.bind(table.internal("run_script_ro"), functions::run);
@@ -40,12 +40,12 @@ final class ScriptCommands {
   }
 
   private static void store(Execution x) {
-    x.sources().add(x.args.bytes(0), x.args.is(1, "1"));
+    x.script.sources().add(x.args.bytes(0), x.args.is(1, "1"));
     x.reply.ok();
   }
 
   private static void source(Execution x) {
-    byte[] source = x.sources().get(x.args.text(0));
+    byte[] source = x.script.sources().get(x.args.text(0));
     if (source == null) {
       x.reply.nil();
     } else {
@@ -54,7 +54,7 @@ final class ScriptCommands {
   }
 
   private static void flush(Execution x) {
-    x.sources().clear();
+    x.script.sources().clear();
     x.reply.ok();
   }
 
@@ -68,7 +68,7 @@ final class ScriptCommands {
     String sha1 = ScriptRequest.sha1(args);
     byte[] source =
         ScriptRequest.has(args, ScriptRequest.STORED)
-            ? x.sources().get(sha1)
+            ? x.script.sources().get(sha1)
             : args.bytes(ScriptRequest.SOURCE);
     if (source == null) {
       x.reply.raw(ScriptRefusal.NO_SOURCE.reply());
@@ -86,7 +86,7 @@ final class ScriptCommands {
     }
     boolean writes = x.spec().isWrite();
     if (writes && ScriptRequest.has(args, ScriptRequest.STORE)) {
-      x.sources().add(source, false);
+      x.script.sources().add(source, false);
     }
     new AppliedScript(
             x, commands, Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !writes))

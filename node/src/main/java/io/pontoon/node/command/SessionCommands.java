@@ -22,15 +22,15 @@ final class SessionCommands {
   private static final String ANOTHER =
       "ERR another command was sent with this number before; not executed";
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private SessionCommands(CommandTable table, Commands commands) {
+  private SessionCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     SessionCommands functions = new SessionCommands(table, commands);
     binder.bind(table.internal("open_session"), SessionCommands::open);
     binder.bind(table.internal("once"), functions::once);
@@ -49,11 +49,11 @@ final class SessionCommands {
       x.reply.error(UNKNOWN);
     } else if (session != null && wanted.number() > 0 && wanted.number() < session.first()) {
       x.reply.error("ERR the session has forgotten its replies before number " + session.first());
-    } else if (session == null || x.fits(session.bytes())) {
+    } else if (session == null || x.result.fits(session.bytes())) {
       ClientRecord mine = session == null ? ClientRecord.create(x, 0) : session;
       mine.take(wanted.connection());
       mine.reply(wanted.number() > 0 ? wanted.number() : Long.MAX_VALUE);
-      x.changed(0);
+      x.changes.changed(0);
     }
   }
 
@@ -103,7 +103,7 @@ final class SessionCommands {
     x.endWithin(held);
     int length = x.reply.length() - begin;
     if (!CommandErrors.isOfTheMoment(x.reply.array(), begin, length)) {
-      keep(x, key, write, x.reply.array(), begin, x.isAlike() ? length : -1);
+      keep(x, key, write, x.reply.array(), begin, x.result.isAlike() ? length : -1);
     }
   }
 
@@ -133,6 +133,6 @@ final class SessionCommands {
     // The command may have changed anything but this, which no client can name.
     ClientRecord session = ClientRecord.find(x, key);
     session.keep(write, reply, offset, length);
-    x.changed(key);
+    x.changes.changed(key);
   }
 }

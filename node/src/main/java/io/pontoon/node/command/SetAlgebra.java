@@ -68,7 +68,7 @@ final class SetAlgebra {
     return LongStream.concat(LongStream.of(named[0]), others).toArray();
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("sinter", x -> reply(x, Kind.INTERSECTION));
     binder.bind("sunion", x -> reply(x, Kind.UNION));
     binder.bind("sdiff", x -> reply(x, Kind.DIFFERENCE));
@@ -119,7 +119,7 @@ final class SetAlgebra {
               set,
               member -> {
                 int length = member.length();
-                byte[] name = x.scratch(length);
+                byte[] name = x.scratch.bytes(length);
                 member.read(name, 0);
                 more[0] = mayLook() && visitor.visit(name, length);
                 return more[0];
@@ -183,7 +183,7 @@ final class SetAlgebra {
     boolean isWhole =
         algebra.visit(
             (member, length) -> {
-              if (!x.fits(length)) {
+              if (!x.result.fits(length)) {
                 members[0] = -1;
                 return false;
               }
@@ -225,37 +225,37 @@ final class SetAlgebra {
       return;
     }
     if (draft[0] == ABSENT) {
-      x.remove(0);
+      x.changes.remove(0);
       x.reply.integer(0);
       return;
     }
     long size = sets.size(draft[0]);
     x.keyspace.give(draft[0], SET, args.array(), args.offset(0), args.length(0));
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(size);
   }
 
   /** SINTERCARD numkeys key [key …] [LIMIT limit]. */
   private static void interCard(Execution x) {
     Args args = x.args;
-    if (!x.isInteger(0, 1, "ERR numkeys should be greater than 0")) {
+    if (!x.parser.isInteger(0, 1, "ERR numkeys should be greater than 0")) {
       return;
     }
-    if (x.number > args.count() - 1) {
+    if (x.parser.number > args.count() - 1) {
       x.reply.error("ERR Number of keys can't be greater than number of args");
       return;
     }
-    int end = 1 + (int) x.number;
+    int end = 1 + (int) x.parser.number;
     long limit = 0;
     for (int i = end; i < args.count(); i += 2) {
       if (i + 1 == args.count() || !args.is(i, "LIMIT")) {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      if (!x.isInteger(i + 1, 0, "ERR LIMIT can't be negative")) {
+      if (!x.parser.isInteger(i + 1, 0, "ERR LIMIT can't be negative")) {
         return;
       }
-      limit = x.number;
+      limit = x.parser.number;
     }
     SetAlgebra algebra = new SetAlgebra(x, Kind.INTERSECTION, 1, end);
     if (algebra.isSound) {

@@ -25,7 +25,7 @@ final class SetCommand {
 
   static void set(Execution x) {
     if (x.args.count() == 2) {
-      x.put(0, 1, NO_EXPIRY);
+      x.changes.put(0, 1, NO_EXPIRY);
       x.reply.ok();
       return;
     }
@@ -40,13 +40,13 @@ final class SetCommand {
       return;
     }
     long entry = (options & GET) != 0 ? x.find(0, STRING) : x.find(0);
-    if ((options & GET) != 0 && !x.replyValue(entry)) {
+    if ((options & GET) != 0 && !x.result.value(entry)) {
       return;
     }
     boolean refused =
         (options & NX) != 0 && entry != ABSENT || (options & XX) != 0 && entry == ABSENT;
     if (!refused) {
-      x.put(
+      x.changes.put(
           0,
           1,
           (options & KEEPTTL) != 0 && entry != ABSENT ? x.keyspace.expireAt(entry) : expireAt);
@@ -76,13 +76,13 @@ final class SetCommand {
       return;
     }
     long expireAt = expireAt(x, options, (int) (parsed >>> 32));
-    if (expireAt == Deadlines.INVALID || !x.replyValue(entry)) {
+    if (expireAt == Deadlines.INVALID || !x.result.value(entry)) {
       return;
     }
     if ((options & TIMES) != 0) {
-      x.expire(0, entry, expireAt);
+      x.changes.expire(0, entry, expireAt);
     } else if ((options & PERSIST) != 0 && x.keyspace.expireAt(entry) != NO_EXPIRY) {
-      x.expire(0, entry, NO_EXPIRY);
+      x.changes.expire(0, entry, NO_EXPIRY);
     }
   }
 
@@ -150,12 +150,12 @@ final class SetCommand {
     if ((options & TIMES) == 0) {
       return NO_EXPIRY;
     }
-    if (!x.integer(argument)) {
+    if (!x.parser.integer(argument)) {
       return Deadlines.INVALID;
     }
     int unit = (options & (EX | EXAT)) != 0 ? 1000 : 1;
     boolean span = (options & (EX | PX)) != 0;
-    long expireAt = Deadlines.positive(x.number, unit, span ? x.now : 0);
+    long expireAt = Deadlines.positive(x.parser.number, unit, span ? x.now : 0);
     if (expireAt == Deadlines.INVALID) {
       x.reply.error(Errors.expireTime(x));
       return expireAt;

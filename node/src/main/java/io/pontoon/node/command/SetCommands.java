@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 final class SetCommands {
   private SetCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("sadd", SetCommands::add);
     binder.bind("srem", SetCommands::rem);
     binder.bind("smembers", SetCommands::members);
@@ -53,7 +53,7 @@ final class SetCommands {
       added += x.keyspace.sets().found() ? 0 : 1;
     }
     if (added > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(added);
   }
@@ -71,7 +71,7 @@ final class SetCommands {
       removed += sets.found() ? 1 : 0;
     }
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
@@ -87,7 +87,7 @@ final class SetCommands {
     boolean[] fits = {true};
     x.reply.set(set == ABSENT ? 0 : (int) x.keyspace.sets().size(set));
     if (set != ABSENT) {
-      x.keyspace.sets().visit(set, member -> fits[0] = x.replyMember(member));
+      x.keyspace.sets().visit(set, member -> fits[0] = x.result.member(member));
     }
     return fits[0];
   }
@@ -130,14 +130,14 @@ final class SetCommands {
       return;
     }
     boolean there = find(x, from, 2);
-    if (there && !x.sameArgument(0, 1)) {
+    if (there && !x.parser.sameArgument(0, 1)) {
       Args args = x.args;
       x.keyspace.sets().remove(from, args.array(), args.offset(2), args.length(2));
-      x.changed(0);
+      x.changes.changed(0);
       add(x, 1, x.find(1), 2);
       if (!x.keyspace.sets().found()) {
-        x.changed(1);
-        x.event("sadd", 1);
+        x.changes.changed(1);
+        x.changes.event("sadd", 1);
       }
     }
     x.reply.integer(there ? 1 : 0);
@@ -150,10 +150,10 @@ final class SetCommands {
       return;
     }
     boolean several = args.count() == 2;
-    if (several && !x.isInteger(1, 0, "ERR value is out of range, must be positive")) {
+    if (several && !x.parser.isInteger(1, 0, "ERR value is out of range, must be positive")) {
       return;
     }
-    long count = several ? x.number : 1;
+    long count = several ? x.parser.number : 1;
     long set = x.use(0, SET);
     if (set == WRONG_TYPE) {
       return;
@@ -164,7 +164,7 @@ final class SetCommands {
       x.reply.set(0);
     } else if (several && count >= x.keyspace.sets().size(set)) {
       if (all(x, set)) {
-        x.remove(0, set);
+        x.changes.remove(0, set);
       }
     } else {
       take(x, set, count, several);
@@ -174,7 +174,7 @@ final class SetCommands {
   /** Writes so many members, and removes them. */
   private static void take(Execution x, long set, long count, boolean asSet) {
     Sets sets = x.keyspace.sets();
-    x.forgetFound();
+    x.scratch.forgetFound();
     if (asSet) {
       x.reply.set((int) count);
       RandomElements.choose(
@@ -183,24 +183,24 @@ final class SetCommands {
       sets.pick(set, x.seed);
       write(x, sets);
     }
-    if (x.foundCount() < count) {
+    if (x.scratch.foundCount() < count) {
       return; // the error is the reply, and nothing is done
     }
     long rest = set;
     for (int i = 0; i < count; i++) {
-      long written = x.found(i);
+      long written = x.scratch.found(i);
       rest = sets.remove(rest, x.reply.array(), (int) (written >>> 32), (int) written);
     }
-    x.changed(0);
+    x.changes.changed(0);
   }
 
   /** Writes a member and notes where it stands in the reply. */
   private static boolean write(Execution x, Sets member) {
     int length = member.length();
-    if (!x.replyMember(member)) {
+    if (!x.result.member(member)) {
       return false;
     }
-    x.addFound((long) (x.reply.length() - 2 - length) << 32 | length);
+    x.scratch.addFound((long) (x.reply.length() - 2 - length) << 32 | length);
     return true;
   }
 
@@ -232,14 +232,14 @@ final class SetCommands {
       return;
     }
     boolean several = args.count() == 2;
-    if (several && !x.integer(1)) {
+    if (several && !x.parser.integer(1)) {
       return;
     }
-    if (several && x.number == Long.MIN_VALUE) {
+    if (several && x.parser.number == Long.MIN_VALUE) {
       x.reply.error(Errors.LONG_RANGE);
       return;
     }
-    long count = x.number;
+    long count = x.parser.number;
     long set = x.use(0, SET);
     if (set == WRONG_TYPE) {
       return;
@@ -250,7 +250,7 @@ final class SetCommands {
       x.reply.nil();
     } else {
       x.keyspace.sets().pick(set, x.seed);
-      x.replyMember(x.keyspace.sets());
+      x.result.member(x.keyspace.sets());
     }
   }
 
@@ -258,7 +258,7 @@ final class SetCommands {
     Sets sets = x.keyspace.sets();
     long size = set == ABSENT || count == 0 ? 0 : sets.size(set);
     long wanted = size == 0 ? 0 : count < 0 ? -count : Math.min(count, size);
-    if (!x.fitsElements(wanted)) {
+    if (!x.result.fitsElements(wanted)) {
       return;
     }
     x.reply.array((int) wanted);
@@ -266,10 +266,10 @@ final class SetCommands {
       boolean more = true;
       for (long i = 0; i < wanted && more; i++) {
         sets.pick(set, x.seed + i * 0x9e3779b97f4a7c15L);
-        more = x.replyMember(sets);
+        more = x.result.member(sets);
       }
     } else if (wanted > 0) {
-      RandomElements.choose(members(sets, set), size, wanted, x.seed, () -> x.replyMember(sets));
+      RandomElements.choose(members(sets, set), size, wanted, x.seed, () -> x.result.member(sets));
     }
   }
 
@@ -283,14 +283,14 @@ final class SetCommands {
                 set,
                 cursor,
                 count,
-                member -> !matches(x, scan, member) || scan.wrote(1, x.replyMember(member))));
+                member -> !matches(x, scan, member) || scan.wrote(1, x.result.member(member))));
   }
 
   private static boolean matches(Execution x, CollectionScan scan, Sets member) {
     if (!scan.hasPattern()) {
       return true;
     }
-    byte[] name = x.scratch(member.length());
+    byte[] name = x.scratch.bytes(member.length());
     member.read(name, 0);
     return scan.matches(name, member.length());
   }

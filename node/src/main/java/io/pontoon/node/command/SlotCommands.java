@@ -11,14 +11,14 @@ final class SlotCommands {
 
   private SlotCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("cluster|countkeysinslot", SlotCommands::count);
     binder.bind("cluster|getkeysinslot", SlotCommands::keys);
   }
 
   private static void count(Execution x) {
     if (isSlot(x)) {
-      x.reply.integer(x.keyspace.slotSize((int) x.number));
+      x.reply.integer(x.keyspace.slotSize((int) x.parser.number));
     }
   }
 
@@ -26,16 +26,16 @@ final class SlotCommands {
     if (!isSlot(x)) {
       return;
     }
-    int slot = (int) x.number;
-    if (!x.integer(2)) {
+    int slot = (int) x.parser.number;
+    if (!x.parser.integer(2)) {
       return;
     }
-    if (x.number < 0) {
+    if (x.parser.number < 0) {
       x.reply.error("ERR Invalid number of keys");
       return;
     }
-    int[] left = {(int) Math.min(x.number, LOOKED_AT_MAX)};
-    x.forgetFound();
+    int[] left = {(int) Math.min(x.parser.number, LOOKED_AT_MAX)};
+    x.scratch.forgetFound();
     long cursor = 0;
     int looked = 0;
     do {
@@ -49,21 +49,21 @@ final class SlotCommands {
                     && x.keyspace.database(entry) == x.database()
                     && x.keyspace.isAlive(entry, x.now)) {
                   left[0]--;
-                  x.addFound(entry);
+                  x.scratch.addFound(entry);
                 }
               });
       looked += PAGE;
     } while (cursor != 0 && left[0] > 0 && looked < LOOKED_AT_MAX);
-    x.replyFoundKeys();
-    x.repliedByChance();
+    x.result.foundKeys();
+    x.result.repliedAtRandom();
   }
 
-  /** The slot is in {@code x.number} then; else the error is the reply. */
+  /** The slot is in {@code x.parser.number} then; else the error is the reply. */
   private static boolean isSlot(Execution x) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return false;
     }
-    if (x.number < 0 || x.number >= Slots.COUNT) {
+    if (x.parser.number < 0 || x.parser.number >= Slots.COUNT) {
       x.reply.error("ERR Invalid slot");
       return false;
     }

@@ -15,7 +15,7 @@ final class SnapshotRead {
     this.transactions = transactions;
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, TransactionCommands transactions) {
+  static void bind(Binder binder, CommandTable table, TransactionCommands transactions) {
     binder.bind(table.internal("snapshot_read"), new SnapshotRead(transactions)::run);
   }
 

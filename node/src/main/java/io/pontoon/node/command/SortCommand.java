@@ -43,7 +43,7 @@ final class SortCommand {
     this.onlyReads = onlyReads;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("sort", x -> new SortCommand(x, false).run());
     binder.bind("sort_ro", x -> new SortCommand(x, true).run());
   }
@@ -56,10 +56,10 @@ final class SortCommand {
     long entry = x.use(0);
     ValueType type = entry == ABSENT ? ValueType.LIST : x.keyspace.type(entry);
     if (type != ValueType.LIST && type != ValueType.SET && type != ValueType.SORTED_SET) {
-      x.fail(Errors.WRONG_TYPE);
+      x.result.fail(Errors.WRONG_TYPE);
       return;
     }
-    if (keepsOrder && type == ValueType.SET && (destination >= 0 || x.isCalledByScript())) {
+    if (keepsOrder && type == ValueType.SET && (destination >= 0 || x.script.isCalledByScript())) {
       keepsOrder = false; // a set has no order, and a list or a script needs one
       byBytes = true;
       by = null;
@@ -88,14 +88,14 @@ final class SortCommand {
       } else if (args.is(i, "ALPHA")) {
         byBytes = true;
       } else if (args.is(i, "LIMIT") && rest >= 2) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return false;
         }
-        offset = x.number;
-        if (!x.integer(i + 2)) {
+        offset = x.parser.number;
+        if (!x.parser.integer(i + 2)) {
           return false;
         }
-        count = x.number;
+        count = x.parser.number;
         i += 2;
       } else if (args.is(i, "STORE") && rest >= 1 && !onlyReads) {
         i++;
@@ -188,7 +188,7 @@ final class SortCommand {
     if (taken <= x.limits.transientMax()) {
       return true;
     }
-    x.fail("ERR too many elements to be put in order");
+    x.result.fail("ERR too many elements to be put in order");
     return false;
   }
 
@@ -238,7 +238,7 @@ final class SortCommand {
 
   private void reply(List<byte[]> result) {
     long parts = (long) result.size() * Math.max(1, gets.size());
-    if (!x.fitsElements(parts)) {
+    if (!x.result.fitsElements(parts)) {
       return;
     }
     x.reply.array((int) parts);
@@ -247,7 +247,7 @@ final class SortCommand {
         byte[] value = gets.isEmpty() ? element : gets.get(i).read(element);
         if (value == null) {
           x.reply.nil();
-        } else if (x.fits(value.length)) {
+        } else if (x.result.fits(value.length)) {
           x.reply.bulk(value);
         } else {
           return;
@@ -271,14 +271,14 @@ final class SortCommand {
       }
     }
     Args args = x.args;
-    x.remove(destination);
+    x.changes.remove(destination);
     if (!values.isEmpty()) {
       Lists lists = x.keyspace.lists();
       long list = lists.create(args.array(), args.offset(destination), args.length(destination));
       for (byte[] value : values) {
         list = lists.insert(list, lists.size(list), value, 0, value.length, x.seed);
       }
-      x.changed(destination);
+      x.changes.changed(destination);
     }
     x.reply.integer(values.size());
   }

@@ -108,7 +108,7 @@ final class SortedSetAlgebra {
 
     private boolean show(SortedSets member, Visitor visitor) {
       int length = member.length();
-      byte[] name = x.scratch(length);
+      byte[] name = x.scratch.bytes(length);
       member.read(name, 0);
       score = member.score();
       found = true;
@@ -117,7 +117,7 @@ final class SortedSetAlgebra {
 
     private boolean show(Sets member, Visitor visitor) {
       int length = member.length();
-      byte[] name = x.scratch(length);
+      byte[] name = x.scratch.bytes(length);
       member.read(name, 0);
       score = 1;
       found = true;
@@ -146,7 +146,7 @@ final class SortedSetAlgebra {
     this.kind = kind;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("zunion", x -> reply(x, Kind.UNION));
     binder.bind("zinter", x -> reply(x, Kind.INTERSECTION));
     binder.bind("zdiff", x -> reply(x, Kind.DIFFERENCE));
@@ -159,23 +159,23 @@ final class SortedSetAlgebra {
   /** Reads numkeys, keys and options; {@code options} are those that the command has. */
   private boolean read(int first, List<String> options) {
     Args args = x.args;
-    if (!x.integer(first)) {
+    if (!x.parser.integer(first)) {
       return false;
     }
-    if (x.number < 1) {
+    if (x.parser.number < 1) {
       x.reply.error("ERR at least 1 input key is needed for '" + x.spec().name() + "' command");
       return false;
     }
-    if (x.number > args.count() - first - 1) {
+    if (x.parser.number > args.count() - first - 1) {
       x.reply.error(Errors.SYNTAX);
       return false;
     }
-    int end = first + 1 + (int) x.number;
+    int end = first + 1 + (int) x.parser.number;
     for (int i = first + 1; i < end; i++) {
       long entry = x.use(i);
       ValueType type = entry == ABSENT ? SET : x.keyspace.type(entry);
       if (type != SET && type != SORTED_SET) {
-        x.fail(Errors.WRONG_TYPE);
+        x.result.fail(Errors.WRONG_TYPE);
         return false;
       }
       sources.add(new Source(entry));
@@ -243,10 +243,10 @@ final class SortedSetAlgebra {
       return 1;
     }
     if (option.equals("LIMIT") && rest > 1) {
-      if (!x.isInteger(i + 1, 0, "ERR LIMIT can't be negative")) {
+      if (!x.parser.isInteger(i + 1, 0, "ERR LIMIT can't be negative")) {
         return 0;
       }
-      limit = x.number;
+      limit = x.parser.number;
       return 2;
     }
     if (option.equals("WEIGHTS") && rest > sources.size()) {
@@ -365,7 +365,7 @@ final class SortedSetAlgebra {
     boolean pairs = algebra.withScores && x.reply.resp3();
     x.reply.array(algebra.withScores && !pairs ? 2 * result.size() : result.size());
     for (Scored each : result) {
-      if (!x.fits(each.member.length)) {
+      if (!x.result.fits(each.member.length)) {
         return;
       }
       if (pairs) {
@@ -373,7 +373,7 @@ final class SortedSetAlgebra {
       }
       x.reply.bulk(each.member);
       if (algebra.withScores) {
-        x.replyDouble(each.score);
+        x.result.number(each.score);
       }
     }
   }
@@ -405,13 +405,13 @@ final class SortedSetAlgebra {
       return;
     }
     if (draft[0] == ABSENT) {
-      x.remove(0);
+      x.changes.remove(0);
       x.reply.integer(0);
       return;
     }
     long size = sets.size(draft[0]);
     x.keyspace.give(draft[0], SORTED_SET, args.array(), args.offset(0), args.length(0));
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(size);
   }
 

@@ -16,7 +16,7 @@ final class SortedSetCommands {
 
   private SortedSetCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("zadd", x -> AddCommand.run(x, false));
     binder.bind("zincrby", x -> AddCommand.run(x, true));
     binder.bind("zrem", SortedSetCommands::rem);
@@ -56,14 +56,14 @@ final class SortedSetCommands {
       removed += sets.found() ? 1 : 0;
     }
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
 
   private static void replyScore(Execution x, long set, int member) {
     if (find(x, set, member)) {
-      x.replyDouble(x.keyspace.sortedSets().score());
+      x.result.number(x.keyspace.sortedSets().score());
     } else {
       x.reply.nil();
     }
@@ -118,7 +118,7 @@ final class SortedSetCommands {
     }
     x.reply.integer(fromEnd ? sets.size(set) - 1 - rank : rank);
     if (withScore) {
-      x.replyDouble(score);
+      x.result.number(score);
     }
   }
 
@@ -136,10 +136,10 @@ final class SortedSetCommands {
       return;
     }
     boolean several = args.count() == 2;
-    if (several && !x.isInteger(1, 0, NOT_POSITIVE)) {
+    if (several && !x.parser.isInteger(1, 0, NOT_POSITIVE)) {
       return;
     }
-    long most = several ? x.number : 1;
+    long most = several ? x.parser.number : 1;
     long set = x.use(0, SORTED_SET);
     if (set == WRONG_TYPE) {
       return;
@@ -159,7 +159,7 @@ final class SortedSetCommands {
     SortedSets sets = x.keyspace.sortedSets();
     long size = sets.size(set);
     long[] written = {0};
-    MemberVisitor writing = member -> x.replyScored(member, pairs) && ++written[0] < count;
+    MemberVisitor writing = member -> x.result.scored(member, pairs) && ++written[0] < count;
     if (lowest) {
       sets.visit(set, 0, writing);
     } else {
@@ -167,34 +167,34 @@ final class SortedSetCommands {
     }
     if (written[0] == count) { // else the error is the reply, and nothing is done
       sets.removeRange(set, lowest ? 0 : size - count, count);
-      x.changed(key);
+      x.changes.changed(key);
     }
   }
 
   /** BZPOPMIN and BZPOPMAX key [key …] timeout. */
   private static void bPop(Execution x, boolean lowest) {
     int timeout = x.args.count() - 1;
-    if (!x.isTimeout(timeout)) {
+    if (!x.parser.isTimeout(timeout)) {
       return;
     }
     for (int key = 0; key < timeout; key++) {
-      long set = x.looksAt(key) ? x.use(key, SORTED_SET) : ABSENT;
+      long set = x.blocking.looksAt(key) ? x.use(key, SORTED_SET) : ABSENT;
       if (set == WRONG_TYPE) {
         return;
       }
       if (set != ABSENT) {
         x.reply.array(3);
-        x.replyKey(key);
+        x.result.key(key);
         take(x, key, set, lowest, 1, false);
         return;
       }
     }
     x.reply.nilArray();
-    x.findNothing();
+    x.blocking.findNothing();
   }
 
   private static void bMPop(Execution x) {
-    if (x.isTimeout(0)) {
+    if (x.parser.isTimeout(0)) {
       mPop(x, 1);
     }
   }
@@ -206,23 +206,23 @@ final class SortedSetCommands {
       return;
     }
     Args args = x.args;
-    long most = x.number;
+    long most = x.parser.number;
     for (int key = first + 1; key < where; key++) {
-      long set = x.looksAt(key) ? x.use(key, SORTED_SET) : ABSENT;
+      long set = x.blocking.looksAt(key) ? x.use(key, SORTED_SET) : ABSENT;
       if (set == WRONG_TYPE) {
         return;
       }
       if (set != ABSENT) {
         long count = Math.min(most, x.keyspace.sortedSets().size(set));
         x.reply.array(2);
-        x.replyKey(key);
+        x.result.key(key);
         x.reply.array((int) count);
         take(x, key, set, args.is(where, "MIN"), count, true);
         return;
       }
     }
     x.reply.nilArray();
-    x.findNothing();
+    x.blocking.findNothing();
   }
 
   private static void randMember(Execution x) {
@@ -233,14 +233,14 @@ final class SortedSetCommands {
         x.reply.nil();
       } else if (set != WRONG_TYPE) {
         pick(x, set, x.seed);
-        x.replyMember(x.keyspace.sortedSets());
+        x.result.member(x.keyspace.sortedSets());
       }
       return;
     }
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long count = x.number;
+    long count = x.parser.number;
     boolean withScores = args.count() == 3 && args.is(2, "WITHSCORES");
     if (count == Long.MIN_VALUE) {
       x.reply.error(Errors.LONG_RANGE);
@@ -266,12 +266,13 @@ final class SortedSetCommands {
     SortedSets sets = x.keyspace.sortedSets();
     long size = set == ABSENT || count == 0 ? 0 : sets.size(set);
     long wanted = size == 0 ? 0 : count < 0 ? -count : Math.min(count, size);
-    if (!x.fitsElements(wanted)) {
+    if (!x.result.fitsElements(wanted)) {
       return;
     }
     boolean pairs = withScores && x.reply.resp3();
     x.reply.array((int) (withScores && !pairs ? 2 * wanted : wanted));
-    BooleanSupplier writing = () -> withScores ? x.replyScored(sets, pairs) : x.replyMember(sets);
+    BooleanSupplier writing =
+        () -> withScores ? x.result.scored(sets, pairs) : x.result.member(sets);
     if (count < 0) {
       boolean more = true;
       for (long i = 0; i < wanted && more; i++) {
@@ -321,7 +322,7 @@ final class SortedSetCommands {
   /** The score is a string in both protocols. */
   private static boolean writeScanned(Execution x, SortedSets member) {
     double score = member.score();
-    if (!x.replyMember(member)) {
+    if (!x.result.member(member)) {
       return false;
     }
     x.reply.bulk(Doubles.text(score));
@@ -332,7 +333,7 @@ final class SortedSetCommands {
     if (!scan.hasPattern()) {
       return true;
     }
-    byte[] name = x.scratch(member.length());
+    byte[] name = x.scratch.bytes(member.length());
     member.read(name, 0);
     return scan.matches(name, member.length());
   }

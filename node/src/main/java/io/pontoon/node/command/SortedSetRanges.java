@@ -28,7 +28,7 @@ final class SortedSetRanges {
     this.stores = stores;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("zrange", x -> run(x, null, null));
     binder.bind("zrevrange", x -> run(x, Kind.RANK, true));
     binder.bind("zrangebyscore", x -> run(x, Kind.SCORE, false));
@@ -61,7 +61,7 @@ final class SortedSetRanges {
     range.find(set, false);
     if (range.count() > 0) {
       x.keyspace.sortedSets().removeRange(set, range.first(), range.count());
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(range.count());
   }
@@ -110,14 +110,14 @@ final class SortedSetRanges {
       if (!stores && args.is(i, "WITHSCORES")) {
         withScores = true;
       } else if (args.is(i, "LIMIT") && i + 2 < args.count()) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return false;
         }
-        offset = x.number;
-        if (!x.integer(i + 2)) {
+        offset = x.parser.number;
+        if (!x.parser.integer(i + 2)) {
           return false;
         }
-        limit = x.number;
+        limit = x.parser.number;
         i += 2;
       } else if (reversed == null && args.is(i, "REV")) {
         reversed = true;
@@ -147,7 +147,7 @@ final class SortedSetRanges {
   }
 
   private void reply(long set, long from, long count, boolean back) {
-    if (!x.fitsElements(count)) {
+    if (!x.result.fitsElements(count)) {
       return;
     }
     boolean pairs = withScores && x.reply.resp3();
@@ -157,12 +157,12 @@ final class SortedSetRanges {
         from,
         count,
         back,
-        member -> withScores ? x.replyScored(member, pairs) : x.replyMember(member));
+        member -> withScores ? x.result.scored(member, pairs) : x.result.member(member));
   }
 
   private void store(long set, long from, long count, boolean back) {
     if (count == 0) {
-      x.remove(0);
+      x.changes.remove(0);
       x.reply.integer(0);
       return;
     }
@@ -176,13 +176,13 @@ final class SortedSetRanges {
         back,
         member -> {
           int length = member.length();
-          byte[] name = x.scratch(length);
+          byte[] name = x.scratch.bytes(length);
           member.read(name, 0);
           draft[0] = sets.put(draft[0], member.score(), name, 0, length, x.seed);
           return true;
         });
     x.keyspace.give(draft[0], SORTED_SET, args.array(), args.offset(0), args.length(0));
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.integer(count);
   }
 }

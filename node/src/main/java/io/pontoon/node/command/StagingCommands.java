@@ -32,15 +32,15 @@ final class StagingCommands {
   private static final int ID_BYTES = 2 * Long.BYTES;
   private static final String DAMAGED = "ERR a damaged value";
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private StagingCommands(CommandTable table, Commands commands) {
+  private StagingCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     binder.bind(table.internal("read_piece"), checked(StagingCommands::readPiece));
     binder.bind(table.internal("stage"), checked(StagingCommands::stage));
     binder.bind(
@@ -52,7 +52,7 @@ final class StagingCommands {
       try {
         function.run(x);
       } catch (IllegalArgumentException damaged) {
-        x.fail(DAMAGED);
+        x.result.fail(DAMAGED);
       }
     };
   }
@@ -79,7 +79,7 @@ final class StagingCommands {
     piece.extend(Integer.BYTES);
     Position next = new StagedValues(x.keyspace).read(entry, from, PIECE_BYTES, piece);
     ByteBuffer.wrap(piece.array()).putInt(ValueCommands.checksum(piece.array(), 0, piece.length()));
-    if (x.fits(piece.length())) {
+    if (x.result.fits(piece.length())) {
       x.reply.array(2);
       x.reply.bulk(next == null ? new byte[0] : encode(next));
       x.reply.bulk(piece.array(), 0, piece.length());
@@ -174,11 +174,6 @@ final class StagingCommands {
       x.keyspace.putString(name, 0, name.length, name, 0, 0, Keyspace.NO_EXPIRY);
     }
     return name;
-  }
-
-  /** Whether argument {@code i} of a client's command names a stand-in. */
-  static boolean isStandIn(Args args, int i) {
-    return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;
   }
 
   private static void fill(Args args, List<byte[]> words) {

@@ -50,17 +50,17 @@ final class StreamClaims {
     this.deliveredAt = x.now;
   }
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("xclaim", x -> new StreamClaims(x).claim());
     binder.bind("xautoclaim", x -> new StreamClaims(x).autoClaim());
   }
 
   private boolean readIdle() {
-    if (x.isInteger(
+    if (x.parser.isInteger(
         CONSUMER + 1,
         Long.MIN_VALUE,
         "ERR Invalid min-idle-time argument for " + x.spec().name().toUpperCase(Locale.ROOT))) {
-      idle = Math.max(0, x.number);
+      idle = Math.max(0, x.parser.number);
       return true;
     }
     return false;
@@ -124,25 +124,27 @@ final class StreamClaims {
       return i + 1;
     }
     if (more && args.is(i, "IDLE")) {
-      if (!x.isInteger(i + 1, Long.MIN_VALUE, "ERR Invalid IDLE option argument for XCLAIM")) {
+      if (!x.parser.isInteger(
+          i + 1, Long.MIN_VALUE, "ERR Invalid IDLE option argument for XCLAIM")) {
         return -1;
       }
-      deliveredAt = notLater(x.now - x.number);
+      deliveredAt = notLater(x.now - x.parser.number);
       return i + 2;
     }
     if (more && args.is(i, "TIME")) {
-      if (!x.isInteger(i + 1, Long.MIN_VALUE, "ERR Invalid TIME option argument for XCLAIM")) {
+      if (!x.parser.isInteger(
+          i + 1, Long.MIN_VALUE, "ERR Invalid TIME option argument for XCLAIM")) {
         return -1;
       }
-      deliveredAt = x.number < 0 ? x.now : notLater(x.fromUnix(x.number));
+      deliveredAt = x.parser.number < 0 ? x.now : notLater(x.fromUnix(x.parser.number));
       return i + 2;
     }
     if (more && args.is(i, "RETRYCOUNT")) {
-      if (!x.isInteger(
+      if (!x.parser.isInteger(
           i + 1, Long.MIN_VALUE, "ERR Invalid RETRYCOUNT option argument for XCLAIM")) {
         return -1;
       }
-      deliveries = x.number;
+      deliveries = x.parser.number;
       return i + 2;
     }
     if (more && args.is(i, "LASTID")) {
@@ -168,7 +170,7 @@ final class StreamClaims {
     written++;
     if (onlyIds) {
       x.reply.bulk(id.toString());
-      return x.fits(0);
+      return x.result.fits(0);
     }
     boolean[] fits = {true};
     stream.visit(id, id, entry -> fits[0] = StreamCommands.replyEntry(x, entry));
@@ -185,7 +187,7 @@ final class StreamClaims {
         groups.find(group, args.array(), args.offset(CONSUMER), args.length(CONSUMER));
     if (consumer == null) {
       consumer = groups.create(group, args.bytes(CONSUMER), x.now, StreamConsumer.NEVER, x.seed);
-      x.event("xgroup-createconsumer", 0);
+      x.changes.event("xgroup-createconsumer", 0);
     }
     consumer.seenAt = x.now;
     if (!claimed.isEmpty()) {
@@ -208,11 +210,12 @@ final class StreamClaims {
     long count = 100;
     for (int i = CONSUMER + 3; i < args.count(); i++) {
       if (args.is(i, "COUNT") && i + 1 < args.count()) {
-        if (!x.isInteger(++i, 1, "ERR COUNT must be > 0") || x.number > Long.MAX_VALUE / 16) {
-          x.fail("ERR COUNT must be > 0");
+        if (!x.parser.isInteger(++i, 1, "ERR COUNT must be > 0")
+            || x.parser.number > Long.MAX_VALUE / 16) {
+          x.result.fail("ERR COUNT must be > 0");
           return;
         }
-        count = x.number;
+        count = x.parser.number;
       } else if (args.is(i, "JUSTID")) {
         onlyIds = true;
       } else {
@@ -259,7 +262,7 @@ final class StreamClaims {
     x.reply.bringForward(end, begin);
     x.reply.array(deleted.size());
     deleted.forEach(id -> x.reply.bulk(id.toString()));
-    if (x.fits(0)) {
+    if (x.result.fits(0)) {
       note();
     }
   }

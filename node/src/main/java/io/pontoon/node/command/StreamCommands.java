@@ -17,7 +17,7 @@ import io.pontoon.node.store.Streams;
 final class StreamCommands {
   private StreamCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("xadd", StreamCommands::add);
     binder.bind("xlen", StreamCommands::len);
     binder.bind("xrange", x -> range(x, false));
@@ -80,9 +80,9 @@ final class StreamCommands {
     }
     streams.append(id, x.seed);
     if (trim.apply(streams) > 0) {
-      x.event("xtrim", 0);
+      x.changes.event("xtrim", 0);
     }
-    x.changed(0);
+    x.changes.changed(0);
     x.reply.bulk(id.toString());
   }
 
@@ -129,10 +129,10 @@ final class StreamCommands {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      if (!x.integer(i + 1)) {
+      if (!x.parser.integer(i + 1)) {
         return;
       }
-      count = Math.max(0, x.number);
+      count = Math.max(0, x.parser.number);
     }
     long entry = x.use(0, STREAM);
     if (entry == ABSENT) {
@@ -176,7 +176,7 @@ final class StreamCommands {
     x.reply.array(2 * entry.fields());
     for (int i = 0; i < 2 * entry.fields(); i++) {
       int length = entry.length(i);
-      if (!x.fits(length)) {
+      if (!x.result.fits(length)) {
         return false;
       }
       int at = x.reply.bulkSpace(length);
@@ -209,7 +209,7 @@ final class StreamCommands {
       }
     }
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
@@ -234,7 +234,7 @@ final class StreamCommands {
     }
     long removed = entry == ABSENT ? 0 : trim.apply(x.keyspace.streams().open(entry));
     if (removed > 0) {
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.integer(removed);
   }
@@ -249,10 +249,10 @@ final class StreamCommands {
     for (int i = 2; i < x.args.count(); i += 2) {
       boolean more = i + 1 < x.args.count();
       if (more && x.args.is(i, "ENTRIESADDED")) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return;
         }
-        added = x.number;
+        added = x.parser.number;
         if (added < 0) {
           x.reply.error("ERR entries_added must be positive");
           return;
@@ -302,7 +302,7 @@ final class StreamCommands {
     if (deleted != null && !deleted.isZero()) {
       stream.deletedId(deleted);
     }
-    x.event("xsetid", 0);
+    x.changes.event("xsetid", 0);
     x.reply.ok();
   }
 }

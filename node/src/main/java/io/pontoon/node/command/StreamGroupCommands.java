@@ -26,7 +26,7 @@ final class StreamGroupCommands {
 
   private StreamGroupCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("xgroup|create", StreamGroupCommands::create);
     binder.bind("xgroup|setid", StreamGroupCommands::setId);
     binder.bind("xgroup|destroy", StreamGroupCommands::destroy);
@@ -39,7 +39,7 @@ final class StreamGroupCommands {
   /** For a subcommand with arguments that it does not know. */
   static void failSyntax(Execution x, String container) {
     String word = x.args.text(0);
-    x.fail(
+    x.result.fail(
         "ERR unknown subcommand or wrong number of arguments for '"
             + word.substring(0, Math.min(128, word.length()))
             + "'. Try "
@@ -60,11 +60,11 @@ final class StreamGroupCommands {
       if (creates && x.args.is(i, "MKSTREAM")) {
         options.makesStream = true;
       } else if (x.args.is(i, "ENTRIESREAD") && i + 1 < x.args.count()) {
-        if (!x.integer(++i)) {
+        if (!x.parser.integer(++i)) {
           return null;
         }
-        options.entriesRead = x.number;
-        if (x.number < 0 && x.number != StreamGroup.UNKNOWN) {
+        options.entriesRead = x.parser.number;
+        if (x.parser.number < 0 && x.parser.number != StreamGroup.UNKNOWN) {
           x.reply.error("ERR value for ENTRIESREAD must be positive or -1");
           return null;
         }
@@ -99,7 +99,7 @@ final class StreamGroupCommands {
           "NOGROUP No such consumer group '"
               + x.args.text(GROUP)
               + "' for key name '"
-              + x.keyText(KEY)
+              + x.parser.keyText(KEY)
               + "'");
     }
     return group;
@@ -126,13 +126,13 @@ final class StreamGroupCommands {
     Args args = x.args;
     if (makes) {
       stream.create(args.array(), args.offset(KEY), args.length(KEY));
-      x.changed(KEY);
+      x.changes.changed(KEY);
     } else if (find(x, stream, GROUP) != null) {
       x.reply.error("BUSYGROUP Consumer Group name already exists");
       return;
     }
     stream.groups().create(args.bytes(GROUP), last, options.entriesRead, x.seed);
-    x.event("xgroup-create", KEY);
+    x.changes.event("xgroup-create", KEY);
     x.reply.ok();
   }
 
@@ -148,7 +148,7 @@ final class StreamGroupCommands {
       group.lastId = last;
       group.entriesRead = options.entriesRead;
       stream.groups().put(group, x.seed);
-      x.event("xgroup-setid", KEY);
+      x.changes.event("xgroup-setid", KEY);
       x.reply.ok();
     }
   }
@@ -161,8 +161,8 @@ final class StreamGroupCommands {
     StreamGroup group = find(x, stream, GROUP);
     if (group != null) {
       stream.groups().remove(group);
-      x.mayGoOn(KEY);
-      x.event("xgroup-destroy", KEY);
+      x.changes.signalReady(KEY);
+      x.changes.event("xgroup-destroy", KEY);
     }
     x.reply.integer(group == null ? 0 : 1);
   }
@@ -181,7 +181,7 @@ final class StreamGroupCommands {
     boolean there = consumer(x, stream, group) != null;
     if (!there) {
       stream.groups().create(group, x.args.bytes(CONSUMER), x.now, StreamConsumer.NEVER, x.seed);
-      x.event("xgroup-createconsumer", KEY);
+      x.changes.event("xgroup-createconsumer", KEY);
     }
     x.reply.integer(there ? 0 : 1);
   }
@@ -197,7 +197,7 @@ final class StreamGroupCommands {
     if (consumer != null) {
       pending = stream.groups().pending(consumer);
       stream.groups().remove(group, consumer);
-      x.event("xgroup-delconsumer", KEY);
+      x.changes.event("xgroup-delconsumer", KEY);
     }
     x.reply.integer(pending);
   }
@@ -236,24 +236,24 @@ final class StreamGroupCommands {
     int start = 2;
     long idle = 0;
     if (!summary && args.is(2, "IDLE")) {
-      if (!x.integer(3)) {
+      if (!x.parser.integer(3)) {
         return;
       }
       if (args.count() < 7) {
         x.reply.error(Errors.SYNTAX);
         return;
       }
-      idle = x.number;
+      idle = x.parser.number;
       start = 4;
     }
     StreamId from = null;
     StreamId to = null;
     long count = 0;
     if (!summary) {
-      if (!x.integer(start + 2)) {
+      if (!x.parser.integer(start + 2)) {
         return;
       }
-      count = Math.max(0, x.number);
+      count = Math.max(0, x.parser.number);
       from = StreamIds.from(x, start);
       to = from == null ? null : StreamIds.to(x, start + 1);
       if (to == null) {
@@ -285,7 +285,11 @@ final class StreamGroupCommands {
     Streams stream = entry == ABSENT ? null : x.keyspace.streams().open(entry);
     if (stream == null || find(x, stream, 1) == null) {
       x.reply.error(
-          "NOGROUP No such key '" + x.keyText(0) + "' or consumer group '" + x.args.text(1) + "'");
+          "NOGROUP No such key '"
+              + x.parser.keyText(0)
+              + "' or consumer group '"
+              + x.args.text(1)
+              + "'");
       return null;
     }
     return stream;
@@ -308,7 +312,7 @@ final class StreamGroupCommands {
     consumers.removeIf(consumer -> groups.pending(consumer) == 0);
     x.reply.array(consumers.size());
     for (StreamConsumer consumer : consumers) {
-      if (!x.fits(consumer.name().length)) {
+      if (!x.result.fits(consumer.name().length)) {
         return;
       }
       x.reply.array(2);
@@ -357,7 +361,7 @@ final class StreamGroupCommands {
     x.reply.array(found.size());
     for (StreamPending pending : found) {
       byte[] name = groups.nameOf(group, pending.consumer());
-      if (!x.fits(name.length)) {
+      if (!x.result.fits(name.length)) {
         return;
       }
       x.reply.array(4);

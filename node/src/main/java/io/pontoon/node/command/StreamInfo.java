@@ -20,7 +20,7 @@ final class StreamInfo {
 
   private StreamInfo() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("xinfo|stream", StreamInfo::stream);
     binder.bind("xinfo|groups", StreamInfo::groups);
     binder.bind("xinfo|consumers", StreamInfo::consumers);
@@ -46,10 +46,10 @@ final class StreamInfo {
       return;
     }
     Streams stream = find(x);
-    if (stream == null || options == 3 && !x.integer(4)) {
+    if (stream == null || options == 3 && !x.parser.integer(4)) {
       return;
     }
-    long count = options == 3 && x.number >= 0 ? x.number : COUNT;
+    long count = options == 3 && x.parser.number >= 0 ? x.parser.number : COUNT;
     x.reply.map(full ? 9 : 10);
     number(x, "length", stream.length());
     number(x, "radix-tree-keys", stream.length() == 0 ? 0 : stream.parts());
@@ -109,7 +109,7 @@ final class StreamInfo {
     List<StreamGroup> groups = all(stream);
     x.reply.array(groups.size());
     for (StreamGroup group : groups) {
-      if (!x.fits(group.name().length)) {
+      if (!x.result.fits(group.name().length)) {
         return;
       }
       x.reply.map(6);
@@ -158,7 +158,7 @@ final class StreamInfo {
     List<StreamConsumer> consumers = all(stream.groups(), group);
     x.reply.array(consumers.size());
     for (StreamConsumer consumer : consumers) {
-      if (!x.fits(consumer.name().length)) {
+      if (!x.result.fits(consumer.name().length)) {
         return;
       }
       x.reply.map(4);
@@ -191,7 +191,7 @@ final class StreamInfo {
 
   private static boolean full(
       Execution x, StreamGroups groups, StreamGroup group, StreamLag lag, long count) {
-    if (!x.fits(group.name().length)) {
+    if (!x.result.fits(group.name().length)) {
       return false;
     }
     x.reply.map(7);
@@ -206,7 +206,7 @@ final class StreamInfo {
     x.reply.array(pending.size());
     for (StreamPending each : pending) {
       byte[] name = groups.nameOf(group, each.consumer());
-      if (!x.fits(name.length)) {
+      if (!x.result.fits(name.length)) {
         return false;
       }
       x.reply.array(4);
@@ -228,7 +228,7 @@ final class StreamInfo {
 
   private static boolean full(
       Execution x, StreamGroups groups, StreamGroup group, StreamConsumer consumer, long count) {
-    if (!x.fits(consumer.name().length)) {
+    if (!x.result.fits(consumer.name().length)) {
       return false;
     }
     boolean never = consumer.activeAt == StreamConsumer.NEVER;
@@ -249,6 +249,6 @@ final class StreamInfo {
       x.reply.integer(x.toUnix(pending.deliveredAt()));
       x.reply.integer(pending.deliveries());
     }
-    return x.fits(0);
+    return x.result.fits(0);
   }
 }

@@ -4,7 +4,6 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.ValueType.STREAM;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.StreamConsumer;
@@ -13,7 +12,6 @@ import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.StreamPending;
 import io.pontoon.node.store.Streams;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,22 +61,10 @@ final class StreamReads {
     this.byGroup = byGroup;
   }
 
-  static void bind(Commands.Binder binder, CommandTable table) {
+  static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("await_group"), x -> new StreamReads(x, true).run());
     binder.bind("xread", x -> new StreamReads(x, false).run());
     binder.bind("xreadgroup", x -> new StreamReads(x, true).run());
-  }
-
-  /** The group for which an encoded command reads; null when it reads for none. */
-  static ByteBuffer group(byte[] encoded) {
-    Args args = new Args();
-    CommandCodec.readArgs(encoded, 0, encoded.length, args);
-    for (int i = 0; i < args.count() && !args.is(i, "STREAMS"); i++) {
-      if (args.is(i, "GROUP")) {
-        return ByteBuffer.wrap(args.bytes(i + 1));
-      }
-    }
-    return null;
   }
 
   private void run() {
@@ -105,8 +91,8 @@ final class StreamReads {
     if (written == 0) {
       x.reply.nilArray();
       if (waits) {
-        x.findNothing();
-        x.waitsAs(withIds(parts));
+        x.blocking.findNothing();
+        x.blocking.waitsAs(withIds(parts));
       }
       return;
     }
@@ -126,16 +112,16 @@ final class StreamReads {
     while (i < args.count() && streams < 0) {
       int more = args.count() - i - 1;
       if (more > 0 && args.is(i, "BLOCK")) {
-        if (!x.isTimeoutInMillis(i + 1)) {
+        if (!x.parser.isTimeoutInMillis(i + 1)) {
           return false;
         }
         waits = true;
         i += 2;
       } else if (more > 0 && args.is(i, "COUNT")) {
-        if (!x.integer(i + 1)) {
+        if (!x.parser.integer(i + 1)) {
           return false;
         }
-        count = Math.max(0, x.number);
+        count = Math.max(0, x.parser.number);
         i += 2;
       } else if (more > 0 && args.is(i, "STREAMS")) {
         streams = i + 1;
@@ -174,7 +160,7 @@ final class StreamReads {
   }
 
   private boolean fail(String error) {
-    x.fail(error);
+    x.result.fail(error);
     return false;
   }
 
@@ -199,7 +185,7 @@ final class StreamReads {
 
   private boolean findGroup(Part part, long entry, List<Part> others) {
     for (Part other : others) {
-      if (x.sameArgument(other.key, part.key)) {
+      if (x.parser.sameArgument(other.key, part.key)) {
         part.group = other.group; // goes on where that one ends
         return true;
       }
@@ -210,7 +196,7 @@ final class StreamReads {
     return part.group != null
         || fail(
             "NOGROUP No such key '"
-                + x.keyText(part.key)
+                + x.parser.keyText(part.key)
                 + "' or consumer group '"
                 + args.text(group)
                 + "' in XREADGROUP with GROUP option");
@@ -296,13 +282,13 @@ final class StreamReads {
 
   private boolean begin(Part part) {
     int length = args.length(part.key);
-    if (!x.fits(length)) {
+    if (!x.result.fits(length)) {
       return false;
     }
     if (!x.reply.resp3()) {
       x.reply.array(2);
     }
-    x.replyKey(part.key);
+    x.result.key(part.key);
     return true;
   }
 
@@ -374,7 +360,7 @@ final class StreamReads {
             fits[0] = StreamCommands.replyEntry(x, entry);
             return false;
           });
-      if (!fits[0] || !x.fits(0)) {
+      if (!fits[0] || !x.result.fits(0)) {
         return false;
       }
       if (there[0]) {
@@ -409,7 +395,7 @@ final class StreamReads {
     if (!isKnown) {
       consumer =
           groups.create(part.group, args.bytes(group + 1), x.now, StreamConsumer.NEVER, x.seed);
-      x.event("xgroup-createconsumer", part.key);
+      x.changes.event("xgroup-createconsumer", part.key);
     }
     consumer.seenAt = x.now;
     if (gets) {

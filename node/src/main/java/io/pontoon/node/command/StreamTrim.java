@@ -60,10 +60,10 @@ final class StreamTrim {
       return threshold(x, i);
     }
     if (more && args.is(i, "LIMIT")) {
-      if (!x.integer(i + 1)) {
+      if (!x.parser.integer(i + 1)) {
         return -1;
       }
-      limit = x.number;
+      limit = x.parser.number;
       if (limit < 0) {
         x.reply.error("ERR The LIMIT argument must be >= 0.");
       }
@@ -95,10 +95,10 @@ final class StreamTrim {
       least = StreamIds.parse(x, at, 0);
       return least == null ? -1 : at + 1;
     }
-    if (!x.integer(at)) {
+    if (!x.parser.integer(at)) {
       return -1;
     }
-    lengthMax = x.number;
+    lengthMax = x.parser.number;
     if (lengthMax < 0) {
       x.reply.error("ERR The MAXLEN argument must be >= 0.");
     }

@@ -11,7 +11,7 @@ import io.pontoon.node.store.Keyspace;
 final class StringCommands {
   private StringCommands() {}
 
-  static void bind(Commands.Binder binder) {
+  static void bind(Binder binder) {
     binder.bind("get", StringCommands::get);
     binder.bind("set", SetCommand::set);
     binder.bind("setnx", StringCommands::setNx);
@@ -27,7 +27,7 @@ final class StringCommands {
   }
 
   private static void get(Execution x) {
-    x.replyValue(x.use(0, STRING));
+    x.result.value(x.use(0, STRING));
   }
 
   private static void setNx(Execution x) {
@@ -35,33 +35,33 @@ final class StringCommands {
       x.reply.integer(0);
       return;
     }
-    x.put(0, 1, NO_EXPIRY);
+    x.changes.put(0, 1, NO_EXPIRY);
     x.reply.integer(1);
   }
 
   private static void setFor(Execution x, int unit) {
-    if (!x.integer(1)) {
+    if (!x.parser.integer(1)) {
       return;
     }
-    long expireAt = Deadlines.positive(x.number, unit, x.now);
+    long expireAt = Deadlines.positive(x.parser.number, unit, x.now);
     if (expireAt == Deadlines.INVALID) {
       x.reply.error(Errors.expireTime(x));
       return;
     }
-    x.put(0, 2, expireAt);
+    x.changes.put(0, 2, expireAt);
     x.reply.ok();
   }
 
   private static void getSet(Execution x) {
-    if (x.replyValue(x.find(0, STRING))) {
-      x.put(0, 1, NO_EXPIRY);
+    if (x.result.value(x.find(0, STRING))) {
+      x.changes.put(0, 1, NO_EXPIRY);
     }
   }
 
   private static void getDel(Execution x) {
     long entry = x.find(0, STRING);
-    if (x.replyValue(entry) && entry != ABSENT) {
-      x.remove(0, entry);
+    if (x.result.value(entry) && entry != ABSENT) {
+      x.changes.remove(0, entry);
     }
   }
 
@@ -71,7 +71,7 @@ final class StringCommands {
     for (int i = 0; i < count; i++) {
       long entry = x.use(i);
       boolean isString = entry != ABSENT && x.keyspace.type(entry) == STRING;
-      if (!x.fits(0) || !x.replyValue(isString ? entry : ABSENT)) {
+      if (!x.result.fits(0) || !x.result.value(isString ? entry : ABSENT)) {
         return;
       }
     }
@@ -109,7 +109,7 @@ final class StringCommands {
 
   private static void putAll(Execution x) {
     for (int i = 0; i < x.args.count(); i += 2) {
-      x.put(i, i + 1, Keyspace.NO_EXPIRY);
+      x.changes.put(i, i + 1, Keyspace.NO_EXPIRY);
     }
   }
 

@@ -16,15 +16,15 @@ final class TransactionCommands {
   /** Expired fields of a watched hash that are removed at once. */
   private static final int FIELDS_MAX = 1024;
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private TransactionCommands(CommandTable table, Commands commands) {
+  private TransactionCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static TransactionCommands bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static TransactionCommands bind(Binder binder, CommandTable table, CommandRunner commands) {
     TransactionCommands functions = new TransactionCommands(table, commands);
     binder.bind(table.internal("watch"), TransactionCommands::watch);
     binder.bind(table.internal("unwatch"), TransactionCommands::unwatch);
@@ -50,7 +50,7 @@ final class TransactionCommands {
       x.watches.begin(id);
     }
     for (int i = 2; i < args.count(); i++) {
-      x.removeExpired(args.array(), args.offset(i), args.length(i), FIELDS_MAX);
+      x.changes.removeExpired(args.array(), args.offset(i), args.length(i), FIELDS_MAX);
       x.watches.add(id, args.array(), args.offset(i), args.length(i));
     }
     x.reply.ok();
@@ -111,7 +111,7 @@ final class TransactionCommands {
   /** A watched key whose time is over has changed, and so has one of which a field is gone. */
   static void removeExpired(Execution x, long watch) {
     for (ByteBuffer key : x.watches.keys(watch)) {
-      x.removeExpired(key.array(), 0, key.limit(), FIELDS_MAX);
+      x.changes.removeExpired(key.array(), 0, key.limit(), FIELDS_MAX);
     }
   }
 }

@@ -58,10 +58,10 @@ final class ValueBuilder implements ValueVisitor {
   void give() {
     Args args = x.args;
     if (type == ValueType.STRING) {
-      x.put(0, string, 0, string.length, NO_EXPIRY);
+      x.changes.put(0, string, 0, string.length, NO_EXPIRY);
     } else {
       x.keyspace.give(draft, type, args.array(), args.offset(0), args.length(0));
-      x.changed(0);
+      x.changes.changed(0);
       expiring.forEach(this::expire);
     }
   }
@@ -155,7 +155,7 @@ final class ValueBuilder implements ValueVisitor {
   @Override
   public void field(byte[] name, byte[] value, long unix) {
     long expireAt = unix < 0 ? unix : x.fromUnix(unix);
-    if (expireAt < 0 || expireAt > FieldOptions.LATEST) {
+    if (expireAt < 0 || expireAt > Deadlines.FIELD_LATEST) {
       throw new RdbException("a field expires when no field can");
     }
     field(name, value);

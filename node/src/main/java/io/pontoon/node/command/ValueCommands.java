@@ -35,15 +35,15 @@ final class ValueCommands {
 
   private static final String DAMAGED = "ERR a damaged value";
 
-  private final Commands commands;
+  private final CommandRunner commands;
   private final CompoundCommand compound;
 
-  private ValueCommands(CommandTable table, Commands commands) {
+  private ValueCommands(CommandTable table, CommandRunner commands) {
     this.commands = commands;
     this.compound = new CompoundCommand(table);
   }
 
-  static void bind(Commands.Binder binder, CommandTable table, Commands commands) {
+  static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     binder.bind(table.internal("fetch"), x -> fetch(x, GatheredCommand.BYTES_MAX));
     binder.bind(table.internal("fetch_small"), x -> fetch(x, SMALL_BYTES));
     binder.bind(table.internal("evaluate"), new ValueCommands(table, commands)::evaluate);
@@ -60,7 +60,7 @@ final class ValueCommands {
         return;
       }
       left -= value.length();
-      if (!x.fits(value.length())) {
+      if (!x.result.fits(value.length())) {
         return;
       }
       x.reply.bulk(value.array(), 0, value.length());
@@ -75,11 +75,11 @@ final class ValueCommands {
     int at = to.extend(HEAD);
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.dueAt(entry));
     if (x.keyspace.hasTimesOfTheirOwn(entry)) {
-      x.fail(GatheredCommand.FIELDS_EXPIRE);
+      x.result.fail(GatheredCommand.FIELDS_EXPIRE);
       return false;
     }
     if (!x.keyspace.writeWhole(entry, most, to)) {
-      x.fail(GatheredCommand.TOO_LARGE);
+      x.result.fail(GatheredCommand.TOO_LARGE);
       return false;
     }
     ByteBuffer.wrap(to.array()).putInt(at, checksum(to.array(), at, to.length() - at));
@@ -111,15 +111,15 @@ final class ValueCommands {
   private static void assign(Execution x) {
     Args args = x.args;
     if (!isSound(args, 1)) {
-      x.fail(DAMAGED);
+      x.result.fail(DAMAGED);
       return;
     }
     KeyspaceEvents.expire(x, args.bytes(0), 0);
     if (args.length(1) == 0) {
-      x.remove(0);
+      x.changes.remove(0);
     } else {
       put(x, args.array(), args.offset(0), args.length(0), args, 1);
-      x.changed(0);
+      x.changes.changed(0);
     }
     x.reply.ok();
   }
@@ -139,7 +139,7 @@ final class ValueCommands {
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
         if (!isSound(args, i + 1)) {
-          x.fail(DAMAGED);
+          x.result.fail(DAMAGED);
           return;
         }
         if (args.length(i + 1) > 0) {
@@ -168,7 +168,7 @@ final class ValueCommands {
       x.reply.raw(reply);
       writeChanged(x, on, watches);
     } catch (IllegalArgumentException damaged) {
-      x.fail("ERR damaged values");
+      x.result.fail("ERR damaged values");
     }
   }
 
@@ -188,7 +188,7 @@ final class ValueCommands {
       if (watches.keys(i).isEmpty()) {
         long entry = on.keyspace.find(args.array(), args.offset(i), args.length(i), x.now);
         value.clear();
-        if (!write(on, entry, GatheredCommand.BYTES_MAX, value) || !x.fits(value.length())) {
+        if (!write(on, entry, GatheredCommand.BYTES_MAX, value) || !x.result.fits(value.length())) {
           return;
         }
         x.reply.bulk(args.array(), args.offset(i), args.length(i));

@@ -5,7 +5,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.ValueType;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What must be in a key to wake a blocked command. */
 @NullMarked
@@ -45,6 +47,18 @@ enum WaitKind {
       case SORTED_SET -> SORTED_SET;
       default -> NONE;
     };
+  }
+
+  /** The group for which an encoded command reads; null when it reads for none. */
+  static @Nullable ByteBuffer consumerGroup(byte[] encoded) {
+    Args args = new Args();
+    CommandCodec.readArgs(encoded, 0, encoded.length, args);
+    for (int i = 0; i < args.count() && !args.is(i, "STREAMS"); i++) {
+      if (args.is(i, "GROUP")) {
+        return ByteBuffer.wrap(args.bytes(i + 1));
+      }
+    }
+    return null;
   }
 
   /** Whether an encoded blocking command moves an element from its first key to its second. */

@@ -212,7 +212,7 @@ final class Evictor {
       int at = names.skip(keyLength);
       // A slot may have gone to another group since, with its keys.
       if (held.test(Slots.of(payload, at, keyLength))) {
-        execution.evict(payload, at, keyLength);
+        execution.changes.evict(payload, at, keyLength);
       }
     }
     bytesBefore -= before - keyspace.usedBytes();

@@ -80,7 +80,7 @@ final class ExpirySweep {
           ? held.test(Slots.of(payload, at, keyLength))
           : isWhole(
               keyspace.find(payload, at, keyLength, Long.MIN_VALUE), payload, at, keyLength)) {
-        fields -= execution.removeExpired(payload, at, keyLength, fields);
+        fields -= execution.changes.removeExpired(payload, at, keyLength, fields);
       }
     }
   }

@@ -180,8 +180,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     execution.outcomes(outcomes);
     execution.settings(settings);
     execution.events(events);
-    execution.sources(scripts);
-    execution.scriptClock(scriptClock);
+    execution.script.sources(scripts);
+    execution.script.clock(scriptClock);
   }
 
   public Keyspace keyspace() {
@@ -497,8 +497,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
         execution.begin(spec, now, seed + i * 0x9e3779b97f4a7c15L);
         if (spec.isWrite()) {
-          execution.limitReply(room - replies.charge());
-          execution.overMemory(overMemory);
+          execution.result.limit(room - replies.charge());
+          execution.script.overMemory(overMemory);
         }
         commands.run(execution);
         noteAllChanged();
@@ -528,8 +528,8 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private void addReply(CommandSpec spec, int room) {
     if (spec.isWrite()) {
-      alike &= execution.isAlike();
-      replies.add(reply, execution.ownBytes());
+      alike &= execution.result.isAlike();
+      replies.add(reply, execution.result.ownBytes());
     } else {
       boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
       replies.addRead(reply, keep, sessions.longReadsRoom());
@@ -543,7 +543,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /** What was sent of slots on their way is no longer true when any key may have changed. */
   private void noteAllChanged() {
-    if (execution.takeAllChanged()) {
+    if (execution.changes.takeAllChanged()) {
       slots.flushed();
     }
   }

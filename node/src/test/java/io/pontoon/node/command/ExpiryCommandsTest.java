@@ -152,6 +152,6 @@ class ExpiryCommandsTest {
 
   private boolean sweep(String key, long now) {
     byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
-    return ExpiryCommands.sweep(store.keyspace, bytes, 0, bytes.length, now);
+    return KeyChanges.sweep(store.keyspace, bytes, 0, bytes.length, now);
   }
 }

@@ -219,7 +219,7 @@ class KeyCommandsTest {
 
   @Test
   void everyRowThatNodesCarryOutHasOneFunction() {
-    Commands.Binder binder = new Commands.Binder(Store.TABLE);
+    Binder binder = new Binder(Store.TABLE);
     assertTrue(
         assertThrows(IllegalStateException.class, binder::complete)
             .getMessage()

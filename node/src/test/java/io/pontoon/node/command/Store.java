@@ -55,7 +55,8 @@ final class Store implements AutoCloseable {
   /** What a sweep does that names the key. */
   void sweep(String key) {
     execution.at(now, seed);
-    execution.removeExpired(key.getBytes(StandardCharsets.ISO_8859_1), 0, key.length(), 100);
+    execution.changes.removeExpired(
+        key.getBytes(StandardCharsets.ISO_8859_1), 0, key.length(), 100);
   }
 
   BlockedCommands blocked() {
@@ -70,7 +71,7 @@ final class Store implements AutoCloseable {
   /** Evicts a key and carries out what has waited for it. */
   void evict(String key) {
     byte[] name = key.getBytes(StandardCharsets.ISO_8859_1);
-    execution.evict(name, 0, name.length);
+    execution.changes.evict(name, 0, name.length);
     wake();
   }
 

@@ -26,7 +26,7 @@ final class TransactionVariants {
       List.of(
           Variant.of(
               "a transaction is carried out though a watched key has changed",
-              NODE + "command/Execution.java",
+              NODE + "command/KeyChanges.java",
               "    if (!watches.isEmpty()) {\n",
               "    if (watches == null) {\n",
               20,
@@ -211,7 +211,7 @@ final class TransactionVariants {
               .under("slot-leaves", 0),
           Variant.of(
                   "the sweep removes an expired key that is held",
-                  NODE + "command/Execution.java",
+                  NODE + "command/KeyChanges.java",
                   "return 0; // its transaction has seen it",
                   "",
                   10,
@@ -237,7 +237,7 @@ final class TransactionVariants {
                   "a commit is no change for an EXEC that waits",
                   NODE + "command/PreparedTransactions.java",
                   "byte[] command = part.command();",
-                  "x.tries(); byte[] command = part.command();",
+                  "x.changes.beginTrial(); byte[] command = part.command();",
                   10,
                   "EXEC .* was: <..OK")
               .under("change-while-exec-waits", 0),

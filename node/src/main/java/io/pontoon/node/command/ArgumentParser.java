@@ -1,0 +1,117 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.store.Numbers;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Parses the current command's arguments. A method that returns false has written the error reply.
+ */
+@NullMarked
+public final class ArgumentParser {
+  private final Args args;
+  private final RespWriter reply;
+
+  /** What the last {@link #integer} read. */
+  long number;
+
+  private long timeoutMillis;
+
+  ArgumentParser(Args args, RespWriter reply) {
+    this.args = args;
+    this.reply = reply;
+  }
+
+  /**
+   * Whether argument {@code i} is a whole number as Redis wants it; it is in {@link #number} then.
+   * Else the error is the reply.
+   */
+  boolean integer(int i) {
+    long parsed = Numbers.parse(args.array(), args.offset(i), args.length(i));
+    if (parsed == Numbers.NOT_A_NUMBER
+        && !Numbers.isNumber(args.array(), args.offset(i), args.length(i))) {
+      reply.error(Errors.NOT_AN_INTEGER);
+      return false;
+    }
+    number = parsed;
+    return true;
+  }
+
+  /**
+   * Whether argument {@code i} is a whole number and no less than {@code least}; it is in {@link
+   * #number} then. Else the reply is {@code error}.
+   */
+  boolean isInteger(int i, long least, String error) {
+    number = Numbers.parse(args.array(), args.offset(i), args.length(i));
+    if (number < least
+        || number == Numbers.NOT_A_NUMBER
+            && !Numbers.isNumber(args.array(), args.offset(i), args.length(i))) {
+      reply.error(error);
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Whether argument {@code i} is a timeout, in seconds, that Redis would accept. Else the error is
+   * the reply.
+   */
+  boolean isTimeout(int i) {
+    ExtendedFloat seconds = ExtendedFloat.parse(args.array(), args.offset(i), args.length(i));
+    if (seconds == null) {
+      reply.error("ERR timeout is not a float or out of range");
+      return false;
+    }
+    timeoutMillis = seconds.thousandfold();
+    if (timeoutMillis < 0 || timeoutMillis == Long.MAX_VALUE) {
+      reply.error("ERR timeout is negative"); // Redis says so of those that are too large, too
+      return false;
+    }
+    return true;
+  }
+
+  /** As {@link #isTimeout}, in whole milliseconds. */
+  boolean isTimeoutInMillis(int i) {
+    if (!isInteger(i, Long.MIN_VALUE, "ERR timeout is not an integer or out of range")) {
+      return false;
+    }
+    timeoutMillis = number;
+    if (timeoutMillis < 0) {
+      reply.error("ERR timeout is negative");
+      return false;
+    }
+    return true;
+  }
+
+  /** What {@link #isTimeout} has read, ms; 0: no end. */
+  long timeoutMillis() {
+    return timeoutMillis;
+  }
+
+  boolean sameArgument(int i, int j) {
+    return args.length(i) == args.length(j)
+        && Arrays.equals(
+            args.array(),
+            args.offset(i),
+            args.offset(i) + args.length(i),
+            args.array(),
+            args.offset(j),
+            args.offset(j) + args.length(j));
+  }
+
+  /** The key that argument {@code i} names, as the client knows it, for errors. */
+  String keyText(int i) {
+    return args.text(i)
+        .substring(Database.prefixLength(args.array(), args.offset(i), args.length(i)));
+  }
+
+  /**
+   * Whether argument {@code i} names a stand-in: a key that holds a value staged for a transaction.
+   */
+  boolean isStandIn(int i) {
+    return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;
+  }
+}

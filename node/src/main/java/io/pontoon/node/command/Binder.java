@@ -1,0 +1,44 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandSpec.Route;
+import io.pontoon.common.command.CommandTable;
+import org.jspecify.annotations.NullMarked;
+
+/** Collects the command functions and checks that each row of the table has exactly one. */
+@NullMarked
+final class Binder {
+  private final CommandTable table;
+  private final CommandFunction[] byId;
+
+  Binder(CommandTable table) {
+    this.table = table;
+    this.byId = new CommandFunction[table.rows().getLast().id() + 1];
+  }
+
+  void bind(String name, CommandFunction function) {
+    CommandSpec spec = table.find(name);
+    if (spec == null || spec.route() == Route.ROUTER) {
+      throw new IllegalStateException(
+          "the command table has no row '" + name + "' that nodes carry out");
+    }
+    bind(spec, function);
+  }
+
+  void bind(CommandSpec spec, CommandFunction function) {
+    if (byId[spec.id()] != null) {
+      throw new IllegalStateException("command '" + spec.name() + "' is bound twice");
+    }
+    byId[spec.id()] = function;
+  }
+
+  CommandFunction[] complete() {
+    for (CommandSpec spec : table.rows()) {
+      if (spec.route() != Route.ROUTER && byId[spec.id()] == null) {
+        throw new IllegalStateException(
+            "command '" + spec.name() + "' is in the table but nothing carries it out");
+      }
+    }
+    return byId;
+  }
+}

@@ -1,0 +1,307 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.message.EventClass;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.message.EventBuffer;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes keys, and reports each change to everything that depends on it: snapshot reads, WATCH,
+ * blocked commands, client caches and keyspace events. A parameter {@code int key} is the index of
+ * the argument that names the key.
+ */
+@NullMarked
+public final class KeyChanges {
+  private final Execution x;
+  private final Keyspace keyspace;
+  private final Args args;
+  private final Watches watches;
+  private final BlockedCommands blocked;
+  private final Transactions transactions;
+
+  /** Derives the current command's keyspace events; null when there is no subscriber. */
+  @Nullable KeyspaceEvents observer;
+
+  /** The changes will be undone, so they are not reported. */
+  private boolean trial;
+
+  /** Any key may have changed since {@link #takeAllChanged}. */
+  private boolean allChanged;
+
+  KeyChanges(Execution x) {
+    this.x = x;
+    this.keyspace = x.keyspace;
+    this.args = x.args;
+    this.watches = x.watches;
+    this.blocked = x.blocked;
+    this.transactions = x.transactions;
+  }
+
+  void reset() {
+    trial = false;
+  }
+
+  /** Changes are not reported until the next {@link Execution#begin}: they will be undone. */
+  void beginTrial() {
+    trial = true;
+  }
+
+  void beginWithin(KeyChanges outer) {
+    trial = outer.trial;
+  }
+
+  void endWithin(KeyChanges inner) {
+    allChanged |= inner.takeAllChanged();
+  }
+
+  /** The key was modified in Redis's sense, which includes being set to the value that it had. */
+  void changed(int key) {
+    if (observer != null) {
+      observer.changed(key);
+    }
+    changedByCommand(args.array(), args.offset(key), args.length(key));
+  }
+
+  /** As {@link #changed(int)}, for a key that no argument names. */
+  void changed(byte[] key) {
+    if (observer != null) {
+      observer.changed(key);
+    }
+    changedByCommand(key, 0, key.length);
+  }
+
+  private void changedByCommand(byte[] key, int offset, int length) {
+    x.events.changed(key, offset, length, trial);
+    if (!trial) {
+      invalidateReads(key, offset, length);
+      signalReady(key, offset, length);
+    }
+  }
+
+  /** Fails the snapshot reads and the watches that have seen the key. */
+  private void invalidateReads(byte[] key, int offset, int length) {
+    transactions.rest().changed(key, offset, length);
+    if (!watches.isEmpty()) {
+      watches.changed(key, offset, length);
+    }
+  }
+
+  /** The key has not changed, but commands that are blocked on it may be able to proceed. */
+  void signalReady(int key) {
+    if (!trial) {
+      signalReady(args.array(), args.offset(key), args.length(key));
+    }
+  }
+
+  private void signalReady(byte[] key, int offset, int length) {
+    if (!blocked.isEmpty()) {
+      blocked.changed(key, offset, length);
+    }
+  }
+
+  /** Reports a change that no command has made to subscribers and client caches. */
+  private void announce(EventClass of, String event, byte[] key, int offset, int length) {
+    x.events.invalidate(key, offset, length);
+    if (eventClasses() != 0) {
+      event(of, event, Arrays.copyOfRange(key, offset, offset + length), 0);
+    }
+  }
+
+  /** All keys are about to be removed, or with {@code onlyOwn} those of the selected database. */
+  void removingAll(boolean onlyOwn) {
+    changingAll(key -> isRemoved(key, onlyOwn));
+  }
+
+  /** Two databases are about to exchange their keys. */
+  void swapping(int one, int other) {
+    changingAll(key -> isSwapped(key, one, other));
+  }
+
+  private void changingAll(Predicate<ByteBuffer> isAffected) {
+    if (trial) {
+      return;
+    }
+    x.events.invalidateAll();
+    allChanged = true;
+    transactions.rest().allChanged();
+    for (ByteBuffer key : watches.all()) {
+      if (isAffected.test(key)) {
+        watches.changed(key.array(), 0, key.limit());
+      }
+    }
+    for (ByteBuffer key : blocked.awaited()) {
+      if (isAffected.test(key)) {
+        blocked.changed(key.array(), 0, key.limit());
+      }
+    }
+  }
+
+  /**
+   * Removes a key that has expired, or else about {@code fieldsMax} of its expired hash fields.
+   * Returns how many fields were removed.
+   */
+  public int removeExpired(byte[] key, int offset, int length, int fieldsMax) {
+    if (transactions.locks().isHeld(key, offset, length)) {
+      return 0; // its transaction has seen it
+    }
+    if (sweep(keyspace, key, offset, length, x.now)) {
+      x.counts().expired();
+      removed(EventClass.EXPIRED, "expired", key, offset, length);
+      return 0;
+    }
+    int fields = sweepFields(keyspace, key, offset, length, x.now, fieldsMax);
+    if (fields > 0) {
+      announce(EventClass.HASH, "hexpired", key, offset, length);
+      if (keyspace.find(key, offset, length, Long.MIN_VALUE) == Keyspace.ABSENT) {
+        announce(EventClass.GENERIC, "del", key, offset, length);
+      }
+      invalidateReads(key, offset, length);
+    }
+    return fields;
+  }
+
+  /** Removes a key, if it exists, to make room for others. */
+  public void evict(byte[] key, int offset, int length) {
+    if (!transactions.locks().isHeld(key, offset, length) && keyspace.remove(key, offset, length)) {
+      x.counts().evicted();
+      removed(EventClass.EVICTED, "evicted", key, offset, length);
+    }
+  }
+
+  private void removed(EventClass of, String event, byte[] key, int offset, int length) {
+    invalidateReads(key, offset, length);
+    signalReady(key, offset, length);
+    announce(of, event, key, offset, length);
+  }
+
+  /**
+   * Removes a key if its time is over at {@code now}: what an entry of the replicated sweep does
+   * for each key it names.
+   *
+   * @return whether it was removed
+   */
+  static boolean sweep(Keyspace keyspace, byte[] key, int offset, int length, long now) {
+    long entry =
+        keyspace.find(key, offset, length, Long.MIN_VALUE); // sees a key whose time is up too
+    if (entry == Keyspace.ABSENT
+        || keyspace.expireAt(entry) == Keyspace.NO_EXPIRY
+        || keyspace.expireAt(entry) >= now) {
+      return false;
+    }
+    keyspace.remove(entry);
+    return true;
+  }
+
+  /**
+   * Removes fields of a hash whose time is over at {@code now}, about so many; returns how many.
+   * The key goes with its last field.
+   */
+  private static int sweepFields(
+      Keyspace keyspace, byte[] key, int offset, int length, long now, int most) {
+    long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
+    return entry == Keyspace.ABSENT ? 0 : keyspace.removeExpiredFields(entry, now, most);
+  }
+
+  /** The bits of {@link EventClass} that somebody wants of this command. */
+  int eventClasses() {
+    return trial ? 0 : x.events.classes(x.settings().current());
+  }
+
+  /** Names a keyspace event that {@link KeyspaceEvents} cannot tell from the changed keys. */
+  void event(String event, int key) {
+    if (observer != null) {
+      observer.named(event, key);
+    }
+  }
+
+  /** See {@link EventBuffer#add}. */
+  void event(EventClass of, String event, byte[] key, int place) {
+    if (!trial) {
+      x.events.add(x.settings().current(), of, event, key, place);
+    }
+  }
+
+  /**
+   * A transaction holds these keys no longer: whoever was passed over because of that may go on.
+   */
+  void unlocked(LockRequest keys) {
+    if (keys.isEverything()) {
+      List.copyOf(blocked.awaited()).forEach(key -> blocked.unlocked(key.array()));
+    } else if (!blocked.awaited().isEmpty()) {
+      for (ByteBuffer name : keys.names()) {
+        for (int each = 0; each < Database.COUNT; each++) {
+          blocked.unlocked(Database.named(each, name.array()));
+        }
+      }
+    }
+  }
+
+  /** Whether any key may have changed since the last call, also those of slots on their way. */
+  public boolean takeAllChanged() {
+    boolean changed = allChanged;
+    allChanged = false;
+    return changed;
+  }
+
+  /** Whether there is anything under this name, or will be. */
+  private boolean isSwapped(ByteBuffer key, int one, int other) {
+    byte[] name = key.array();
+    int database = Database.of(name, 0, name.length);
+    byte[] counterpart = Database.renamed(database == one ? other : one, name, 0, name.length);
+    return (database == one || database == other)
+        && (keyspace.find(name, 0, name.length, x.now) != Keyspace.ABSENT
+            || keyspace.find(counterpart, 0, counterpart.length, x.now) != Keyspace.ABSENT);
+  }
+
+  private boolean isRemoved(ByteBuffer key, boolean onlyOwn) {
+    return (!onlyOwn || Database.of(key.array(), 0, key.limit()) == x.database())
+        && keyspace.find(key.array(), 0, key.limit(), x.now) != Keyspace.ABSENT;
+  }
+
+  void put(int key, int value, long expireAt) {
+    put(key, args.array(), args.offset(value), args.length(value), expireAt);
+  }
+
+  /** A key whose time is up already is removed instead: nobody could see it any more. */
+  void put(int key, byte[] value, int offset, int length, long expireAt) {
+    if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
+      remove(key);
+    } else {
+      keyspace.putString(
+          args.array(), args.offset(key), args.length(key), value, offset, length, expireAt);
+      changed(key);
+    }
+  }
+
+  /** Removes the key, also one whose time is up. */
+  void remove(int key) {
+    if (keyspace.remove(args.array(), args.offset(key), args.length(key))) {
+      changed(key);
+    }
+  }
+
+  /** Removes the entry that was found for the key. */
+  void remove(int key, long entry) {
+    keyspace.remove(entry);
+    changed(key);
+  }
+
+  /** Changes the expiry of the key's live entry; a time that has passed removes it. */
+  void expire(int key, long entry, long expireAt) {
+    if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
+      keyspace.remove(entry);
+    } else {
+      keyspace.setExpireAt(entry, expireAt);
+    }
+    changed(key);
+  }
+}

@@ -1,0 +1,308 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.store.Hashes;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Lists;
+import io.pontoon.node.store.Sets;
+import io.pontoon.node.store.SortedSets;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Writes stored values to the current command's reply within its size limits, and records which of
+ * its bytes may differ between replicas. Short constant replies go straight to {@link
+ * Execution#reply}.
+ */
+@NullMarked
+public final class ReplyBuilder {
+  private final RespWriter reply;
+  private final Keyspace keyspace;
+  private final Args args;
+  private final Limits limits;
+  private final Scratch scratch;
+
+  private static final int KEPT_ALWAYS = 128;
+
+  /** What an empty string takes in a reply. */
+  private static final int ELEMENT_LEAST = 6;
+
+  private int replyStart;
+
+  private int keepMax;
+
+  private long replyMax;
+
+  private int ownBytes;
+
+  /** On another replica the reply may hold the same in another order. */
+  private boolean inAnyOrder;
+
+  ReplyBuilder(RespWriter reply, Keyspace keyspace, Args args, Limits limits, Scratch scratch) {
+    this.reply = reply;
+    this.keyspace = keyspace;
+    this.args = args;
+    this.limits = limits;
+    this.scratch = scratch;
+  }
+
+  /** Begins a reply at offset {@code start} of the buffer. */
+  void reset(int start) {
+    replyStart = start;
+    keepMax = Integer.MAX_VALUE;
+    replyMax = limits.replyMax();
+    ownBytes = 0;
+    inAnyOrder = false;
+  }
+
+  /** Limits this reply to what is left of the reply that contains it. */
+  void beginWithin(ReplyBuilder outer) {
+    int used = outer.reply.length() - outer.replyStart - outer.ownBytes;
+    keepMax = outer.keepMax == Integer.MAX_VALUE ? outer.keepMax : keepMax(outer.keepMax - used);
+    replyMax = outer.replyMax - used;
+  }
+
+  void endWithin(ReplyBuilder inner) {
+    ownBytes += inner.ownBytes;
+    inAnyOrder |= inner.inAnyOrder;
+  }
+
+  /** Restores a limit that {@link #room} returned. */
+  void restoreRoom(int room) {
+    keepMax = room;
+  }
+
+  /**
+   * After {@link Execution#begin}: the reply will be kept, and there is room for so many bytes. A
+   * command that would answer with a longer value is refused; what is short always passes.
+   */
+  public void limit(int room) {
+    keepMax = keepMax(room);
+  }
+
+  private static int keepMax(int room) {
+    return Math.max(room, KEPT_ALWAYS);
+  }
+
+  /** Bytes of the reply that tell what only this replica knows: on others there may be more. */
+  public int ownBytes() {
+    return ownBytes;
+  }
+
+  /** Whether the reply is the same on all replicas. */
+  public boolean isAlike() {
+    return ownBytes == 0 && !inAnyOrder;
+  }
+
+  /** The room for the reply that {@link #limit} has left. */
+  int room() {
+    return keepMax;
+  }
+
+  /** Writes a number that only this replica knows. */
+  void ownInteger(long number) {
+    int before = reply.length();
+    reply.integer(number);
+    ownBytes += reply.length() - before;
+  }
+
+  /**
+   * The reply holds that of a command which has waited, and may be another one on another replica.
+   * It counts for as much as that did.
+   */
+  void repliedAs(BlockedCommands.Command waited) {
+    ownBytes = reply.length() - replyStart - waited.charge();
+    inAnyOrder = true;
+  }
+
+  /** Another replica may answer the same in another order. */
+  void repliedInAnyOrder() {
+    inAnyOrder = true;
+  }
+
+  /** Another replica may answer something else to this command. */
+  void repliedAtRandom() {
+    ownBytes = reply.length() - replyStart;
+  }
+
+  /** Answers an error that another replica may not. */
+  void failOwn(String error) {
+    int before = reply.length();
+    reply.error(error);
+    ownBytes += reply.length() - before;
+  }
+
+  /**
+   * Writes a string value, or nil for no entry; false when it does not fit, or is {@link
+   * Execution#WRONG_TYPE}: then the error is the reply.
+   */
+  boolean value(long entry) {
+    if (entry == Execution.WRONG_TYPE) {
+      return false;
+    }
+    if (entry == Keyspace.ABSENT) {
+      reply.nil();
+      return true;
+    }
+    int length = keyspace.valueLength(entry);
+    return part(entry, 0, length);
+  }
+
+  boolean part(long entry, int from, int count) {
+    if (!fits(count)) {
+      return false;
+    }
+    int at = reply.bulkSpace(count);
+    keyspace.readValue(entry, from, reply.array(), at, count);
+    return true;
+  }
+
+  /** Writes the name of a field that was found; false when the error is the reply. */
+  boolean name(Hashes field) {
+    if (!fits(field.nameLength())) {
+      return false;
+    }
+    int at = reply.bulkSpace(field.nameLength());
+    field.readName(reply.array(), at);
+    return true;
+  }
+
+  /** Writes the value of a field that was found; false when the error is the reply. */
+  boolean value(Hashes field) {
+    if (!fits(field.valueLength())) {
+      return false;
+    }
+    int at = reply.bulkSpace(field.valueLength());
+    field.readValue(reply.array(), at);
+    return true;
+  }
+
+  /** Writes an element that was sought; false when the error is the reply. */
+  boolean element(Lists element) {
+    if (!fits(element.length())) {
+      return false;
+    }
+    int at = reply.bulkSpace(element.length());
+    element.read(reply.array(), at);
+    return true;
+  }
+
+  /** Writes a member that was found; false when the error is the reply. */
+  boolean member(Sets member) {
+    if (!fits(member.length())) {
+      return false;
+    }
+    int at = reply.bulkSpace(member.length());
+    member.read(reply.array(), at);
+    return true;
+  }
+
+  /** Writes a member that was found; false when the error is the reply. */
+  boolean member(SortedSets member) {
+    if (!fits(member.length())) {
+      return false;
+    }
+    int at = reply.bulkSpace(member.length());
+    member.read(reply.array(), at);
+    return true;
+  }
+
+  /** As {@link #member}, with the score behind it; {@code asPair}: both in an array. */
+  boolean scored(SortedSets member, boolean asPair) {
+    if (asPair) {
+      reply.array(2);
+    }
+    double score = member.score();
+    boolean fitted = member(member);
+    if (fitted) {
+      number(score);
+    }
+    return fitted;
+  }
+
+  /** Writes the key that argument {@code i} names, as the client knows it. */
+  void key(int i) {
+    int prefix = Database.prefixLength(args.array(), args.offset(i), args.length(i));
+    reply.bulk(args.array(), args.offset(i) + prefix, args.length(i) - prefix);
+  }
+
+  /** Writes the key of an entry as the client knows it; false when it does not fit. */
+  boolean key(long entry) {
+    byte[] name = scratch.bytes(keyspace.keyLength(entry));
+    int length = keyspace.keyLength(entry);
+    keyspace.readKey(entry, name, 0);
+    int prefix = Database.prefixLength(name, 0, length);
+    if (!fits(length - prefix)) {
+      return false;
+    }
+    reply.bulk(name, prefix, length - prefix);
+    return true;
+  }
+
+  void number(double value) {
+    reply.number(Doubles.text(value));
+  }
+
+  /**
+   * Whether {@code more} bytes of content may be added to this command's reply; if not, the error
+   * replaces all of it.
+   */
+  boolean fits(long more) {
+    long length = reply.length() - replyStart + more;
+    if (length > keepMax) {
+      fail(Errors.NOT_KEPT);
+      return false;
+    }
+    if (length + 32 <= replyMax) {
+      return true;
+    }
+    fail("ERR reply exceeds maximum allowed size (" + limits.replyMax() + " bytes)");
+    return false;
+  }
+
+  /**
+   * As {@link #fits}, for so many elements of which nothing is known but that they are answered.
+   */
+  boolean fitsElements(long count) {
+    return fits(Math.min(count, Integer.MAX_VALUE) * ELEMENT_LEAST);
+  }
+
+  /** Whether a string may be so long; if not, the error is the reply. */
+  boolean stringFits(long length) {
+    if (length <= limits.stringMax()) {
+      return true;
+    }
+    reply.error(Errors.STRING_TOO_LONG);
+    return false;
+  }
+
+  /** Replaces whatever this command has answered so far by an error. */
+  void fail(String error) {
+    reply.truncate(replyStart);
+    reply.error(error);
+  }
+
+  /** Writes what was found as numbers: all in an array, or one, which may be nil. */
+  void foundNumbers(boolean all) {
+    if (all) {
+      reply.array(scratch.foundCount());
+    } else if (scratch.foundCount() == 0) {
+      reply.nil();
+    }
+    for (int i = 0; i < scratch.foundCount(); i++) {
+      reply.integer(scratch.found(i));
+    }
+  }
+
+  /** Writes the names of the entries found as an array. */
+  boolean foundKeys() {
+    reply.array(scratch.foundCount());
+    for (int i = 0; i < scratch.foundCount(); i++) {
+      if (!key(scratch.found(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,60 @@
+package io.pontoon.node.command;
+
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Buffers that commands reuse, so that they allocate nothing. Their contents are valid for one
+ * command.
+ */
+@NullMarked
+public final class Scratch {
+  private static final int SCRATCH_KEPT =
+      64 << 10; // larger ones are left to the collector after use
+
+  private static final int FOUND_KEPT = 8 << 10;
+
+  private byte[] scratch = new byte[1024];
+
+  private long[] found = new long[64];
+
+  private int foundCount;
+
+  Scratch() {}
+
+  /**
+   * At least {@code size} bytes to work with; what an earlier call gave is worthless afterwards.
+   */
+  byte[] bytes(int size) {
+    if (size <= scratch.length) {
+      return scratch;
+    }
+    byte[] larger = new byte[Math.max(size, (int) Math.min(scratch.length * 2L, SCRATCH_KEPT))];
+    if (larger.length <= SCRATCH_KEPT) {
+      scratch = larger;
+    }
+    return larger;
+  }
+
+  void forgetFound() {
+    foundCount = 0;
+    if (found.length > FOUND_KEPT) {
+      found = new long[64];
+    }
+  }
+
+  void addFound(long entry) {
+    if (foundCount == found.length) {
+      found = Arrays.copyOf(found, foundCount * 2);
+    }
+    found[foundCount++] = entry;
+  }
+
+  int foundCount() {
+    return foundCount;
+  }
+
+  long found(int i) {
+    return found[i];
+  }
+}

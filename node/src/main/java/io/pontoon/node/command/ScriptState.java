@@ -1,0 +1,90 @@
+package io.pontoon.node.command;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What scripts need besides the keyspace: the group's sources and clock, and the budgets exceeded
+ * in this batch.
+ */
+@NullMarked
+public final class ScriptState {
+  private final Execution x;
+  private ScriptSources sources = new ScriptSources();
+
+  private ScriptClock scriptClock = new ScriptClock();
+
+  private boolean overMemory;
+
+  private boolean calledByScript;
+
+  /** See {@link #overruns}. Those that only read count apart, since not all replicas run them. */
+  private int readOverruns;
+
+  private int writeOverruns;
+
+  ScriptState(Execution x) {
+    this.x = x;
+  }
+
+  void reset() {
+    overMemory = false;
+    calledByScript = false;
+  }
+
+  void beginBatch() {
+    readOverruns = 0;
+    writeOverruns = 0;
+  }
+
+  void beginCall() {
+    calledByScript = true;
+  }
+
+  /** Sets the sources of scripts that the group keeps. */
+  public void sources(ScriptSources kept) {
+    sources = kept;
+  }
+
+  ScriptSources sources() {
+    return sources;
+  }
+
+  /** Sets the group's clock for scripts. */
+  public void clock(ScriptClock ofGroup) {
+    scriptClock = ofGroup;
+  }
+
+  ScriptClock clock() {
+    return scriptClock;
+  }
+
+  /**
+   * After {@link Execution#begin}: whether the leader was short of memory. A script decides what
+   * follows.
+   */
+  public void overMemory(boolean isOver) {
+    overMemory = isOver;
+  }
+
+  /** How many scripts before the current one have exceeded their budgets in this batch. */
+  int overruns() {
+    return x.isRead() ? readOverruns : writeOverruns;
+  }
+
+  /** The current script has exceeded its budget. */
+  void overrun() {
+    if (x.isRead()) {
+      readOverruns++;
+    } else {
+      writeOverruns++;
+    }
+  }
+
+  boolean isCalledByScript() {
+    return calledByScript;
+  }
+
+  boolean isOverMemory() {
+    return overMemory;
+  }
+}

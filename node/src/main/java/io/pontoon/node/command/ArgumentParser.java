@@ -16,7 +16,7 @@ public final class ArgumentParser {
   private final RespWriter reply;
 
   /** What the last {@link #integer} read. */
-  long number;
+  public long number;
 
   private long timeoutMillis;
 
@@ -29,7 +29,7 @@ public final class ArgumentParser {
    * Whether argument {@code i} is a whole number as Redis wants it; it is in {@link #number} then.
    * Else the error is the reply.
    */
-  boolean integer(int i) {
+  public boolean integer(int i) {
     long parsed = Numbers.parse(args.array(), args.offset(i), args.length(i));
     if (parsed == Numbers.NOT_A_NUMBER
         && !Numbers.isNumber(args.array(), args.offset(i), args.length(i))) {
@@ -44,7 +44,7 @@ public final class ArgumentParser {
    * Whether argument {@code i} is a whole number and no less than {@code least}; it is in {@link
    * #number} then. Else the reply is {@code error}.
    */
-  boolean isInteger(int i, long least, String error) {
+  public boolean isInteger(int i, long least, String error) {
     number = Numbers.parse(args.array(), args.offset(i), args.length(i));
     if (number < least
         || number == Numbers.NOT_A_NUMBER
@@ -59,7 +59,7 @@ public final class ArgumentParser {
    * Whether argument {@code i} is a timeout, in seconds, that Redis would accept. Else the error is
    * the reply.
    */
-  boolean isTimeout(int i) {
+  public boolean isTimeout(int i) {
     ExtendedFloat seconds = ExtendedFloat.parse(args.array(), args.offset(i), args.length(i));
     if (seconds == null) {
       reply.error("ERR timeout is not a float or out of range");
@@ -74,7 +74,7 @@ public final class ArgumentParser {
   }
 
   /** As {@link #isTimeout}, in whole milliseconds. */
-  boolean isTimeoutInMillis(int i) {
+  public boolean isTimeoutInMillis(int i) {
     if (!isInteger(i, Long.MIN_VALUE, "ERR timeout is not an integer or out of range")) {
       return false;
     }
@@ -87,11 +87,11 @@ public final class ArgumentParser {
   }
 
   /** What {@link #isTimeout} has read, ms; 0: no end. */
-  long timeoutMillis() {
+  public long timeoutMillis() {
     return timeoutMillis;
   }
 
-  boolean sameArgument(int i, int j) {
+  public boolean sameArgument(int i, int j) {
     return args.length(i) == args.length(j)
         && Arrays.equals(
             args.array(),
@@ -103,7 +103,7 @@ public final class ArgumentParser {
   }
 
   /** The key that argument {@code i} names, as the client knows it, for errors. */
-  String keyText(int i) {
+  public String keyText(int i) {
     return args.text(i)
         .substring(Database.prefixLength(args.array(), args.offset(i), args.length(i)));
   }
@@ -111,7 +111,7 @@ public final class ArgumentParser {
   /**
    * Whether argument {@code i} names a stand-in: a key that holds a value staged for a transaction.
    */
-  boolean isStandIn(int i) {
+  public boolean isStandIn(int i) {
     return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;
   }
 }

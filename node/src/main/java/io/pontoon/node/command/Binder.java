@@ -7,16 +7,16 @@ import org.jspecify.annotations.NullMarked;
 
 /** Collects the command functions and checks that each row of the table has exactly one. */
 @NullMarked
-final class Binder {
+public final class Binder {
   private final CommandTable table;
   private final CommandFunction[] byId;
 
-  Binder(CommandTable table) {
+  public Binder(CommandTable table) {
     this.table = table;
     this.byId = new CommandFunction[table.rows().getLast().id() + 1];
   }
 
-  void bind(String name, CommandFunction function) {
+  public void bind(String name, CommandFunction function) {
     CommandSpec spec = table.find(name);
     if (spec == null || spec.route() == Route.ROUTER) {
       throw new IllegalStateException(
@@ -25,14 +25,14 @@ final class Binder {
     bind(spec, function);
   }
 
-  void bind(CommandSpec spec, CommandFunction function) {
+  public void bind(CommandSpec spec, CommandFunction function) {
     if (byId[spec.id()] != null) {
       throw new IllegalStateException("command '" + spec.name() + "' is bound twice");
     }
     byId[spec.id()] = function;
   }
 
-  CommandFunction[] complete() {
+  public CommandFunction[] complete() {
     for (CommandSpec spec : table.rows()) {
       if (spec.route() != Route.ROUTER && byId[spec.id()] == null) {
         throw new IllegalStateException(

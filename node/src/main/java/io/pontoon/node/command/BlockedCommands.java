@@ -160,12 +160,12 @@ public final class BlockedCommands {
     }
 
     /** What in this key wakes it. */
-    WaitKind kindAt(ByteBuffer key) {
+    public WaitKind kindAt(ByteBuffer key) {
       return waitsForFirstKeyOnly && !key.equals(keys.getFirst()) ? WaitKind.NONE : kind;
     }
 
     /** Null unless it reads streams for a consumer group. */
-    ByteBuffer consumerGroup() {
+    public ByteBuffer consumerGroup() {
       return consumerGroup;
     }
 
@@ -195,7 +195,7 @@ public final class BlockedCommands {
     }
 
     /** As {@code CommandCodec} writes it. */
-    byte[] encoded() {
+    public byte[] encoded() {
       return encoded;
     }
 
@@ -263,7 +263,7 @@ public final class BlockedCommands {
   }
 
   /** How long a late reply may be. */
-  int room() {
+  public int room() {
     return Math.max(0, BYTES_MAX - bytes);
   }
 
@@ -277,7 +277,7 @@ public final class BlockedCommands {
   }
 
   /** Notes which router loop a command comes from. */
-  void hear(long loop) {
+  public void hear(long loop) {
     if (heard.isEmpty()) {
       heard = new ArrayList<>();
     }
@@ -297,7 +297,7 @@ public final class BlockedCommands {
    * A ticket behind all that wait for these keys. It is made of the log's time, so those of
    * different groups compare.
    */
-  long nextTicket(List<ByteBuffer> keys, long now) {
+  public long nextTicket(List<ByteBuffer> keys, long now) {
     long ticket = now * TICKETS_PER_MILLI;
     for (ByteBuffer key : keys) {
       WaitQueue of = waiting.get(key);
@@ -307,7 +307,7 @@ public final class BlockedCommands {
   }
 
   /** Has a command wait for its keys; returns false when too many do. */
-  boolean add(
+  public boolean add(
       long id, long loop, List<ByteBuffer> keys, byte[] encoded, long ticket, boolean revised) {
     if (commands.size() >= COMMANDS_MAX || bytes >= BYTES_MAX || commands.containsKey(id)) {
       return false;
@@ -334,12 +334,12 @@ public final class BlockedCommands {
   }
 
   /** Null when it is not known. */
-  Command find(long id) {
+  public Command find(long id) {
     return commands.get(id);
   }
 
   /** Forgets a command. */
-  void remove(Command command) {
+  public void remove(Command command) {
     stopWaiting(command);
     passOn(command);
     bytes -= command.bytes();
@@ -374,14 +374,14 @@ public final class BlockedCommands {
    * It is the command's turn at a key; its router is told so, and takes what is there. Until then
    * the command keeps its place, and one thing of those that the key holds is left to it.
    */
-  void turn(Command command, byte[] told) {
+  public void turn(Command command, byte[] told) {
     command.turn = told;
     reindex(command);
     replied.add(command);
   }
 
   /** Somebody else has taken what the command was told of: it waits on, in its place. */
-  void waitOn(Command command) {
+  public void waitOn(Command command) {
     passOn(command);
   }
 
@@ -402,12 +402,12 @@ public final class BlockedCommands {
   }
 
   /** A command has its reply, which is kept until the router has it. */
-  void reply(Command command, byte[] reply, long now) {
+  public void reply(Command command, byte[] reply, long now) {
     reply(command, reply, reply.length, now);
   }
 
   /** {@code charge}: what the reply counts for, the same on all replicas even if it is not. */
-  void reply(Command command, byte[] reply, int charge, long now) {
+  public void reply(Command command, byte[] reply, int charge, long now) {
     stopWaiting(command);
     bytes += charge;
     command.from.replyBytes += charge - command.charge;
@@ -431,7 +431,7 @@ public final class BlockedCommands {
   }
 
   /** Commands of a router loop that have something to tell it. */
-  List<Command> repliedTo(long loop) {
+  public List<Command> repliedTo(long loop) {
     RouterLoop from = loops.get(loop);
     return from == null
         ? List.of()
@@ -454,18 +454,18 @@ public final class BlockedCommands {
   }
 
   /** The next key that has changed; null when there is none. */
-  ByteBuffer nextChanged() {
+  public ByteBuffer nextChanged() {
     return changed.isEmpty() ? null : changed.removeFirst();
   }
 
   /** See {@link WaitQueue#next}. */
-  Command next(ByteBuffer key, WaitKind kind, long elements, LockTable locks) {
+  public Command next(ByteBuffer key, WaitKind kind, long elements, LockTable locks) {
     WaitQueue of = waiting.get(key);
     return of == null ? null : of.next(kind, elements, locks);
   }
 
   /** How many commands wait for a key whose turn it is. */
-  int turns(ByteBuffer key) {
+  public int turns(ByteBuffer key) {
     WaitQueue of = waiting.get(key);
     return of == null ? 0 : of.turns();
   }
@@ -476,7 +476,7 @@ public final class BlockedCommands {
   }
 
   /** See {@link WaitQueue#visitReaders}. */
-  void visitReaders(ByteBuffer key, Predicate<Command> visitor) {
+  public void visitReaders(ByteBuffer key, Predicate<Command> visitor) {
     WaitQueue of = waiting.get(key);
     if (of != null) {
       of.visitReaders(visitor);

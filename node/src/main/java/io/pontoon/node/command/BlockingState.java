@@ -27,17 +27,17 @@ public final class BlockingState {
   }
 
   /** The command has waited for its keys, and this one has changed: no other is looked at. */
-  void wokenBy(ByteBuffer key) {
+  public void wokenBy(ByteBuffer key) {
     wokenBy = key;
   }
 
   /** Whether the command has waited. */
-  boolean isWoken() {
+  public boolean isWoken() {
     return wokenBy != null;
   }
 
   /** Whether the key that argument {@code i} names is to be looked at. */
-  boolean looksAt(int i) {
+  public boolean looksAt(int i) {
     return wokenBy == null
         || wokenBy.equals(ByteBuffer.wrap(args.array(), args.offset(i), args.length(i)));
   }
@@ -45,21 +45,21 @@ public final class BlockingState {
   /**
    * A command that may wait has found nothing to do; its reply is that for a client that gives up.
    */
-  void findNothing() {
+  public void findNothing() {
     foundNothing = true;
   }
 
-  boolean foundNothing() {
+  public boolean foundNothing() {
     return foundNothing;
   }
 
   /** With {@link #findNothing}: other arguments, which are to wait in the place of these. */
-  void waitsAs(Args other) {
+  public void waitsAs(Args other) {
     waitsAs = other;
   }
 
   /** Null when the command waits as it is. */
-  @Nullable Args waitsAs() {
+  public @Nullable Args waitsAs() {
     return waitsAs;
   }
 }

@@ -6,6 +6,6 @@ package io.pontoon.node.command;
  * execution: the same on every replica.
  */
 @FunctionalInterface
-interface CommandFunction {
+public interface CommandFunction {
   void run(Execution x);
 }

@@ -4,12 +4,12 @@ package io.pontoon.node.command;
  * From a number and a unit to the time at which a key expires, in ms since 1970, with Redis's
  * checks against overflow.
  */
-final class Deadlines {
+public final class Deadlines {
   /** No time: the number is out of range. */
-  static final long INVALID = Long.MIN_VALUE;
+  public static final long INVALID = Long.MIN_VALUE;
 
   /** Redis takes no later time for a field, ms since 1970. */
-  static final long FIELD_LATEST = (1L << 46) - 1;
+  public static final long FIELD_LATEST = (1L << 46) - 1;
 
   private Deadlines() {}
 
@@ -17,12 +17,12 @@ final class Deadlines {
    * For SET, SETEX, GETEX and their like: the number must be positive. {@code base} is 0 when the
    * number is a time and no span.
    */
-  static long positive(long number, int unit, long base) {
+  public static long positive(long number, int unit, long base) {
     return number <= 0 ? INVALID : any(number, unit, base);
   }
 
   /** For EXPIRE and its like: the past is allowed. */
-  static long any(long number, int unit, long base) {
+  public static long any(long number, int unit, long base) {
     if (number > Long.MAX_VALUE / unit || number < Long.MIN_VALUE / unit) {
       return INVALID;
     }

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Doubles as Redis 7.2 reads and prints them: the scores of sorted sets. */
-final class Doubles {
+public final class Doubles {
   /** A whole number so short is a double without loss. */
   private static final int SHORT = 15;
 
@@ -22,7 +22,7 @@ final class Doubles {
    * The number that C's strtod reads when it must use up all bytes; NaN when there is none, or when
    * it is too large or too small for a double.
    */
-  static double parse(byte[] from, int offset, int length) {
+  public static double parse(byte[] from, int offset, int length) {
     if (length <= SHORT) {
       long whole = Numbers.parse(from, offset, length);
       if (whole != Numbers.NOT_A_NUMBER) {
@@ -54,19 +54,19 @@ final class Doubles {
    * A bound of a range, without what says that it is exclusive: as {@link #parse}, but nothing at
    * all is 0, blanks may stand in front, a zero byte ends it, and what is too large is infinite.
    */
-  static double parseBound(byte[] from, int offset, int length) {
+  public static double parseBound(byte[] from, int offset, int length) {
     String text = untilZero(text(from, offset, length));
     return text.isEmpty() ? 0 : parse(withoutBlanks(text));
   }
 
   /** What SORT compares by: as a bound, but too large a number is none. */
-  static double parseWeight(byte[] from) {
+  public static double parseWeight(byte[] from) {
     String text = untilZero(text(from, 0, from.length));
     return text.isEmpty() ? 0 : parseWithin(withoutBlanks(text));
   }
 
   /** Whether it is so near to 0 that digits are lost, which C's strtod reports as out of range. */
-  static boolean isSubnormal(double value) {
+  public static boolean isSubnormal(double value) {
     return value != 0 && Math.abs(value) < Double.MIN_NORMAL;
   }
 
@@ -95,7 +95,7 @@ final class Doubles {
   }
 
   /** The shortest digits that are read as this number again. */
-  static String text(double value) {
+  public static String text(double value) {
     return DoubleText.of(value);
   }
 }

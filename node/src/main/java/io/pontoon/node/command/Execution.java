@@ -16,27 +16,27 @@ import io.pontoon.node.transaction.Transactions;
  */
 public final class Execution {
   /** In place of an entry: the key holds another type, and the error is the reply. */
-  static final long WRONG_TYPE = -1;
+  public static final long WRONG_TYPE = -1;
 
-  final Keyspace keyspace;
-  final RespWriter reply;
-  final Args args = new Args();
-  final Limits limits;
-  final Watches watches;
-  final BlockedCommands blocked;
-  final Transactions transactions;
-  final ArgumentParser parser;
+  public final Keyspace keyspace;
+  public final RespWriter reply;
+  public final Args args = new Args();
+  public final Limits limits;
+  public final Watches watches;
+  public final BlockedCommands blocked;
+  public final Transactions transactions;
+  public final ArgumentParser parser;
   public final ReplyBuilder result;
   public final KeyChanges changes;
   public final ScriptState script;
-  final BlockingState blocking = new BlockingState(args);
-  final Scratch scratch = new Scratch();
+  public final BlockingState blocking = new BlockingState(args);
+  public final Scratch scratch = new Scratch();
 
   /** What subscribers and clients with caches will be told. */
-  EventBuffer events = new EventBuffer();
+  public EventBuffer events = new EventBuffer();
 
   /** The entry's stamp (or the leader's clock for a read), ms since 1970. */
-  long now;
+  public long now;
 
   /** How far Unix time is ahead of {@link #now}, ms. */
   private long unixAhead;
@@ -45,7 +45,7 @@ public final class Execution {
   private int database;
 
   /** Chance, for commands that pick. */
-  long seed;
+  public long seed;
 
   private CommandSpec spec;
   private KeyCounts counts = new KeyCounts();
@@ -125,7 +125,7 @@ public final class Execution {
     settings = ofGroup;
   }
 
-  GroupSettings settings() {
+  public GroupSettings settings() {
     return settings;
   }
 
@@ -145,12 +145,12 @@ public final class Execution {
     outcomes = known;
   }
 
-  BatchOutcomes outcomes() {
+  public BatchOutcomes outcomes() {
     return outcomes;
   }
 
   /** For the commands that this one holds: they write to the same reply. */
-  Execution nested() {
+  public Execution nested() {
     if (nested == null) {
       nested = new Execution(keyspace, reply, limits, watches, blocked, transactions);
       nested.counts = counts;
@@ -162,7 +162,7 @@ public final class Execution {
   }
 
   /** As {@link #begin}, for command number {@code place} of those that {@code outer} holds. */
-  void beginWithin(Execution outer, CommandSpec held, int place) {
+  public void beginWithin(Execution outer, CommandSpec held, int place) {
     begin(held, outer.now, outer.seed + place * 0xd1342543de82ef95L);
     unixAhead = outer.unixAhead;
     lookedAt = outer.lookedAt;
@@ -174,7 +174,7 @@ public final class Execution {
    * As {@link #begin}, for a command that a script calls. Its reply goes to the script and is not
    * kept, so it may be as long as that of a read.
    */
-  void beginCall(Execution outer, CommandSpec called, long time, long chance) {
+  public void beginCall(Execution outer, CommandSpec called, long time, long chance) {
     begin(called, time, chance);
     script.beginCall();
     unixAhead = outer.unixAhead;
@@ -182,7 +182,7 @@ public final class Execution {
   }
 
   /** A command that a script has called is done. Returns how many elements all have looked at. */
-  long endCall(Execution inner) {
+  public long endCall(Execution inner) {
     changes.endWithin(inner.changes);
     lookedAt += inner.lookedAt;
     return lookedAt;
@@ -199,7 +199,7 @@ public final class Execution {
   }
 
   /** A command that this one holds is done. */
-  void endWithin(Execution inner) {
+  public void endWithin(Execution inner) {
     result.endWithin(inner.result);
     changes.endWithin(inner.changes);
     lookedAt = inner.lookedAt;
@@ -214,19 +214,19 @@ public final class Execution {
   }
 
   /** The log's time at a Unix time that is not negative. */
-  long fromUnix(long unix) {
+  public long fromUnix(long unix) {
     return unixAhead < 0 && unix > Long.MAX_VALUE + unixAhead
         ? Long.MAX_VALUE
         : Math.max(0, unix - unixAhead);
   }
 
   /** The Unix time at a time of the log. */
-  long toUnix(long time) {
+  public long toUnix(long time) {
     return time + unixAhead;
   }
 
   /** The log's time when Unix time began. */
-  long unixBegan() {
+  public long unixBegan() {
     return -unixAhead;
   }
 
@@ -239,22 +239,22 @@ public final class Execution {
     database = selected;
   }
 
-  int database() {
+  public int database() {
     return database;
   }
 
   /** The command is carried out on these values from several groups. */
-  void on(FetchedKeys values) {
+  public void on(FetchedKeys values) {
     fetched = values;
   }
 
   /** Whether keys may be looked for that the command does not name, wherever they are. */
-  boolean mayFindOthers() {
+  public boolean mayFindOthers() {
     return fetched != null;
   }
 
   /** The entry of a key that no argument names, or {@link Keyspace#ABSENT}. */
-  long findOther(byte[] key) {
+  public long findOther(byte[] key) {
     if (fetched != null) {
       fetched.looksAt(key);
     }
@@ -262,7 +262,7 @@ public final class Execution {
   }
 
   /** How far Unix time is ahead of the log's, ms. */
-  long unixAhead() {
+  public long unixAhead() {
     return unixAhead;
   }
 
@@ -270,7 +270,7 @@ public final class Execution {
    * After {@link #begin}: carries out what was tried before, by the time and chance and with the
    * room that it had then.
    */
-  void asTried(long time, long chance, long ahead, int room) {
+  public void asTried(long time, long chance, long ahead, int room) {
     now = time;
     seed = chance;
     unixAhead = ahead;
@@ -279,7 +279,7 @@ public final class Execution {
   }
 
   /** The entry of the key that argument {@code i} names, or {@link Keyspace#ABSENT}. */
-  long find(int i) {
+  public long find(int i) {
     long entry = keyspace.find(args.array(), args.offset(i), args.length(i), now);
     if (reads) {
       counts.looked(entry != Keyspace.ABSENT);
@@ -293,7 +293,7 @@ public final class Execution {
   }
 
   /** As {@link #find}, for commands that count as use of the key (OBJECT IDLETIME). */
-  long use(int i) {
+  public long use(int i) {
     long entry = find(i);
     if (entry != Keyspace.ABSENT) {
       keyspace.touch(entry, now);
@@ -302,12 +302,12 @@ public final class Execution {
   }
 
   /** As {@link #find}, or {@link #WRONG_TYPE} when the key holds something of another type. */
-  long find(int i, ValueType type) {
+  public long find(int i, ValueType type) {
     return typed(find(i), type);
   }
 
   /** As {@link #use}, or {@link #WRONG_TYPE} when the key holds something of another type. */
-  long use(int i, ValueType type) {
+  public long use(int i, ValueType type) {
     return typed(use(i), type);
   }
 
@@ -323,7 +323,7 @@ public final class Execution {
    * Counts elements that the command is about to look at. False when they are too many: then the
    * error replaces the reply, and the caller takes back what it has begun.
    */
-  boolean mayLookAt(long more) {
+  public boolean mayLookAt(long more) {
     lookedAt += more;
     if (lookedAt <= limits.elementsMax()) {
       return true;

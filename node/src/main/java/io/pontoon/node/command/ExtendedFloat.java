@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
  * @param mantissa signed, at most 64 bits
  * @param exponent the value is {@code mantissa * 2^exponent}
  */
-record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinite) {
+public record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinite) {
   /** Texts so long or longer are no numbers to Redis. */
-  static final int TEXT_BOUND = 5 * 1024;
+  public static final int TEXT_BOUND = 5 * 1024;
 
-  static final ExtendedFloat ZERO = new ExtendedFloat(BigInteger.ZERO, 0, false);
+  public static final ExtendedFloat ZERO = new ExtendedFloat(BigInteger.ZERO, 0, false);
   private static final ExtendedFloat INFINITE = new ExtendedFloat(BigInteger.ZERO, 0, true);
 
   private static final int PRECISION = 64;
@@ -29,7 +29,7 @@ record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinite) {
    * The number that C's strtold reads when it must use up all bytes; null when there is none, or
    * when it is too large or too small.
    */
-  static ExtendedFloat parse(byte[] from, int offset, int length) {
+  public static ExtendedFloat parse(byte[] from, int offset, int length) {
     if (length == 0 || length >= TEXT_BOUND) {
       return null;
     }
@@ -176,7 +176,7 @@ record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinite) {
   }
 
   /** Infinite when one of them is, or the sum is too large. */
-  ExtendedFloat plus(ExtendedFloat other) {
+  public ExtendedFloat plus(ExtendedFloat other) {
     if (isInfinite || other.isInfinite) {
       return INFINITE;
     }
@@ -189,7 +189,7 @@ record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinite) {
   }
 
   /** Plain decimals, at most 17 of them behind the point, without zeros at the end. */
-  String toText() {
+  public String toText() {
     BigInteger magnitude = mantissa.abs();
     String sign = mantissa.signum() < 0 ? "-" : "";
     if (exponent >= 0) {

@@ -8,11 +8,11 @@ import java.util.Set;
  * The keys whose values were fetched from several groups, so that a command can be carried out on
  * them, and those that it has turned out to need besides.
  */
-final class FetchedKeys {
+public final class FetchedKeys {
   private final Set<ByteBuffer> fetched = new LinkedHashSet<>();
   private final Set<ByteBuffer> missing = new LinkedHashSet<>();
 
-  void add(byte[] name) {
+  public void add(byte[] name) {
     fetched.add(ByteBuffer.wrap(name));
   }
 
@@ -24,7 +24,7 @@ final class FetchedKeys {
     }
   }
 
-  Set<ByteBuffer> missing() {
+  public Set<ByteBuffer> missing() {
     return missing;
   }
 }

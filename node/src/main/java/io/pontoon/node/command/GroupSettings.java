@@ -32,7 +32,7 @@ public final class GroupSettings {
     this.keyspace = keyspace;
   }
 
-  static void bind(Binder binder, CommandTable table) {
+  public static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("settings_revision"), x -> x.reply.integer(x.settings().revision()));
   }
 
@@ -57,11 +57,11 @@ public final class GroupSettings {
   }
 
   /** Commands go by the settings under which this part began, until {@link #useNewest}. */
-  void useThoseOf(Transactions.Id part) {
+  public void useThoseOf(Transactions.Id part) {
     use(earlier.getOrDefault(part, newest));
   }
 
-  void useNewest() {
+  public void useNewest() {
     use(newest);
   }
 

@@ -51,7 +51,7 @@ public final class KeyChanges {
   }
 
   /** Changes are not reported until the next {@link Execution#begin}: they will be undone. */
-  void beginTrial() {
+  public void beginTrial() {
     trial = true;
   }
 
@@ -64,7 +64,7 @@ public final class KeyChanges {
   }
 
   /** The key was modified in Redis's sense, which includes being set to the value that it had. */
-  void changed(int key) {
+  public void changed(int key) {
     if (observer != null) {
       observer.changed(key);
     }
@@ -72,7 +72,7 @@ public final class KeyChanges {
   }
 
   /** As {@link #changed(int)}, for a key that no argument names. */
-  void changed(byte[] key) {
+  public void changed(byte[] key) {
     if (observer != null) {
       observer.changed(key);
     }
@@ -96,7 +96,7 @@ public final class KeyChanges {
   }
 
   /** The key has not changed, but commands that are blocked on it may be able to proceed. */
-  void signalReady(int key) {
+  public void signalReady(int key) {
     if (!trial) {
       signalReady(args.array(), args.offset(key), args.length(key));
     }
@@ -117,12 +117,12 @@ public final class KeyChanges {
   }
 
   /** All keys are about to be removed, or with {@code onlyOwn} those of the selected database. */
-  void removingAll(boolean onlyOwn) {
+  public void removingAll(boolean onlyOwn) {
     changingAll(key -> isRemoved(key, onlyOwn));
   }
 
   /** Two databases are about to exchange their keys. */
-  void swapping(int one, int other) {
+  public void swapping(int one, int other) {
     changingAll(key -> isSwapped(key, one, other));
   }
 
@@ -212,12 +212,12 @@ public final class KeyChanges {
   }
 
   /** The bits of {@link EventClass} that somebody wants of this command. */
-  int eventClasses() {
+  public int eventClasses() {
     return trial ? 0 : x.events.classes(x.settings().current());
   }
 
   /** Names a keyspace event that {@link KeyspaceEvents} cannot tell from the changed keys. */
-  void event(String event, int key) {
+  public void event(String event, int key) {
     if (observer != null) {
       observer.named(event, key);
     }
@@ -233,7 +233,7 @@ public final class KeyChanges {
   /**
    * A transaction holds these keys no longer: whoever was passed over because of that may go on.
    */
-  void unlocked(LockRequest keys) {
+  public void unlocked(LockRequest keys) {
     if (keys.isEverything()) {
       List.copyOf(blocked.awaited()).forEach(key -> blocked.unlocked(key.array()));
     } else if (!blocked.awaited().isEmpty()) {
@@ -267,12 +267,12 @@ public final class KeyChanges {
         && keyspace.find(key.array(), 0, key.limit(), x.now) != Keyspace.ABSENT;
   }
 
-  void put(int key, int value, long expireAt) {
+  public void put(int key, int value, long expireAt) {
     put(key, args.array(), args.offset(value), args.length(value), expireAt);
   }
 
   /** A key whose time is up already is removed instead: nobody could see it any more. */
-  void put(int key, byte[] value, int offset, int length, long expireAt) {
+  public void put(int key, byte[] value, int offset, int length, long expireAt) {
     if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
       remove(key);
     } else {
@@ -283,20 +283,20 @@ public final class KeyChanges {
   }
 
   /** Removes the key, also one whose time is up. */
-  void remove(int key) {
+  public void remove(int key) {
     if (keyspace.remove(args.array(), args.offset(key), args.length(key))) {
       changed(key);
     }
   }
 
   /** Removes the entry that was found for the key. */
-  void remove(int key, long entry) {
+  public void remove(int key, long entry) {
     keyspace.remove(entry);
     changed(key);
   }
 
   /** Changes the expiry of the key's live entry; a time that has passed removes it. */
-  void expire(int key, long entry, long expireAt) {
+  public void expire(int key, long entry, long expireAt) {
     if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
       keyspace.remove(entry);
     } else {

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * not are named by the command itself, with {@link KeyChanges#event}. Exists only while somebody
  * listens, so that commands cost nothing more otherwise.
  */
-final class KeyspaceEvents {
+public final class KeyspaceEvents {
   /** A key that the command may write. */
   private static final class Key {
     final byte[] name;
@@ -51,7 +51,7 @@ final class KeyspaceEvents {
   }
 
   /** Carries out a command, and adds its events to those of {@code x}. */
-  static void run(Execution x, CommandFunction function) {
+  public static void run(Execution x, CommandFunction function) {
     CommandSpec spec = x.spec();
     if (spec.isInternal() || spec.group().equals("scripting")) {
       function.run(x); // the commands that it holds come here themselves
@@ -84,7 +84,7 @@ final class KeyspaceEvents {
   }
 
   /** The internal command {@code notify}. */
-  static void replay(Execution x) {
+  public static void replay(Execution x) {
     byte[] key = x.args.bytes(0);
     for (EventClass each : EventClass.values()) {
       if (x.args.is(1, Integer.toString(each.bit()))) {
@@ -95,7 +95,7 @@ final class KeyspaceEvents {
   }
 
   /** Removes a key whose time is up before it is overwritten: no sweep would tell of it later. */
-  static void expire(Execution x, byte[] key, int place) {
+  public static void expire(Execution x, byte[] key, int place) {
     if (x.changes.eventClasses() != 0 && KeyChanges.sweep(x.keyspace, key, 0, key.length, x.now)) {
       x.changes.changed(key);
       x.events.invalidate(key, 0, key.length);

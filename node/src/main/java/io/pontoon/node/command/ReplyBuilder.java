@@ -96,12 +96,12 @@ public final class ReplyBuilder {
   }
 
   /** The room for the reply that {@link #limit} has left. */
-  int room() {
+  public int room() {
     return keepMax;
   }
 
   /** Writes a number that only this replica knows. */
-  void ownInteger(long number) {
+  public void ownInteger(long number) {
     int before = reply.length();
     reply.integer(number);
     ownBytes += reply.length() - before;
@@ -111,23 +111,23 @@ public final class ReplyBuilder {
    * The reply holds that of a command which has waited, and may be another one on another replica.
    * It counts for as much as that did.
    */
-  void repliedAs(BlockedCommands.Command waited) {
+  public void repliedAs(BlockedCommands.Command waited) {
     ownBytes = reply.length() - replyStart - waited.charge();
     inAnyOrder = true;
   }
 
   /** Another replica may answer the same in another order. */
-  void repliedInAnyOrder() {
+  public void repliedInAnyOrder() {
     inAnyOrder = true;
   }
 
   /** Another replica may answer something else to this command. */
-  void repliedAtRandom() {
+  public void repliedAtRandom() {
     ownBytes = reply.length() - replyStart;
   }
 
   /** Answers an error that another replica may not. */
-  void failOwn(String error) {
+  public void failOwn(String error) {
     int before = reply.length();
     reply.error(error);
     ownBytes += reply.length() - before;
@@ -137,7 +137,7 @@ public final class ReplyBuilder {
    * Writes a string value, or nil for no entry; false when it does not fit, or is {@link
    * Execution#WRONG_TYPE}: then the error is the reply.
    */
-  boolean value(long entry) {
+  public boolean value(long entry) {
     if (entry == Execution.WRONG_TYPE) {
       return false;
     }
@@ -149,7 +149,7 @@ public final class ReplyBuilder {
     return part(entry, 0, length);
   }
 
-  boolean part(long entry, int from, int count) {
+  public boolean part(long entry, int from, int count) {
     if (!fits(count)) {
       return false;
     }
@@ -159,7 +159,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes the name of a field that was found; false when the error is the reply. */
-  boolean name(Hashes field) {
+  public boolean name(Hashes field) {
     if (!fits(field.nameLength())) {
       return false;
     }
@@ -169,7 +169,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes the value of a field that was found; false when the error is the reply. */
-  boolean value(Hashes field) {
+  public boolean value(Hashes field) {
     if (!fits(field.valueLength())) {
       return false;
     }
@@ -179,7 +179,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes an element that was sought; false when the error is the reply. */
-  boolean element(Lists element) {
+  public boolean element(Lists element) {
     if (!fits(element.length())) {
       return false;
     }
@@ -189,7 +189,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes a member that was found; false when the error is the reply. */
-  boolean member(Sets member) {
+  public boolean member(Sets member) {
     if (!fits(member.length())) {
       return false;
     }
@@ -199,7 +199,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes a member that was found; false when the error is the reply. */
-  boolean member(SortedSets member) {
+  public boolean member(SortedSets member) {
     if (!fits(member.length())) {
       return false;
     }
@@ -209,7 +209,7 @@ public final class ReplyBuilder {
   }
 
   /** As {@link #member}, with the score behind it; {@code asPair}: both in an array. */
-  boolean scored(SortedSets member, boolean asPair) {
+  public boolean scored(SortedSets member, boolean asPair) {
     if (asPair) {
       reply.array(2);
     }
@@ -222,13 +222,13 @@ public final class ReplyBuilder {
   }
 
   /** Writes the key that argument {@code i} names, as the client knows it. */
-  void key(int i) {
+  public void key(int i) {
     int prefix = Database.prefixLength(args.array(), args.offset(i), args.length(i));
     reply.bulk(args.array(), args.offset(i) + prefix, args.length(i) - prefix);
   }
 
   /** Writes the key of an entry as the client knows it; false when it does not fit. */
-  boolean key(long entry) {
+  public boolean key(long entry) {
     byte[] name = scratch.bytes(keyspace.keyLength(entry));
     int length = keyspace.keyLength(entry);
     keyspace.readKey(entry, name, 0);
@@ -240,7 +240,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  void number(double value) {
+  public void number(double value) {
     reply.number(Doubles.text(value));
   }
 
@@ -248,7 +248,7 @@ public final class ReplyBuilder {
    * Whether {@code more} bytes of content may be added to this command's reply; if not, the error
    * replaces all of it.
    */
-  boolean fits(long more) {
+  public boolean fits(long more) {
     long length = reply.length() - replyStart + more;
     if (length > keepMax) {
       fail(Errors.NOT_KEPT);
@@ -264,12 +264,12 @@ public final class ReplyBuilder {
   /**
    * As {@link #fits}, for so many elements of which nothing is known but that they are answered.
    */
-  boolean fitsElements(long count) {
+  public boolean fitsElements(long count) {
     return fits(Math.min(count, Integer.MAX_VALUE) * ELEMENT_LEAST);
   }
 
   /** Whether a string may be so long; if not, the error is the reply. */
-  boolean stringFits(long length) {
+  public boolean stringFits(long length) {
     if (length <= limits.stringMax()) {
       return true;
     }
@@ -278,13 +278,13 @@ public final class ReplyBuilder {
   }
 
   /** Replaces whatever this command has answered so far by an error. */
-  void fail(String error) {
+  public void fail(String error) {
     reply.truncate(replyStart);
     reply.error(error);
   }
 
   /** Writes what was found as numbers: all in an array, or one, which may be nil. */
-  void foundNumbers(boolean all) {
+  public void foundNumbers(boolean all) {
     if (all) {
       reply.array(scratch.foundCount());
     } else if (scratch.foundCount() == 0) {
@@ -296,7 +296,7 @@ public final class ReplyBuilder {
   }
 
   /** Writes the names of the entries found as an array. */
-  boolean foundKeys() {
+  public boolean foundKeys() {
     reply.array(scratch.foundCount());
     for (int i = 0; i < scratch.foundCount(); i++) {
       if (!key(scratch.found(i))) {

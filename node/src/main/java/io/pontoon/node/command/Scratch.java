@@ -25,7 +25,7 @@ public final class Scratch {
   /**
    * At least {@code size} bytes to work with; what an earlier call gave is worthless afterwards.
    */
-  byte[] bytes(int size) {
+  public byte[] bytes(int size) {
     if (size <= scratch.length) {
       return scratch;
     }
@@ -36,25 +36,25 @@ public final class Scratch {
     return larger;
   }
 
-  void forgetFound() {
+  public void forgetFound() {
     foundCount = 0;
     if (found.length > FOUND_KEPT) {
       found = new long[64];
     }
   }
 
-  void addFound(long entry) {
+  public void addFound(long entry) {
     if (foundCount == found.length) {
       found = Arrays.copyOf(found, foundCount * 2);
     }
     found[foundCount++] = entry;
   }
 
-  int foundCount() {
+  public int foundCount() {
     return foundCount;
   }
 
-  long found(int i) {
+  public long found(int i) {
     return found[i];
   }
 }

@@ -41,7 +41,7 @@ public final class ScriptClock {
   private Reading ofReads = Reading.NONE;
 
   /** The first TIME of the current script, which a router sent at {@code sentMicros}. */
-  long first(Execution x, long sentMicros) {
+  public long first(Execution x, long sentMicros) {
     long ofEntry = x.toUnix(x.now) * 1000;
     long time = Math.clamp(sentMicros, ofEntry - SKEW_MAX_MICROS, ofEntry + SKEW_MAX_MICROS);
     time = Math.max(time, ofWrites.successor(x.unixAhead()));
@@ -49,7 +49,7 @@ public final class ScriptClock {
   }
 
   /** The current script has ended, and {@code micros} was its last TIME. */
-  void advance(Execution x, long micros) {
+  public void advance(Execution x, long micros) {
     Reading reading = new Reading(micros, x.unixAhead());
     if (x.spec().isWrite()) {
       ofWrites = reading;

@@ -47,12 +47,12 @@ public final class ScriptSources {
   }
 
   /** Null when it is not kept. */
-  byte[] get(String sha1) {
+  public byte[] get(String sha1) {
     byte[] source = evaluated.sources.get(sha1);
     return source != null ? source : loaded.sources.get(sha1);
   }
 
-  void add(byte[] source, boolean isLoaded) {
+  public void add(byte[] source, boolean isLoaded) {
     (isLoaded ? loaded : evaluated).add(source);
   }
 

@@ -45,7 +45,7 @@ public final class ScriptState {
     sources = kept;
   }
 
-  ScriptSources sources() {
+  public ScriptSources sources() {
     return sources;
   }
 
@@ -54,7 +54,7 @@ public final class ScriptState {
     scriptClock = ofGroup;
   }
 
-  ScriptClock clock() {
+  public ScriptClock clock() {
     return scriptClock;
   }
 
@@ -67,12 +67,12 @@ public final class ScriptState {
   }
 
   /** How many scripts before the current one have exceeded their budgets in this batch. */
-  int overruns() {
+  public int overruns() {
     return x.isRead() ? readOverruns : writeOverruns;
   }
 
   /** The current script has exceeded its budget. */
-  void overrun() {
+  public void overrun() {
     if (x.isRead()) {
       readOverruns++;
     } else {
@@ -80,11 +80,11 @@ public final class ScriptState {
     }
   }
 
-  boolean isCalledByScript() {
+  public boolean isCalledByScript() {
     return calledByScript;
   }
 
-  boolean isOverMemory() {
+  public boolean isOverMemory() {
     return overMemory;
   }
 }

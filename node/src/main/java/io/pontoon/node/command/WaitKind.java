@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What must be in a key to wake a blocked command. */
 @NullMarked
-enum WaitKind {
+public enum WaitKind {
   LIST,
   SORTED_SET,
 
@@ -36,12 +36,12 @@ enum WaitKind {
   }
 
   /** The kind that the internal command {@code await} names in its first argument. */
-  static WaitKind ofAwait(Args args) {
+  public static WaitKind ofAwait(Args args) {
     return args.is(0, "ZSET") ? SORTED_SET : LIST;
   }
 
   /** The kind of command that can pop from a value of this type. */
-  static WaitKind poppingFrom(ValueType type) {
+  public static WaitKind poppingFrom(ValueType type) {
     return switch (type) {
       case LIST -> LIST;
       case SORTED_SET -> SORTED_SET;

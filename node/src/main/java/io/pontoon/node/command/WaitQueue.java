@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * derived from the commands and are not part of a snapshot.
  */
 @NullMarked
-final class WaitQueue {
+public final class WaitQueue {
   private static final Comparator<Command> IN_ORDER =
       Comparator.comparingLong(Command::ticket).thenComparingLong(Command::arrival);
 
@@ -197,7 +197,7 @@ final class WaitQueue {
   }
 
   /** Whether a transaction holds one of the command's keys; it is retried after the release. */
-  static boolean isLocked(Command command, LockTable locks) {
+  public static boolean isLocked(Command command, LockTable locks) {
     return locks.hasHolders() && command.keys().stream().anyMatch(each -> isLocked(each, locks));
   }
 

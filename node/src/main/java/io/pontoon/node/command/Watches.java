@@ -54,12 +54,12 @@ public final class Watches {
   }
 
   /** Begins a watch without keys. */
-  void begin(long id) {
+  public void begin(long id) {
     watches.put(id, new Watch(id));
   }
 
   /** Adds a key to a watch, unless that is not known any more. */
-  void add(long id, byte[] key, int offset, int length) {
+  public void add(long id, byte[] key, int offset, int length) {
     Watch watch = watches.get(id);
     if (watch == null) {
       return;
@@ -81,19 +81,19 @@ public final class Watches {
   }
 
   /** Whether a key is watched by a watch of which no key has changed since it began. */
-  boolean isWatched(long id, byte[] key) {
+  public boolean isWatched(long id, byte[] key) {
     Watch watch = watches.get(id);
     return watch != null && byKey.getOrDefault(ByteBuffer.wrap(key), List.of()).contains(watch);
   }
 
   /** The keys of a watch; none when it is not known. */
-  List<ByteBuffer> keys(long id) {
+  public List<ByteBuffer> keys(long id) {
     Watch watch = watches.get(id);
     return watch == null ? List.of() : List.copyOf(watch.keys);
   }
 
   /** Ends a watch. Returns whether none of its keys has changed since it began. */
-  boolean end(long id) {
+  public boolean end(long id) {
     Watch watch = watches.get(id);
     if (watch == null) {
       return false;
@@ -103,7 +103,7 @@ public final class Watches {
   }
 
   /** A key has changed: whoever watches it must not run the transaction. */
-  void changed(byte[] key, int offset, int length) {
+  public void changed(byte[] key, int offset, int length) {
     List<Watch> of = byKey.get(ByteBuffer.wrap(key, offset, length));
     while (of != null && !of.isEmpty()) {
       forget(of.getLast());

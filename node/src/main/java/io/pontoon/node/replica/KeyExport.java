@@ -4,7 +4,7 @@ import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.node.command.ValueDump;
+import io.pontoon.node.command.dump.ValueDump;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
 import java.util.Arrays;

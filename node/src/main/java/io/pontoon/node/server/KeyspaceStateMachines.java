@@ -3,8 +3,8 @@ package io.pontoon.node.server;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.replica.Commands;
 import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.replica.Commands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.lang.management.ManagementFactory;

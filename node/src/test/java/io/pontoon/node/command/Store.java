@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.message.EventBuffer;
+import io.pontoon.node.replica.Commands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.io.ByteArrayOutputStream;

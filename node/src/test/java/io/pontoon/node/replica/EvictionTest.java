@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.EvictionPolicy;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.store.Keyspace;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,6 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.store.Keyspace;
 import java.nio.charset.StandardCharsets;

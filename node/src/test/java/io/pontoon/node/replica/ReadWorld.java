@@ -11,7 +11,6 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.HardState;

@@ -13,7 +13,6 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.SlotChange;

@@ -10,7 +10,6 @@ import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
-import io.pontoon.node.command.Commands;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.Keyspace;

@@ -69,7 +69,7 @@ final class TransactionVariants {
               .under("clog,slow-node", 3),
           Variant.of(
                   "a part takes shared locks for its writes",
-                  NODE + "command/LockedKeys.java",
+                  NODE + "command/internal/LockedKeys.java",
                   "held, true, request);",
                   "held, false, request);",
                   30,
@@ -86,7 +86,7 @@ final class TransactionVariants {
               .under("none", 3),
           Variant.of(
                   "a part is granted though a watched key has changed",
-                  NODE + "command/PreparedTransactions.java",
+                  NODE + "command/internal/PreparedTransactions.java",
                   "if (header.watch() != 0) {",
                   "if (header.watch() == -1) {",
                   30,
@@ -171,7 +171,7 @@ final class TransactionVariants {
               .under("unheard-grant", 0),
           Variant.of(
                   "what is forgotten is taken for aborted",
-                  NODE + "command/OutcomeCommands.java",
+                  NODE + "command/internal/OutcomeCommands.java",
                   "x.transactions.mayHaveForgotten(known)",
                   "known < 0",
                   10,
@@ -219,7 +219,7 @@ final class TransactionVariants {
               .under("held-key-expires", 0),
           Variant.of(
                   "a key with a shared lock expires for readers",
-                  NODE + "command/LockedKeys.java",
+                  NODE + "command/internal/LockedKeys.java",
                   "x.transactions.locks().isOnlyRead(key, offset, length)",
                   "length < 0",
                   10,
@@ -235,7 +235,7 @@ final class TransactionVariants {
               .under("tried-key-expires", 0),
           Variant.of(
                   "a commit is no change for an EXEC that waits",
-                  NODE + "command/PreparedTransactions.java",
+                  NODE + "command/internal/PreparedTransactions.java",
                   "byte[] command = part.command();",
                   "x.changes.beginTrial(); byte[] command = part.command();",
                   10,
@@ -259,7 +259,7 @@ final class TransactionVariants {
               .under("lost-late-reply", 0),
           Variant.of(
                   "a command whose reply is claimed is carried out again",
-                  NODE + "command/BlockingCommands.java",
+                  NODE + "command/internal/BlockingCommands.java",
                   "withId(command.id(), command.told())",
                   "withId(command.id(), Blocked.AGAIN)",
                   10,

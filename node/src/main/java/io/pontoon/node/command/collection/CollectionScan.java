@@ -1,0 +1,93 @@
+package io.pontoon.node.command.collection;
+
+import static io.pontoon.node.command.Execution.WRONG_TYPE;
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.command.Glob;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.key.ScanCommands;
+import io.pontoon.node.store.ValueType;
+
+/** HSCAN, SSCAN and ZSCAN: the elements of a collection, some at each call. */
+public final class CollectionScan {
+  /** Has elements from a cursor on written, about so many; returns the cursor to go on from. */
+  @FunctionalInterface
+  public interface Page {
+    long write(CollectionScan scan, long collection, long cursor, int count);
+  }
+
+  private final Execution x;
+  private int pattern = -1;
+  private long count = ScanCommands.COUNT_DEFAULT;
+  private int written;
+
+  private CollectionScan(Execution x) {
+    this.x = x;
+  }
+
+  public static void run(Execution x, ValueType type, Page page) {
+    if (!ScanCommands.isCursor(x, 1)) {
+      return;
+    }
+    long cursor = x.parser.number;
+    long collection = x.use(0, type);
+    CollectionScan scan = new CollectionScan(x);
+    if (collection == WRONG_TYPE || collection != ABSENT && !scan.readOptions()) {
+      return;
+    }
+    int begin = x.reply.length();
+    long next = 0;
+    if (collection != ABSENT) {
+      int most = (int) Math.min(scan.count, ScanCommands.COUNT_MAX);
+      next = page.write(scan, collection, cursor, most);
+    }
+    if (scan.written >= 0) {
+      int end = x.reply.length();
+      x.reply.array(2);
+      x.reply.bulk(Long.toString(next));
+      x.reply.array(scan.written);
+      x.reply.bringForward(end, begin);
+    }
+  }
+
+  private boolean readOptions() {
+    Args args = x.args;
+    for (int i = 2; i < args.count(); i += 2) {
+      if (i + 1 < args.count() && args.is(i, "COUNT")) {
+        if (!x.parser.integer(i + 1)) {
+          return false;
+        }
+        count = x.parser.number;
+      } else if (i + 1 < args.count() && args.is(i, "MATCH")) {
+        pattern = ScanCommands.isStar(args, i + 1) ? -1 : i + 1;
+      } else {
+        count = 0;
+      }
+      if (count < 1) {
+        x.reply.error(Errors.SYNTAX);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether elements are chosen by their names. */
+  public boolean hasPattern() {
+    return pattern >= 0;
+  }
+
+  /** Whether an element of this name is wanted. */
+  public boolean matches(byte[] name, int length) {
+    Args args = x.args;
+    return pattern < 0
+        || Glob.matches(args.array(), args.offset(pattern), args.length(pattern), name, 0, length);
+  }
+
+  /** So many parts of an element have been written, or the error is the reply. */
+  public boolean wrote(int parts, boolean fitted) {
+    written = fitted && written >= 0 ? written + parts : -1;
+    return written >= 0;
+  }
+}

@@ -1,0 +1,55 @@
+package io.pontoon.node.command.collection;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/** Different elements of a collection, each choice as likely: HRANDFIELD, SRANDMEMBER, SPOP. */
+public final class RandomElements {
+  /** What elements are chosen from. */
+  public interface Collection {
+    /** Makes an element the present one, each as likely. */
+    void pick(long random);
+
+    /** The name of the present element: no other has the same. */
+    byte[] name();
+
+    /** Makes one after another the present one, always in the same order; false ends it. */
+    void visit(BooleanSupplier visitor);
+  }
+
+  private RandomElements() {}
+
+  /**
+   * Has {@code writing} look at {@code wanted} of {@code size} elements, one after another, until
+   * it returns false.
+   */
+  public static void choose(
+      Collection from, long size, long wanted, long seed, BooleanSupplier writing) {
+    SplittableRandom random = new SplittableRandom(seed);
+    if (wanted < size / 3) {
+      few(from, wanted, random, writing);
+      return;
+    }
+    LinkedHashSet<Long> chosen = new LinkedHashSet<>();
+    boolean most = wanted > size / 2;
+    long toChoose = most ? size - wanted : wanted;
+    while (chosen.size() < toChoose) {
+      chosen.add(random.nextLong(size));
+    }
+    long[] at = {0};
+    from.visit(() -> chosen.contains(at[0]++) == most || writing.getAsBoolean());
+  }
+
+  /** Without a look at all others. */
+  private static void few(
+      Collection from, long wanted, SplittableRandom random, BooleanSupplier writing) {
+    LinkedHashSet<ByteBuffer> names = new LinkedHashSet<>();
+    boolean more = true;
+    while (names.size() < wanted && more) {
+      from.pick(random.nextLong());
+      more = !names.add(ByteBuffer.wrap(from.name())) || writing.getAsBoolean();
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.LockWait;
+import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.BlockedCommands;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.LockTable;
+import io.pontoon.node.transaction.Transactions;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Has commands wait for keys that transactions over several groups hold: each gets its turn in the
+ * order of the log, is carried out then, and answered late.
+ *
+ * <p>Immutable, so one instance serves all lanes.
+ */
+public final class LockedKeys {
+  private static final String TOO_MANY =
+      "BUSY too many commands wait for transactions in this group; not executed";
+
+  private final CompoundCommand compound;
+
+  public LockedKeys(CommandTable table) {
+    this.compound = new CompoundCommand(table);
+  }
+
+  /** The keys of a command, each as it needs it. */
+  LockRequest of(CommandSpec spec, Args args) {
+    if (!spec.hasKeys() && spec.isWrite() || compound.isOfAllKeys(spec, args)) {
+      return LockRequest.ofEverything();
+    }
+    LockRequest request = new LockRequest();
+    boolean ofPart = compound.isPart(spec);
+    boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS | PartHeader.EXCLUSIVE);
+    addKeys(spec, args, changes, request);
+    if (ofPart) {
+      Args held = new Args();
+      for (int i = compound.firstCommand(args); i < args.count(); i++) {
+        int end = args.offset(i) + args.length(i);
+        CommandCodec.readArgs(args.array(), args.offset(i), end, held);
+        addKeys(compound.command(args, i), held, true, request);
+      }
+    }
+    return request;
+  }
+
+  private static void addKeys(CommandSpec spec, Args args, boolean changes, LockRequest request) {
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      request.add(
+          args.array(),
+          args.offset(keys.index()),
+          args.length(keys.index()),
+          changes && spec.isWrite() && keys.spec().isWritten());
+    }
+  }
+
+  /**
+   * Whether the command, which {@code x} has the arguments of, cannot be carried out now. What
+   * becomes of it is the reply then.
+   *
+   * @param flags of {@code CommandCodec}
+   * @param session of the router, for a command that has its place in the log; 0 for a plain read
+   * @param id by which it would wait
+   * @param now the time that it would see
+   */
+  public boolean waits(Execution x, CommandSpec spec, int flags, long session, long id, long now) {
+    if (!mustWait(x, spec, now)) {
+      return false;
+    }
+    boolean ofPart = compound.isPart(spec);
+    if (ofPart) {
+      x.blocked.hear(PartHeader.read(x.args).loop());
+    }
+    if (ofPart && x.transactions.isLeaving(of(spec, x.args), now)) {
+      x.reply.raw(Refusal.LOCKED.reply());
+    } else if (session == 0) {
+      x.reply.raw(LockWait.ORDER);
+    } else if (ofPart && !PartHeader.has(x.args, PartHeader.WAITS)) {
+      x.reply.raw(Refusal.LOCKED.reply());
+    } else if (spec == compound.block()) {
+      long loop = java.nio.ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
+      await(x, spec, flags, loop, id);
+    } else {
+      await(x, spec, flags, session, id);
+    }
+    return true;
+  }
+
+  private void await(Execution x, CommandSpec spec, int flags, long loop, long id) {
+    byte[] to = new byte[CommandCodec.sizeBound(x.args)];
+    byte[] encoded = Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, x.args));
+    x.blocked.hear(loop);
+    boolean revised =
+        spec == compound.block() && x.args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
+    if (!x.blocked.add(id, loop, List.of(), encoded, 0, revised)) {
+      x.reply.error(TOO_MANY);
+      return;
+    }
+    if (!spec.hasKeys() && !spec.isWrite()) {
+      x.transactions.locks().awaitHolders(id);
+    } else if (compound.isPart(spec)) {
+      PartHeader header = PartHeader.read(x.args);
+      Transactions.Id part = new Transactions.Id(header.loop(), header.number());
+      x.transactions.await(id, of(spec, x.args), part);
+    } else {
+      x.transactions.await(id, of(spec, x.args), null);
+    }
+    x.reply.raw(LockWait.reply(id));
+  }
+
+  private boolean mustWait(Execution x, CommandSpec spec, long now) {
+    LockTable locks = x.transactions.locks();
+    Args args = x.args;
+    if (spec.isInternal() && !compound.is(spec) && !looks(spec)) {
+      return false; // what ends transactions and waits must pass, and the others hold no keys
+    }
+    if (spec == compound.trial() && args.length(0) > 0) {
+      return false; // its transaction holds locks; what it reads beside them is validated later
+    }
+    if (!spec.hasKeys()) {
+      return spec.isWrite() ? locks.mustWait(LockRequest.ofEverything()) : locks.hasHolders();
+    }
+    if (compound.isPart(spec)) {
+      if (isUncontended(x)) {
+        return false;
+      }
+      PartHeader header = PartHeader.read(args);
+      Transactions.Id id = new Transactions.Id(header.loop(), header.number());
+      LockRequest keys = of(spec, args);
+      return x.transactions.part(id) == null
+          && (locks.mustWait(keys) || x.transactions.isLeaving(keys, now));
+    }
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      int offset = args.offset(keys.index());
+      int length = args.length(keys.index());
+      boolean changes = spec.isWrite() && keys.spec().isWritten();
+      if (locks.isEverythingTaken()
+          || locks.mustWait(args.array(), offset, length, changes)
+          || !changes && isExpiring(x, now, args.array(), offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether nobody else wants any key of this part, as mostly: then it is all one how it needs
+   * them.
+   */
+  private boolean isUncontended(Execution x) {
+    LockTable locks = x.transactions.locks();
+    Args args = x.args;
+    if (locks.isEverythingTaken()
+        || x.transactions.isAnySlotLeaving()
+        || PartHeader.has(args, PartHeader.ALL_KEYS)) {
+      return false;
+    }
+    for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {
+      if (locks.mustWait(args.array(), args.offset(i), args.length(i), true)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Internal rows that use keys, besides those that hold commands. */
+  private static boolean looks(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "debug_object",
+          "watch",
+          "gather",
+          "open_session",
+          "remember",
+          "run_script",
+          "run_script_ro" ->
+          true;
+      default -> false;
+    };
+  }
+
+  /**
+   * Whether a transaction has read this key, whose time was over only then: until it has ended,
+   * nobody may be told that the key is gone.
+   */
+  private static boolean isExpiring(Execution x, long now, byte[] key, int offset, int length) {
+    return x.transactions.locks().isOnlyRead(key, offset, length)
+        && x.keyspace.find(key, offset, length, Long.MIN_VALUE) != Keyspace.ABSENT
+        && x.keyspace.find(key, offset, length, now) == Keyspace.ABSENT;
+  }
+
+  /**
+   * Carries out the next command whose turn has come, at the time of the entry. Returns false when
+   * there is none.
+   */
+  public boolean resume(
+      Execution x, CommandRunner commands, Redirects redirects, long now, long seed) {
+    for (long id = x.transactions.locks().next(); id != 0; id = x.transactions.locks().next()) {
+      x.transactions.remove(id);
+      BlockedCommands.Command command = x.blocked.find(id);
+      if (command != null && command.reply() == null) { // its router has not given it up
+        carryOut(x, commands, redirects, command, now, seed);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Tells which commands are not for this group any more. */
+  public interface Redirects {
+    /** The reply that says so; null when the command is for this group. */
+    byte[] of(CommandSpec spec, Args args, int flags);
+  }
+
+  private void carryOut(
+      Execution x,
+      CommandRunner commands,
+      Redirects redirects,
+      BlockedCommands.Command command,
+      long now,
+      long seed) {
+    List<Long> heard = x.blocked.takeHeard();
+    byte[] encoded = command.encoded();
+    CommandSpec spec = compound.command(encoded, 0);
+    int flags = CommandCodec.flags(encoded, 0);
+    CommandCodec.readArgs(encoded, 0, encoded.length, x.args);
+    x.reply.truncate(0);
+    x.reply.protocol((flags & CommandCodec.RESP3) != 0);
+    byte[] moved = redirects.of(spec, x.args, flags);
+    if (moved == null) {
+      x.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      x.begin(spec, now, seed);
+      x.result.limit(x.blocked.room());
+      commands.run(x);
+    } else {
+      x.reply.raw(moved);
+    }
+    byte[] reply = x.reply.toBytes();
+    x.blocked.reply(command, reply, spec.isWrite() ? reply.length - x.result.ownBytes() : 64, now);
+    x.blocked.takeHeard(); // it was heard by another connection than this entry's
+    heard.forEach(x.blocked::hear);
+  }
+}

@@ -1,0 +1,188 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Conditions;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.Transactions;
+
+/**
+ * Commands that a router has planned by trial runs, as it does for scripts over several groups.
+ * They run with the time and the seeds of their {@link Conditions}: in each trial, when their part
+ * is prepared, and when it is committed. So the same data gives the same replies, and a different
+ * reply shows that the plan is stale.
+ *
+ * <p>Immutable, so one instance serves all lanes.
+ */
+public final class PlannedCommands {
+  /** The undo journal of a flush holds a copy of all keys on the heap. */
+  private static final long FLUSHED_BYTES_MAX = 32 << 20;
+
+  /** Memory is checked between entries, and one that exhausts it would do so at every restart. */
+  private static final long GROWTH_MAX = 1 << 30;
+
+  private final CommandRunner commands;
+  private final CompoundCommand compound;
+
+  private PlannedCommands(CommandTable table, CommandRunner commands) {
+    this.commands = commands;
+    this.compound = new CompoundCommand(table);
+  }
+
+  public static PlannedCommands bind(Binder binder, CommandTable table, CommandRunner commands) {
+    PlannedCommands functions = new PlannedCommands(table, commands);
+    binder.bind(table.internal("trial"), functions::trial);
+    binder.bind(table.internal("conditions"), x -> x.reply.error(Errors.SYNTAX));
+    return functions;
+  }
+
+  private Conditions conditions(Execution x) {
+    Args into = x.nested().args;
+    read(x.args, compound.firstCommand(x.args), into);
+    return new Conditions(into);
+  }
+
+  private static void read(Args args, int i, Args into) {
+    CommandCodec.readArgs(args.array(), args.offset(i), args.offset(i) + args.length(i), into);
+  }
+
+  /** Replies with the present time, how far Unix time is ahead, and the last command's reply. */
+  private void trial(Execution x) {
+    for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
+      CommandSpec spec = compound.command(x.args, i);
+      if (spec.isWrite() && !spec.hasKeys() && x.keyspace.usedBytes() > FLUSHED_BYTES_MAX) {
+        x.reply.error(
+            "ERR a script cannot call '"
+                + spec.name()
+                + "' while a shard group holds more than 32 MiB; call it outside of the script; not"
+                + " executed");
+        return;
+      }
+    }
+    int begin = x.reply.length();
+    x.reply.array(3);
+    x.reply.integer(x.now);
+    x.reply.integer(x.unixAhead());
+    if (tryAll(x, begin)) {
+      x.result.fits(0);
+    }
+  }
+
+  /**
+   * Whether a part may be granted, since its conditions hold. If not, the reply is an error, or the
+   * index of the first command whose reply has changed.
+   *
+   * @param held keys that the transaction has held since before its trials; null for none
+   */
+  boolean validate(Execution x, Transactions.Id id, LockRequest held) {
+    int begin = x.reply.length();
+    if (hasExpired(x, conditions(x).time(), held)) {
+      x.reply.integer(Conditions.EXPIRED);
+      return false;
+    }
+    x.settings().useThoseOf(id);
+    int events = x.events.mark();
+    x.events.invalidateInTrial(true);
+    boolean hold = tryAll(x, begin);
+    x.events.invalidateInTrial(false);
+    x.settings().useNewest();
+    if (hold) {
+      x.reply.truncate(begin);
+      x.reply.array(0);
+    } else {
+      x.events.rollBack(events);
+    }
+    return hold;
+  }
+
+  /** Whether others may have been told of another expiry than the commands will see. */
+  private boolean hasExpired(Execution x, long time, LockRequest held) {
+    if (time == Conditions.NOW || time >= x.now) {
+      return time > x.now; // by the clock of an earlier leader
+    }
+    Args args = x.args;
+    for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {
+      long entry = x.keyspace.find(args.array(), args.offset(i), args.length(i), time);
+      long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.dueAt(entry);
+      if (due != Keyspace.NO_EXPIRY
+          && due < x.now
+          && (held == null || !held.covers(args.array(), args.offset(i), args.length(i)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Runs the commands and undoes them. A failed condition replaces the reply from {@code begin} on.
+   */
+  private boolean tryAll(Execution x, int begin) {
+    Conditions conditions = conditions(x);
+    int first = compound.firstCommand(x.args) + 1;
+    int at = x.reply.length();
+    boolean hold = true;
+    long grown = 0;
+    x.keyspace.begin();
+    x.changes.beginTrial();
+    for (int i = first; hold && i < x.args.count(); i++) {
+      x.reply.truncate(at);
+      long before = x.keyspace.traffic().grown();
+      run(x, conditions, i, i - first);
+      grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
+      if (grown > GROWTH_MAX) {
+        x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
+        hold = false;
+      } else if (x.nested().result.isAlike()
+          && !conditions.allows(i - first, x.reply.array(), at, x.reply.length() - at)) {
+        x.reply.truncate(begin);
+        x.reply.integer(i - first);
+        hold = false;
+      } else {
+        hold = x.mayLookAt(0);
+      }
+    }
+    x.keyspace.undo();
+    return hold;
+  }
+
+  /** Runs the commands of a granted part for good. */
+  void commit(Execution x, Transactions.Id id) {
+    x.settings().useThoseOf(id);
+    Conditions conditions = conditions(x);
+    int first = compound.firstCommand(x.args) + 1;
+    int begin = x.reply.length();
+    for (int i = first; i < x.args.count(); i++) {
+      run(x, conditions, i, i - first);
+      x.reply.truncate(begin);
+    }
+    x.settings().useNewest();
+    x.reply.array(0);
+  }
+
+  private void run(Execution x, Conditions conditions, int argument, int index) {
+    Execution each = x.nested();
+    int flags = CommandCodec.flags(x.args.array(), x.args.offset(argument));
+    boolean isNow = conditions.time() == Conditions.NOW;
+    read(x.args, argument, each.args);
+    each.database(flags >>> CommandCodec.DATABASE_SHIFT);
+    each.beginCall(
+        x,
+        compound.command(x.args, argument),
+        isNow ? x.now : conditions.time(),
+        conditions.seed(index));
+    each.unixAhead(isNow ? x.unixAhead() : conditions.unixAhead());
+    boolean resp3 = x.reply.resp3();
+    x.reply.protocol((flags & CommandCodec.RESP3) != 0);
+    commands.run(each);
+    x.reply.protocol(resp3);
+    x.endCall(each);
+  }
+}

@@ -1,0 +1,338 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.command.Refusal;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.BlockedCommands;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.key.DatabaseCommands;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.Transactions.Id;
+import io.pontoon.node.transaction.Transactions.Part;
+import java.nio.ByteBuffer;
+
+/**
+ * This group's parts of transactions whose keys are in several groups. A part that is prepared has
+ * its keys to itself, and its commands have been carried out, answered and undone. When the
+ * transaction is committed they are carried out again, by the same time and chance, for good: so
+ * nobody ever sees what may not come to be.
+ */
+public final class PreparedTransactions {
+  private static final String TOO_MANY =
+      "BUSY too many transactions are under way in this group; not executed";
+
+  private final CompoundCommand compound;
+  private final TransactionCommands transactions;
+  private final LockedKeys keys;
+  private final PlannedCommands planned;
+  private final CommandSpec set;
+  private final CommandSpec mset;
+
+  private PreparedTransactions(
+      CommandTable table, TransactionCommands transactions, PlannedCommands planned) {
+    this.compound = new CompoundCommand(table);
+    this.transactions = transactions;
+    this.planned = planned;
+    this.keys = new LockedKeys(table);
+    this.set = table.find("set");
+    this.mset = table.find("mset");
+  }
+
+  public static PreparedTransactions bind(
+      Binder binder,
+      CommandTable table,
+      TransactionCommands transactions,
+      PlannedCommands planned) {
+    PreparedTransactions functions = new PreparedTransactions(table, transactions, planned);
+    binder.bind(table.internal("prepare"), functions::prepare);
+    binder.bind(table.internal("commit"), functions::commit);
+    binder.bind(table.internal("abort"), PreparedTransactions::abort);
+    binder.bind(table.internal("resolve"), PreparedTransactions::resolve);
+    binder.bind(table.internal("release"), PreparedTransactions::release);
+    return functions;
+  }
+
+  /** Its keys are free, or it holds them already: {@link LockedKeys} has seen to that. */
+  private void prepare(Execution x) {
+    PartHeader header = PartHeader.read(x.args);
+    x.blocked.hear(header.loop());
+    Id id = new Id(header.loop(), header.number());
+    Part held = x.transactions.part(id);
+    if (held == null && x.transactions.isGivenUp(id, header.known())
+        || held != null && held.isGranted()) {
+      x.reply.raw(Refusal.ENDED.reply());
+    } else if (held == null && !x.transactions.hasRoom()) {
+      x.reply.error(TOO_MANY);
+    } else if (held == null && !isUnchanged(x, header)) {
+      x.reply.raw(Refusal.CHANGED.reply());
+    } else if (compound.isPlanned(x.args)) {
+      preparePlanned(x, header, id, held);
+    } else {
+      prepare(x, header, id, held);
+    }
+  }
+
+  /** A plan that was made under locks may need further keys. It gets them only if they are free. */
+  private void preparePlanned(Execution x, PartHeader header, Id id, Part held) {
+    Part holding =
+        held == null ? null : x.transactions.extend(held, keys.of(x.spec(), x.args), x.now);
+    if (held != null && holding == null) {
+      x.reply.raw(Refusal.LOCKED.reply());
+    } else if (planned.validate(x, id, held == null ? null : held.keys())) {
+      keep(x, header, id, holding);
+    }
+  }
+
+  /** Whether the conditions hold that the part names. */
+  private boolean isUnchanged(Execution x, PartHeader header) {
+    if (header.watch() != 0) {
+      TransactionCommands.removeExpired(x, header.watch());
+      int end = compound.firstCommand(x.args);
+      for (int i = Math.max(2, end - header.watched()); i < end; i++) {
+        if (!x.watches.isWatched(header.watch(), x.args.bytes(i))) {
+          return false;
+        }
+      }
+    }
+    int end = header.has(PartHeader.NEW_KEYS) ? compound.firstCommand(x.args) : 0;
+    for (int i = 2; i < end; i++) {
+      if (x.find(i) != Keyspace.ABSENT && !isSession(x.args, i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether the key is the session of the client that sends a numbered write. */
+  private static boolean isSession(Args args, int i) {
+    return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;
+  }
+
+  private void prepare(Execution x, PartHeader header, Id id, Part held) {
+    if (held == null || !header.has(PartHeader.AS_HELD)) {
+      grant(x, header, id, held);
+      return;
+    }
+    long now = x.now;
+    long seed = x.seed;
+    long ahead = x.unixAhead();
+    int room = x.result.room();
+    x.asTried(held.stamp(), held.seed(), held.unixAhead(), held.room());
+    grant(x, header, id, held);
+    x.asTried(now, seed, ahead, room);
+  }
+
+  private void grant(Execution x, PartHeader header, Id id, Part held) {
+    int begin = x.reply.length();
+    boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
+    String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
+    if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))) {
+      x.reply.truncate(begin);
+      x.reply.error(error);
+      return;
+    }
+    if (!isTried) {
+      x.reply.array(0);
+    }
+    keep(x, header, id, held);
+  }
+
+  /** Locks the keys of a part that was granted, and remembers it. */
+  private void keep(Execution x, PartHeader header, Id id, Part held) {
+    LockRequest locked = held == null ? keys.of(x.spec(), x.args) : held.keys();
+    long holding = held == null ? x.transactions.hold(locked) : held.holding();
+    byte[] command = header.has(PartHeader.HOLDS) ? new byte[0] : encoded(x);
+    x.transactions.put(
+        new Part(
+            id,
+            header.groups(),
+            locked,
+            command,
+            x.now,
+            x.seed,
+            x.unixAhead(),
+            x.result.room(),
+            holding));
+  }
+
+  /** Carries out the commands, and takes that back. Returns the first error among the replies. */
+  private String tried(Execution x, Id id) {
+    int first = compound.firstCommand(x.args);
+    if (!x.events.isTracked() && areAllOk(x, first)) { // the trial is what invalidates
+      x.reply.array(x.args.count() - first);
+      for (int i = first; i < x.args.count(); i++) {
+        x.reply.ok();
+      }
+      return null;
+    }
+    x.keyspace.begin();
+    x.changes.beginTrial();
+    x.events.invalidateInTrial(true);
+    String error = runAll(x, id);
+    x.events.invalidateInTrial(false);
+    x.keyspace.undo();
+    return error;
+  }
+
+  private String runAll(Execution x, Id id) {
+    x.settings().useThoseOf(id);
+    String error = transactions.runAll(x);
+    x.settings().useNewest();
+    return error;
+  }
+
+  /** Whether all commands are MSET or a plain SET, which answer OK whatever the keys hold. */
+  private boolean areAllOk(Execution x, int first) {
+    Args held = x.nested().args;
+    for (int i = first; i < x.args.count(); i++) {
+      CommandSpec spec = compound.command(x.args, i);
+      if (spec != set && spec != mset) {
+        return false;
+      }
+      CommandCodec.readArgs(
+          x.args.array(), x.args.offset(i), x.args.offset(i) + x.args.length(i), held);
+      if (spec == set ? held.count() != 2 : held.count() == 0 || held.count() % 2 != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static byte[] encoded(Execution x) {
+    byte[] to = new byte[CommandCodec.sizeBound(x.args)];
+    int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
+    return java.util.Arrays.copyOf(to, CommandCodec.write(to, 0, x.spec().id(), flags, x.args));
+  }
+
+  static Id id(Args args) {
+    ByteBuffer id = ByteBuffer.wrap(args.array(), args.offset(0), args.length(0));
+    return new Id(id.getLong(), id.getLong());
+  }
+
+  private static long settled(Args args) {
+    return ByteBuffer.wrap(args.array()).getLong(args.offset(1));
+  }
+
+  /**
+   * Argument 1 tells which transactions of this router loop are over everywhere; argument 2, if
+   * there is one, is an {@code EventOrder}.
+   */
+  private void commit(Execution x) {
+    Id id = id(x.args);
+    int begin = x.reply.length();
+    x.transactions.settled(id.loop(), settled(x.args));
+    Part part = x.transactions.part(id);
+    if (part != null) {
+      byte[] order = x.args.count() > 2 ? x.args.bytes(2) : null;
+      x.events.beginPart(id.loop() + id.number(), part.groups().size(), order);
+      commit(x, part, false);
+      x.events.endPart();
+    }
+    if (x.reply.length() == begin) {
+      x.reply.ok();
+    }
+  }
+
+  /**
+   * Carries out a part for good, unless somebody has done so before. It was not the router that has
+   * said so: its client may ask for the reply.
+   */
+  public void commit(Execution x, Id id) {
+    Part part = x.transactions.part(id);
+    if (part != null) {
+      x.transactions.keepReply(id, commit(x, part, true));
+    }
+  }
+
+  /**
+   * Returns the replies if they are wanted, and the same on all replicas; else nothing. Those of
+   * commands that were not tried before are the reply then.
+   */
+  private byte[] commit(Execution x, Part part, boolean wanted) {
+    int begin = x.reply.length();
+    long now = x.now;
+    long seed = x.seed;
+    long ahead = x.unixAhead();
+    int room = x.result.room();
+    byte[] command = part.command();
+    CommandCodec.readArgs(command, 0, command.length, x.args);
+    x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
+    boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
+    x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
+    x.events.invalidateInTrial(isTried);
+
+    if (compound.isPlanned(x.args)) {
+      planned.commit(x, part.id());
+    } else {
+      runAll(x, part.id());
+    }
+    x.events.invalidateInTrial(false);
+    boolean same = wanted && x.result.isAlike();
+    final byte[] replies =
+        java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);
+    if (isTried || wanted) {
+      x.reply.truncate(begin);
+    }
+    x.watches.end(PartHeader.read(x.args).watch());
+    x.transactions.end(part, true);
+    x.changes.unlocked(part.keys());
+    x.asTried(now, seed, ahead, room);
+    return replies;
+  }
+
+  private static void abort(Execution x) {
+    Id id = id(x.args);
+    x.transactions.settled(id.loop(), settled(x.args));
+    giveUp(x, id, true);
+    x.reply.ok();
+  }
+
+  /** As {@link #abort}, for one who must know whether the part has held its keys until now. */
+  private static void release(Execution x) {
+    Id id = id(x.args);
+    x.transactions.settled(id.loop(), settled(x.args));
+    int held = x.transactions.part(id) == null ? 0 : 1;
+    giveUp(x, id, true);
+    x.reply.integer(held);
+  }
+
+  /** The leaders of the groups find out how a part ends that is granted and stays so. */
+  private static void resolve(Execution x) {
+    Id id = id(x.args);
+    x.transactions.settled(id.loop(), settled(x.args));
+    if (x.transactions.state(id) == null) {
+      giveUp(x, id, false);
+    }
+    Part part = x.transactions.part(id);
+    if (part == null) {
+      x.transactions.keep(id);
+      x.reply.ok();
+    } else {
+      x.transactions.leaveToGroups(part);
+      x.reply.integer(0);
+    }
+  }
+
+  /** The transaction will not be carried out; a part that still waits for its keys is told so. */
+  public static void giveUp(Execution x, Id id, boolean refused) {
+    Part part = x.transactions.part(id);
+    long waiting = x.transactions.giveUp(id, refused, x.now);
+    if (part != null) {
+      x.changes.unlocked(part.keys());
+    }
+    if (waiting != 0) {
+      x.transactions.remove(waiting);
+      BlockedCommands.Command command = x.blocked.find(waiting);
+      if (command != null) {
+        x.blocked.reply(command, Refusal.ENDED.reply(), x.now);
+      }
+    }
+  }
+}

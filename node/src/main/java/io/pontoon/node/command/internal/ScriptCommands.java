@@ -1,0 +1,129 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.acl.AclException;
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.acl.User;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.script.Script;
+import io.pontoon.common.script.ScriptCache;
+import io.pontoon.common.script.ScriptException;
+import io.pontoon.common.script.ScriptFunction;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Execution;
+import java.util.Arrays;
+
+/**
+ * Scripts whose keys are in one group, and the sources that a group keeps for them:
+ * https://redis.io/docs/latest/develop/programmability/eval-intro/. One instance serves all lanes.
+ */
+public final class ScriptCommands {
+  private static final long COMPILED_BYTES_MAX = 16 << 20;
+  private static final String DAMAGED = "ERR a damaged script request";
+
+  private final CommandRunner commands;
+  private final ScriptCache compiled = new ScriptCache(COMPILED_BYTES_MAX);
+  private final ScriptCache compiledAsInVersion5 = new ScriptCache(COMPILED_BYTES_MAX);
+
+  private ScriptCommands(CommandRunner commands) {
+    this.commands = commands;
+  }
+
+  public static void bind(Binder binder, CommandTable table, CommandRunner commands) {
+    ScriptCommands functions = new ScriptCommands(commands);
+    binder.bind(table.internal("run_script"), functions::run);
+    binder.bind(table.internal("run_script_ro"), functions::run);
+    binder.bind(table.internal("store_script"), ScriptCommands::store);
+    binder.bind(table.internal("script_source"), ScriptCommands::source);
+    binder.bind(table.internal("flush_scripts"), ScriptCommands::flush);
+  }
+
+  private static void store(Execution x) {
+    x.script.sources().add(x.args.bytes(0), x.args.is(1, "1"));
+    x.reply.ok();
+  }
+
+  private static void source(Execution x) {
+    byte[] source = x.script.sources().get(x.args.text(0));
+    if (source == null) {
+      x.reply.nil();
+    } else {
+      x.reply.bulk(source);
+    }
+  }
+
+  private static void flush(Execution x) {
+    x.script.sources().clear();
+    x.reply.ok();
+  }
+
+  private void run(Execution x) {
+    Args args = x.args;
+    if (!ScriptRequest.hasHeader(args)
+        || Invocation.numkeysError(args, ScriptRequest.NUMKEYS, false) != null) {
+      x.reply.error(DAMAGED);
+      return;
+    }
+    String sha1 = ScriptRequest.sha1(args);
+    byte[] source =
+        ScriptRequest.has(args, ScriptRequest.STORED)
+            ? x.script.sources().get(sha1)
+            : args.bytes(ScriptRequest.SOURCE);
+    if (source == null) {
+      x.reply.raw(ScriptRefusal.NO_SOURCE.reply());
+      return;
+    }
+    boolean isVersion5 = !ScriptRequest.has(args, ScriptRequest.TIMED);
+    Script script =
+        compile(sha1, source, ScriptRequest.has(args, ScriptRequest.LIBRARY), isVersion5);
+    ScriptFunction function =
+        script == null ? null : script.function(args.text(ScriptRequest.FUNCTION));
+    Permissions permissions = permissions(ScriptRequest.permissions(args));
+    if (function == null || permissions == null) {
+      x.reply.error(DAMAGED);
+      return;
+    }
+    boolean writes = x.spec().isWrite();
+    if (writes && ScriptRequest.has(args, ScriptRequest.STORE)) {
+      x.script.sources().add(source, false);
+    }
+    new AppliedScript(
+            x, commands, Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !writes))
+        .run(permissions);
+  }
+
+  /** Null when they are damaged. */
+  private static Permissions permissions(String encoded) {
+    try {
+      return encoded.isEmpty() ? User.OPEN_DEFAULT.permissions() : Permissions.decode(encoded);
+    } catch (AclException damaged) {
+      return null;
+    }
+  }
+
+  /**
+   * Null when the source does not compile, though a router has compiled it before. The source
+   * decides and the SHA1 only finds it, so that replicas agree whatever each has cached.
+   */
+  private Script compile(String sha1, byte[] source, boolean isLibrary, boolean isVersion5) {
+    ScriptCache cache = isVersion5 ? compiledAsInVersion5 : compiled;
+    Script script = cache.get(sha1);
+    if (script != null
+        && script.isLibrary() == isLibrary
+        && Arrays.equals(script.source(), source)) {
+      return script;
+    }
+    try {
+      if (isVersion5) {
+        return cache.add(Script.ofVersion5(source, isLibrary));
+      }
+      return cache.add(isLibrary ? Script.library(source) : Script.compile(source));
+    } catch (ScriptException damaged) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Execution;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Transactions whose keys are all in one group:
+ * https://redis.io/docs/latest/develop/using-commands/transactions/. Routers queue a client's
+ * commands and send them as one. As in Redis nothing is undone when one of them fails.
+ */
+public final class TransactionCommands {
+  /** Expired fields of a watched hash that are removed at once. */
+  private static final int FIELDS_MAX = 1024;
+
+  private final CommandRunner commands;
+  private final CompoundCommand compound;
+
+  private TransactionCommands(CommandTable table, CommandRunner commands) {
+    this.commands = commands;
+    this.compound = new CompoundCommand(table);
+  }
+
+  public static TransactionCommands bind(
+      Binder binder, CommandTable table, CommandRunner commands) {
+    TransactionCommands functions = new TransactionCommands(table, commands);
+    binder.bind(table.internal("watch"), TransactionCommands::watch);
+    binder.bind(table.internal("unwatch"), TransactionCommands::unwatch);
+    binder.bind(functions.compound.transaction(true), functions::run);
+    binder.bind(functions.compound.transaction(false), functions::run);
+    return functions;
+  }
+
+  private static long watchId(Args args) {
+    return args.length(0) == CompoundCommand.WATCH_ID
+        ? ByteBuffer.wrap(args.array()).getLong(args.offset(0))
+        : 0;
+  }
+
+  /**
+   * A key or field whose time is up does not exist, so it is removed first: that is no change
+   * later.
+   */
+  private static void watch(Execution x) {
+    Args args = x.args;
+    long id = watchId(args);
+    if (args.is(1, "0")) {
+      x.watches.begin(id);
+    }
+    for (int i = 2; i < args.count(); i++) {
+      x.changes.removeExpired(args.array(), args.offset(i), args.length(i), FIELDS_MAX);
+      x.watches.add(id, args.array(), args.offset(i), args.length(i));
+    }
+    x.reply.ok();
+  }
+
+  private static void unwatch(Execution x) {
+    x.watches.end(watchId(x.args));
+    x.reply.ok();
+  }
+
+  private void run(Execution x) {
+    Args args = x.args;
+    if (args.length(0) > 0 && !isUnchanged(x, watchId(args))) {
+      x.reply.nilArray();
+      return;
+    }
+    runAll(x);
+  }
+
+  /** Which argument is the first command. */
+  int firstCommand(Args args) {
+    return compound.firstCommand(args);
+  }
+
+  /**
+   * Carries out all commands that this one holds, each answered into an array. Returns the first
+   * error among the replies, without its sign; null when there is none.
+   */
+  String runAll(Execution x) {
+    Args args = x.args;
+    int first = compound.firstCommand(args);
+    x.reply.array(args.count() - first);
+    Execution each = x.nested();
+    String error = null;
+    for (int i = first; i < args.count(); i++) {
+      int end = args.offset(i) + args.length(i);
+      CommandCodec.readArgs(args.array(), args.offset(i), end, each.args);
+      int begin = x.reply.length();
+      each.database(
+          CommandCodec.flags(args.array(), args.offset(i)) >>> CommandCodec.DATABASE_SHIFT);
+      each.beginWithin(x, compound.command(args, i), i - first);
+      commands.run(each);
+      x.endWithin(each);
+      if (error == null && x.reply.array()[begin] == '-') {
+        int length = x.reply.length() - begin - 3;
+        error = new String(x.reply.array(), begin + 1, length, StandardCharsets.ISO_8859_1);
+      }
+    }
+    return error;
+  }
+
+  /** Ends a watch; returns whether no watched key has changed. */
+  private static boolean isUnchanged(Execution x, long watch) {
+    removeExpired(x, watch);
+    return x.watches.end(watch);
+  }
+
+  /** A watched key whose time is over has changed, and so has one of which a field is gone. */
+  static void removeExpired(Execution x, long watch) {
+    for (ByteBuffer key : x.watches.keys(watch)) {
+      x.changes.removeExpired(key.array(), 0, key.limit(), FIELDS_MAX);
+    }
+  }
+}

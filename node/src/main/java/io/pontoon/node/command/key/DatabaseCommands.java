@@ -1,0 +1,236 @@
+package io.pontoon.node.command.key;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.command.CatalogKey;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Numbered databases as a whole: DBSIZE, FLUSHALL, FLUSHDB, SWAPDB, each over this group's keys
+ * alone.
+ */
+public final class DatabaseCommands {
+  private static final int FLUSHED_AT_ONCE = 1024;
+  private static final byte[] CATALOG = CatalogKey.name();
+
+  private DatabaseCommands() {}
+
+  public static void bind(Binder binder, CommandTable table) {
+    binder.bind("dbsize", x -> x.reply.integer(x.keyspace.size(x.database())));
+    binder.bind("flushall", DatabaseCommands::flush);
+    binder.bind("flushdb", DatabaseCommands::flushDatabase);
+    binder.bind("swapdb", DatabaseCommands::swap);
+    binder.bind(table.internal("keyspace"), DatabaseCommands::sizes);
+  }
+
+  private static boolean isWay(Execution x) {
+    return x.args.count() == 1 && (x.args.is(0, "ASYNC") || x.args.is(0, "SYNC"));
+  }
+
+  /** ASYNC and SYNC are the same: the store drops its keys at once either way. */
+  private static void flush(Execution x) {
+    if (x.args.count() > 0 && !isWay(x)) {
+      x.reply.error(Errors.SYNTAX);
+      return;
+    }
+    x.changes.removingAll(false);
+    byte[] catalog = catalog(x);
+    if (x.keyspace.isUndoable()) {
+      removeEach(x, x.scratch::addFound);
+    } else {
+      x.keyspace.clear();
+    }
+    if (catalog != null) {
+      x.keyspace.putString(
+          CATALOG, 0, CATALOG.length, catalog, 0, catalog.length, Keyspace.NO_EXPIRY);
+    }
+    x.reply.ok();
+  }
+
+  /** The function libraries, which outlive a flush; null when this group does not have them. */
+  private static byte[] catalog(Execution x) {
+    long entry = find(x, CATALOG);
+    if (entry == ABSENT || x.keyspace.nextHidden(Slots.of(CATALOG)) == Slots.of(CATALOG)) {
+      return null;
+    }
+    byte[] value = new byte[x.keyspace.valueLength(entry)];
+    x.keyspace.readValue(entry, 0, value, 0, value.length);
+    return value;
+  }
+
+  /**
+   * The keys of one database, one by one where others have keys too: as long as Redis's own takes.
+   */
+  private static void flushDatabase(Execution x) {
+    long keys = x.keyspace.size() - (catalog(x) == null ? 0 : 1);
+    if (keys == x.keyspace.size(x.database()) || x.args.count() > 0 && !isWay(x)) {
+      flush(x);
+      return;
+    }
+    if (x.keyspace.size(x.database()) == 0) {
+      x.reply.ok(); // and the others need not be looked at
+      return;
+    }
+    x.changes.removingAll(true);
+    removeEach(x, entry -> addOwn(x, entry));
+    x.reply.ok();
+  }
+
+  /** Removes the entries that {@code finder} adds to those found. */
+  private static void removeEach(Execution x, Keyspace.EntryVisitor finder) {
+    x.scratch.forgetFound();
+    for (long cursor = 0; ; ) {
+      cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, finder);
+      for (int i = 0; i < x.scratch.foundCount(); i++) {
+        // Removing one entry moves no other: these handles stay good.
+        x.keyspace.remove(x.scratch.found(i));
+      }
+      x.scratch.forgetFound();
+      if (cursor == 0) {
+        break;
+      }
+    }
+  }
+
+  private static void addOwn(Execution x, long entry) {
+    if (x.keyspace.database(entry) == x.database()) {
+      x.scratch.addFound(entry);
+    }
+  }
+
+  /** For INFO: of each database how many keys it has, and how many of them expire. */
+  private static void sizes(Execution x) {
+    x.reply.array(2 * Database.COUNT);
+    for (int database = 0; database < Database.COUNT; database++) {
+      x.reply.integer(x.keyspace.size(database));
+      x.reply.integer(x.keyspace.expiring(database));
+    }
+  }
+
+  /**
+   * Why the commands that {@code x} holds cannot be carried out later, when it must not fail any
+   * more; null when they can.
+   */
+  public static String refusal(Execution x, CompoundCommand compound) {
+    Args args = new Args();
+    for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
+      if (compound.command(x.args, i).name().equals("swapdb")) {
+        int at = x.args.offset(i);
+        CommandCodec.readArgs(x.args.array(), at, at + x.args.length(i), args);
+        long keys = 0;
+        for (int index = 0; index < args.count(); index++) {
+          String number = args.text(index);
+          keys += Database.isNumber(number) ? x.keyspace.size(Integer.parseInt(number)) : 0;
+        }
+        if (keys > x.limits.elementsMax()) {
+          return "ERR SWAPDB would have to rename more than "
+              + x.limits.elementsMax()
+              + " keys in one shard group; not executed";
+        }
+      }
+    }
+    return null;
+  }
+
+  private static void swap(Execution x) {
+    if (!isIndex(x, 0, "ERR invalid first DB index")) {
+      return;
+    }
+    long one = x.parser.number;
+    if (!isIndex(x, 1, "ERR invalid second DB index")) {
+      return;
+    }
+    long other = x.parser.number;
+    if (Math.min(one, other) < 0 || Math.max(one, other) >= Database.COUNT) {
+      x.reply.error("ERR DB index is out of range");
+      return;
+    }
+    if (one != other) {
+      x.changes.swapping((int) one, (int) other);
+      for (int slot = 0; slot < Slots.COUNT; slot++) {
+        if (x.keyspace.slotSize(slot) > 0) {
+          swap(x, slot, (int) one, (int) other);
+        }
+      }
+    }
+    x.reply.ok();
+  }
+
+  private static boolean isIndex(Execution x, int i, String error) {
+    if (!x.parser.isInteger(i, Long.MIN_VALUE, error)) {
+      return false;
+    }
+    if (x.parser.number != (int) x.parser.number) {
+      x.reply.error(error);
+      return false;
+    }
+    return true;
+  }
+
+  /** A key has the same slot in all databases. */
+  private static void swap(Execution x, int slot, int one, int other) {
+    Keyspace keyspace = x.keyspace;
+    Set<ByteBuffer> ofOne = new LinkedHashSet<>();
+    List<byte[]> ofOther = new ArrayList<>();
+    for (long cursor = 0; ; ) {
+      cursor =
+          keyspace.scanSlot(
+              slot,
+              cursor,
+              FLUSHED_AT_ONCE,
+              entry -> {
+                int database = keyspace.database(entry);
+                byte[] name = new byte[keyspace.keyLength(entry)];
+                keyspace.readKey(entry, name, 0);
+                if (database == one) {
+                  ofOne.add(ByteBuffer.wrap(name));
+                } else if (database == other) {
+                  ofOther.add(name);
+                }
+              });
+      if (cursor == 0) {
+        break;
+      }
+    }
+    for (byte[] name : ofOther) {
+      byte[] target = Database.renamed(one, name, 0, name.length);
+      if (ofOne.remove(ByteBuffer.wrap(target))) {
+        byte[] aside = target;
+        do {
+          aside = Database.named(1, aside);
+        } while (find(x, aside) != ABSENT);
+        rename(x, target, aside);
+        rename(x, name, target);
+        rename(x, aside, name);
+      } else {
+        rename(x, name, target);
+      }
+    }
+    for (ByteBuffer name : ofOne) {
+      rename(x, name.array(), Database.renamed(other, name.array(), 0, name.limit()));
+    }
+  }
+
+  /** Also one whose time is up. */
+  private static long find(Execution x, byte[] name) {
+    return x.keyspace.find(name, 0, name.length, Long.MIN_VALUE);
+  }
+
+  private static void rename(Execution x, byte[] name, byte[] to) {
+    x.keyspace.rename(find(x, name), to, 0, to.length, x.seed);
+  }
+}

@@ -1,0 +1,168 @@
+package io.pontoon.node.command.key;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.dump.ValueDump;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.ValueType;
+import java.util.Locale;
+
+/**
+ * OBJECT and MEMORY USAGE: what Redis would say about a value, derived from its bytes alone. Where
+ * Redis remembers how a value came about (an appended string stays {@code raw}) the answers differ.
+ */
+public final class ObjectCommands {
+  private static final int KEY = 1; // argument 0 is the subcommand
+  private static final int EMBEDDED_MAX = 44;
+
+  /** Redis's default. */
+  private static final int SAMPLES = 5;
+
+  private static final int DUMPED_MAX = 1 << 20;
+  private static final int LRU_CLOCK_SECONDS = 1 << 24;
+  private static final int SHARED_INTEGERS = 10_000;
+  private static final String SWITCHING =
+      " not tracked. Please note that when switching between policies at runtime LRU and LFU data"
+          + " will take some time to adjust.";
+  private static final String NO_FREQUENCY =
+      "ERR An LFU maxmemory policy is not selected, access frequency" + SWITCHING;
+  private static final String NO_IDLE_TIME =
+      "ERR An LFU maxmemory policy is selected, idle time" + SWITCHING;
+
+  private ObjectCommands() {}
+
+  public static void bind(Binder binder, CommandTable table) {
+    binder.bind(table.internal("debug_object"), ObjectCommands::debug);
+    binder.bind("object|encoding", ObjectCommands::encoding);
+    binder.bind("object|refcount", ObjectCommands::refCount);
+    binder.bind("object|idletime", ObjectCommands::idleTime);
+    binder.bind("object|freq", ObjectCommands::frequency);
+    binder.bind("memory|usage", ObjectCommands::memoryUsage);
+  }
+
+  private static void encoding(Execution x) {
+    long entry = x.find(KEY);
+    if (entry == ABSENT) {
+      x.reply.nil();
+    } else {
+      x.reply.bulk(encoding(x, entry));
+    }
+  }
+
+  private static String encoding(Execution x, long entry) {
+    Keyspace keys = x.keyspace;
+    return switch (keys.type(entry)) {
+      case HASH ->
+          !keys.hashes().isListpack(entry)
+              ? "hashtable"
+              : keys.hashes().hasExpiry(entry) ? "listpackex" : "listpack";
+      case LIST -> ListEncoding.isListpack(x, entry) ? "listpack" : "quicklist";
+      case SORTED_SET -> keys.sortedSets().isListpack(entry) ? "listpack" : "skiplist";
+      case SET -> keys.sets().encoding(entry);
+      case STREAM -> "stream";
+      default ->
+          isInteger(x, entry) ? "int" : keys.valueLength(entry) <= EMBEDDED_MAX ? "embstr" : "raw";
+    };
+  }
+
+  /** DEBUG OBJECT. Of a large value the memory that it takes stands for its dumped length. */
+  private static void debug(Execution x) {
+    long entry = x.find(0);
+    if (entry == ABSENT) {
+      x.reply.error("ERR no such key");
+      return;
+    }
+    ValueWriter dump = new ValueWriter(256);
+    boolean whole =
+        new ValueDump(x.keyspace, dump, x.unixAhead(), more -> dump.length() + more <= DUMPED_MAX)
+            .write(entry);
+    long idle = x.keyspace.countsUse() ? 0 : x.keyspace.idleSeconds(entry, x.now);
+    x.reply.simple(
+        String.format(
+            Locale.ROOT,
+            "Value at:0x0 refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
+            encoding(x, entry),
+            whole ? dump.length() - 1 : x.keyspace.usedBytes(entry, SAMPLES),
+            (x.toUnix(x.now) / 1000 - idle) % LRU_CLOCK_SECONDS,
+            idle));
+    x.result.repliedAtRandom();
+  }
+
+  /** Redis shares the objects of small whole numbers and counts them without end. */
+  private static void refCount(Execution x) {
+    long entry = x.find(KEY);
+    if (entry == ABSENT) {
+      x.reply.nil();
+    } else {
+      boolean shared =
+          isInteger(x, entry) && x.parser.number >= 0 && x.parser.number < SHARED_INTEGERS;
+      x.reply.integer(shared ? Integer.MAX_VALUE : 1);
+    }
+  }
+
+  /** Of the replica that answers: use is not replicated, since reads are not. */
+  private static void idleTime(Execution x) {
+    long entry = x.find(KEY);
+    if (entry == ABSENT) {
+      x.reply.nil();
+    } else if (x.keyspace.countsUse()) {
+      x.result.failOwn(NO_IDLE_TIME);
+    } else {
+      x.result.ownInteger(x.keyspace.idleSeconds(entry, x.now));
+    }
+  }
+
+  private static void frequency(Execution x) {
+    long entry = x.find(KEY);
+    if (entry == ABSENT) {
+      x.reply.nil();
+    } else if (x.keyspace.countsUse()) {
+      x.result.ownInteger(x.keyspace.frequency(entry, x.now));
+    } else {
+      x.result.failOwn(NO_FREQUENCY);
+    }
+  }
+
+  /** MEMORY USAGE key [SAMPLES count]. */
+  private static void memoryUsage(Execution x) {
+    long samples = SAMPLES;
+    for (int i = KEY + 1; i < x.args.count(); i += 2) {
+      if (!x.args.is(i, "SAMPLES") || i + 1 == x.args.count()) {
+        x.reply.error(Errors.SYNTAX);
+        return;
+      }
+      if (!x.parser.integer(i + 1)) {
+        return;
+      }
+      if (x.parser.number < 0) {
+        x.reply.error(Errors.SYNTAX);
+        return;
+      }
+      samples = x.parser.number;
+    }
+    long entry = x.find(KEY);
+    if (entry == ABSENT) {
+      x.reply.nil();
+    } else {
+      x.reply.integer(x.keyspace.usedBytes(entry, samples));
+    }
+  }
+
+  /** The number is in {@link ArgumentParser#number} then. */
+  private static boolean isInteger(Execution x, long entry) {
+    int length = x.keyspace.valueLength(entry);
+    if (length > Numbers.DIGITS_MAX || x.keyspace.type(entry) != ValueType.STRING) {
+      return false;
+    }
+    byte[] digits = x.scratch.bytes(Numbers.DIGITS_MAX);
+    x.keyspace.readValue(entry, 0, digits, 0, length);
+    x.parser.number = Numbers.parse(digits, 0, length);
+    return Numbers.isNumber(digits, 0, length);
+  }
+}

@@ -1,0 +1,2 @@
+/** Set commands, including union, intersection and difference. */
+package io.pontoon.node.command.set;

@@ -1,0 +1,422 @@
+package io.pontoon.node.command.stream;
+
+import static io.pontoon.node.command.Execution.WRONG_TYPE;
+import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.ValueType.STREAM;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.StreamConsumer;
+import io.pontoon.node.store.StreamGroup;
+import io.pontoon.node.store.StreamGroups;
+import io.pontoon.node.store.StreamId;
+import io.pontoon.node.store.StreamPending;
+import io.pontoon.node.store.Streams;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * XREAD and XREADGROUP, which may wait for entries. First all is read and written to the reply, and
+ * only then it is noted what was delivered: a reply that becomes too long has changed nothing.
+ */
+public final class StreamReads {
+  /** In place of an id: what no consumer of the group has got yet. */
+  private static final StreamId NEW = StreamId.MAX;
+
+  /** One of the streams that are read. */
+  private static final class Part {
+    private final int key;
+    private StreamId behind;
+    private StreamGroup group;
+    private StreamLag lag;
+
+    /** What was delivered, and how often before: 0 for new entries. */
+    private final List<StreamId> delivered = new ArrayList<>();
+
+    private final List<Long> deliveries = new ArrayList<>();
+
+    Part(int key) {
+      this.key = key;
+    }
+
+    void deliver(StreamId id, long before) {
+      delivered.add(id);
+      deliveries.add(before + 1);
+    }
+  }
+
+  private final Execution x;
+  private final Args args;
+  private final boolean byGroup;
+  private long count;
+  private boolean waits;
+  private boolean withoutAck;
+  private int group = -1;
+  private int streams = -1;
+
+  private StreamReads(Execution x, boolean byGroup) {
+    this.x = x;
+    this.args = x.args;
+    this.byGroup = byGroup;
+  }
+
+  public static void bind(Binder binder, CommandTable table) {
+    binder.bind(table.internal("await_group"), x -> new StreamReads(x, true).run());
+    binder.bind("xread", x -> new StreamReads(x, false).run());
+    binder.bind("xreadgroup", x -> new StreamReads(x, true).run());
+  }
+
+  private void run() {
+    List<Part> parts = readOptions() ? parts() : null;
+    if (parts == null) {
+      return;
+    }
+    boolean onlyLooks = x.spec().isInternal();
+    count = onlyLooks ? 1 : count;
+    int begin = x.reply.length();
+    int written = 0;
+    for (Part part : parts) {
+      int served = byGroup ? readForGroup(part) : read(part);
+      if (served < 0) {
+        return;
+      }
+      written += served;
+    }
+    if (byGroup && !onlyLooks) {
+      for (Part part : parts) {
+        note(part);
+      }
+    }
+    if (written == 0) {
+      x.reply.nilArray();
+      if (waits) {
+        x.blocking.findNothing();
+        x.blocking.waitsAs(withIds(parts));
+      }
+      return;
+    }
+    int end = x.reply.length();
+    if (x.reply.resp3()) {
+      x.reply.map(written);
+    } else {
+      x.reply.array(written);
+    }
+    x.reply.bringForward(end, begin);
+  }
+
+  // What is asked.
+
+  private boolean readOptions() {
+    int i = 0;
+    while (i < args.count() && streams < 0) {
+      int more = args.count() - i - 1;
+      if (more > 0 && args.is(i, "BLOCK")) {
+        if (!x.parser.isTimeoutInMillis(i + 1)) {
+          return false;
+        }
+        waits = true;
+        i += 2;
+      } else if (more > 0 && args.is(i, "COUNT")) {
+        if (!x.parser.integer(i + 1)) {
+          return false;
+        }
+        count = Math.max(0, x.parser.number);
+        i += 2;
+      } else if (more > 0 && args.is(i, "STREAMS")) {
+        streams = i + 1;
+      } else if (more > 1 && args.is(i, "GROUP")) {
+        group = i + 1;
+        i += 3;
+      } else if (args.is(i, "NOACK")) {
+        withoutAck = true;
+        i++;
+      } else {
+        return fail(Errors.SYNTAX);
+      }
+      if (!byGroup && (group >= 0 || withoutAck)) {
+        return fail(
+            "ERR The "
+                + (group >= 0 ? "GROUP" : "NOACK")
+                + " option is only supported by XREADGROUP. You called XREAD instead.");
+      }
+    }
+    return isWhole();
+  }
+
+  private boolean isWhole() {
+    if (streams < 0) {
+      return fail(Errors.SYNTAX);
+    }
+    if ((args.count() - streams) % 2 != 0) {
+      return fail(
+          "ERR Unbalanced '"
+              + x.spec().name()
+              + "' list of streams: for each stream key an ID or '"
+              + (byGroup ? ">" : "$")
+              + "' must be specified.");
+    }
+    return !byGroup || group >= 0 || fail("ERR Missing GROUP option for XREADGROUP");
+  }
+
+  private boolean fail(String error) {
+    x.result.fail(error);
+    return false;
+  }
+
+  /** The streams with their groups and ids; null when the error is the reply. */
+  private List<Part> parts() {
+    List<Part> parts = new ArrayList<>();
+    int keys = (args.count() - streams) / 2;
+    for (int i = 0; i < keys; i++) {
+      Part part = new Part(streams + i);
+      long entry = x.use(part.key, STREAM);
+      if (entry == WRONG_TYPE || byGroup && !findGroup(part, entry, parts)) {
+        return null;
+      }
+      part.behind = id(part.key + keys, entry);
+      if (part.behind == null) {
+        return null;
+      }
+      parts.add(part);
+    }
+    return parts;
+  }
+
+  private boolean findGroup(Part part, long entry, List<Part> others) {
+    for (Part other : others) {
+      if (x.parser.sameArgument(other.key, part.key)) {
+        part.group = other.group; // goes on where that one ends
+        return true;
+      }
+    }
+    if (entry != ABSENT) {
+      part.group = groupsOf(entry).find(args.array(), args.offset(group), args.length(group));
+    }
+    return part.group != null
+        || fail(
+            "NOGROUP No such key '"
+                + x.parser.keyText(part.key)
+                + "' or consumer group '"
+                + args.text(group)
+                + "' in XREADGROUP with GROUP option");
+  }
+
+  private StreamGroups groupsOf(long entry) {
+    return x.keyspace.streams().open(entry).groups();
+  }
+
+  private StreamId id(int i, long entry) {
+    if (args.is(i, "$")) {
+      if (!byGroup) {
+        return entry == ABSENT ? StreamId.MIN : x.keyspace.streams().open(entry).lastId();
+      }
+      fail(
+          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history"
+              + " of this consumer by specifying a proper ID, or use the > ID to get new messages."
+              + " The $ ID would just return an empty result set.");
+      return null;
+    }
+    if (args.is(i, ">")) {
+      if (byGroup) {
+        return NEW;
+      }
+      fail(
+          "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
+              + " <consumer> option.");
+      return null;
+    }
+    return StreamIds.parse(x, i, 0);
+  }
+
+  /**
+   * The command as it is to wait: {@code $} means the end as it is now. Null when it can wait as it
+   * is.
+   */
+  private Args withIds(List<Part> parts) {
+    boolean hasEnd = false;
+    StringBuilder ids = new StringBuilder();
+    for (Part part : parts) {
+      hasEnd |= args.is(part.key + parts.size(), "$");
+      ids.append(part.behind);
+    }
+    if (!hasEnd) {
+      return null;
+    }
+    Args own = args.copy();
+    int end = own.offset(own.count() - 1) + own.length(own.count() - 1);
+    byte[] all = java.util.Arrays.copyOf(own.array(), end + ids.length());
+    byte[] added = ids.toString().getBytes(StandardCharsets.US_ASCII);
+    System.arraycopy(added, 0, all, end, added.length);
+    Args changed = new Args();
+    changed.reset(all);
+    for (int i = 0; i < streams + parts.size(); i++) {
+      changed.add(own.offset(i), own.length(i));
+    }
+    for (Part part : parts) {
+      int length = part.behind.toString().length();
+      changed.add(end, length);
+      end += length;
+    }
+    return changed;
+  }
+
+  // What is read: 1 when the reply has something of the stream, 0 when not, -1 when it is an error.
+
+  private int read(Part part) {
+    long entry = x.find(part.key);
+    if (entry == ABSENT || part.behind.equals(StreamId.MAX)) {
+      return 0;
+    }
+    Streams stream = x.keyspace.streams().open(entry);
+    if (!stream.lastId().isAfter(part.behind) || !stream.lastEntryId().isAfter(part.behind)) {
+      return 0;
+    }
+    long most = count == 0 ? Long.MAX_VALUE : count;
+    return begin(part)
+            && StreamCommands.replyRange(x, stream, part.behind.next(), StreamId.MAX, most, false)
+                >= 0
+        ? 1
+        : -1;
+  }
+
+  private boolean begin(Part part) {
+    int length = args.length(part.key);
+    if (!x.result.fits(length)) {
+      return false;
+    }
+    if (!x.reply.resp3()) {
+      x.reply.array(2);
+    }
+    x.result.key(part.key);
+    return true;
+  }
+
+  private int readForGroup(Part part) {
+    Streams stream = x.keyspace.streams().open(x.find(part.key));
+    if (!part.behind.equals(NEW)) {
+      return begin(part) && readAgain(part, stream) ? 1 : -1;
+    }
+    StreamId last = part.group.lastId;
+    if (!stream.lastId().isAfter(last)) {
+      return 0;
+    }
+    int before = x.reply.length();
+    part.lag = new StreamLag(stream);
+    if (!begin(part)) {
+      return -1;
+    }
+    long most = count == 0 ? Long.MAX_VALUE : count;
+    int start = x.reply.length();
+    boolean[] fits = {true};
+    stream.visit(
+        last.next(),
+        StreamId.MAX,
+        entry -> {
+          StreamId id = entry.id();
+          part.lag.read(part.group, id);
+          part.deliver(id, 0);
+          fits[0] = StreamCommands.replyEntry(x, entry);
+          return fits[0] && part.delivered.size() < most;
+        });
+    if (part.delivered.isEmpty()) {
+      x.reply.truncate(before); // all that was new has been deleted
+      return 0;
+    }
+    return fits[0] && bringCount(part.delivered.size(), start) ? 1 : -1;
+  }
+
+  private boolean bringCount(int entries, int start) {
+    int end = x.reply.length();
+    x.reply.array(entries);
+    x.reply.bringForward(end, start);
+    return true;
+  }
+
+  /** What the consumer has got before and not acknowledged. */
+  private boolean readAgain(Part part, Streams stream) {
+    StreamConsumer consumer = consumer(part.group);
+    List<StreamId> ids = new ArrayList<>();
+    if (consumer != null) {
+      stream
+          .groups()
+          .visitPending(
+              consumer,
+              part.behind.next(),
+              id -> {
+                ids.add(id);
+                return count == 0 || ids.size() < count;
+              });
+    }
+    x.reply.array(ids.size());
+    for (StreamId id : ids) {
+      boolean[] fits = {true};
+      boolean[] there = {false};
+      stream.visit(
+          id,
+          id,
+          entry -> {
+            there[0] = true;
+            fits[0] = StreamCommands.replyEntry(x, entry);
+            return false;
+          });
+      if (!fits[0] || !x.result.fits(0)) {
+        return false;
+      }
+      if (there[0]) {
+        StreamPending pending = stream.groups().pending(part.group, id);
+        part.deliver(id, pending.deliveries());
+      } else {
+        x.reply.array(2);
+        x.reply.bulk(id.toString());
+        x.reply.nilArray();
+      }
+    }
+    return true;
+  }
+
+  private StreamConsumer consumer(StreamGroup of) {
+    int name = group + 1;
+    return x.keyspace
+        .streams()
+        .groups()
+        .find(of, args.array(), args.offset(name), args.length(name));
+  }
+
+  // What was delivered.
+
+  private void note(Part part) {
+    Streams stream = x.keyspace.streams().open(x.find(part.key));
+    StreamGroups groups = stream.groups();
+    StreamConsumer consumer = consumer(part.group);
+    boolean isNew = part.behind.equals(NEW);
+    boolean gets = isNew && !withoutAck && !part.delivered.isEmpty();
+    boolean isKnown = consumer != null;
+    if (!isKnown) {
+      consumer =
+          groups.create(part.group, args.bytes(group + 1), x.now, StreamConsumer.NEVER, x.seed);
+      x.changes.event("xgroup-createconsumer", part.key);
+    }
+    consumer.seenAt = x.now;
+    if (gets) {
+      consumer.activeAt = x.now;
+    }
+    if (isKnown) {
+      groups.putFound(consumer, x.seed);
+    } else {
+      groups.put(consumer, x.seed);
+    }
+    if (isNew && !part.delivered.isEmpty()) {
+      groups.put(part.group, x.seed);
+    }
+    if (gets || !isNew) {
+      for (int i = 0; i < part.delivered.size(); i++) {
+        StreamId id = part.delivered.get(i);
+        groups.deliver(consumer, id, x.now, part.deliveries.get(i), x.seed);
+      }
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Stream commands, including consumer groups. */
+package io.pontoon.node.command.stream;

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,6 +71,13 @@ class LawsTest {
         named.stream().filter(name -> all.that(resideInAPackage(name)).isEmpty()).toList(),
         "packages without a class");
   }
+
+  /**
+   * Each package counts by itself, so a package and its sub-package may not form a cycle either.
+   */
+  @ArchTest
+  static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+      slices().matching("io.pontoon.(**)").should().beFreeOfCycles();
 
   @ArchTest
   static void pureRoomsTouchNothingOutside(JavaClasses all) {

@@ -510,7 +510,7 @@ public final class FakeCluster implements AutoCloseable {
     int slot = Integer.parseInt(args.text(1));
     List<Key> found =
         group.keys.keySet().stream()
-            .filter(key -> Slots.of(key.text.getBytes(StandardCharsets.ISO_8859_1)) == slot)
+            .filter(key -> Slots.plain(key.text.getBytes(StandardCharsets.ISO_8859_1)) == slot)
             .toList();
     if (args.count() == 2) {
       reply.integer(found.size());

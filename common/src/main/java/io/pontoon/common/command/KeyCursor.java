@@ -2,6 +2,7 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.command.CommandSpec.KeySpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 
 /**
@@ -114,9 +115,14 @@ public final class KeyCursor {
     return at;
   }
 
-  /** The current key's slot. */
-  public int slot() {
-    return Slots.of(args.array(), args.offset(at), args.length(at));
+  /** The slot in which the current key is stored. */
+  public int slot(PrefixRules rules) {
+    return rules.slot(args.array(), args.offset(at), args.length(at));
+  }
+
+  /** The current key's slot as cluster-aware clients compute it. */
+  public int plainSlot() {
+    return Slots.plain(args.array(), args.offset(at), args.length(at));
   }
 
   /** What is known of the current key and those that stand with it. */

@@ -1,7 +1,10 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import java.util.Arrays;
+import java.util.function.BiPredicate;
 
 /**
  * Which keys SORT needs besides the first. That which keeps its result has no fixed place, nor is
@@ -36,14 +39,18 @@ public final class SortSyntax {
     return false;
   }
 
-  /** Whether a pattern may lead to keys of other slots than that of the sorted key. */
+  /**
+   * Whether a pattern may lead to keys of other slots than that of the sorted key, under any prefix
+   * rules.
+   */
   public static boolean leavesSlot(Args args) {
     for (int i = 1; i + 1 < args.count(); i++) {
       if (args.is(i, "LIMIT")) {
         i += 2;
       } else if (args.is(i, "STORE")) {
         i++;
-      } else if ((args.is(i, "BY") || args.is(i, "GET")) && !staysInSlot(args, ++i)) {
+      } else if ((args.is(i, "BY") || args.is(i, "GET"))
+          && !staysWithKey(args, ++i, Slots::hashAlike)) {
         return true;
       }
     }
@@ -54,7 +61,11 @@ public final class SortSyntax {
    * Whether all keys to which the pattern in argument {@code i} leads are in the slot of argument
    * 0: it has no star, or a hash tag before it.
    */
-  public static boolean staysInSlot(Args args, int i) {
+  public static boolean staysInSlot(Args args, int i, PrefixRules rules) {
+    return staysWithKey(args, i, (tagged, key) -> rules.slot(tagged) == rules.slot(key));
+  }
+
+  private static boolean staysWithKey(Args args, int i, BiPredicate<byte[], byte[]> together) {
     byte[] text = args.array();
     int begin = args.offset(i);
     int end = begin + args.length(i);
@@ -64,8 +75,7 @@ public final class SortSyntax {
     return star == end
         || close < star
             && close > open + 1
-            && Slots.of(text, begin, star - begin)
-                == Slots.of(args.array(), args.offset(0), args.length(0));
+            && together.test(Arrays.copyOfRange(text, begin, star), args.bytes(0));
   }
 
   private static int indexOf(byte[] text, int from, int end, char wanted) {

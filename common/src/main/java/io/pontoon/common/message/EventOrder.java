@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,12 +23,12 @@ public final class EventOrder {
   private final ByteWriter slots = new ByteWriter(0);
 
   /** Appends the keys that a command writes. */
-  public void add(CommandSpec spec, Args args) {
+  public void add(CommandSpec spec, Args args, PrefixRules rules) {
     List<Integer> written = new ArrayList<>();
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); spec.isWrite() && keys.next(); ) {
       if (keys.spec().isWritten()) {
-        written.add(keys.slot());
+        written.add(keys.slot(rules));
       }
     }
     boolean pushesFirst = spec.name().endsWith("lmove") || spec.name().endsWith("rpoplpush");

@@ -25,7 +25,7 @@ public final class Database {
   public static final int PREFIX = 4;
 
   /** No byte of UTF-8. */
-  private static final byte MARK = (byte) 0xfe;
+  static final byte MARK = (byte) 0xfe;
 
   private static final byte[][] PREFIXES = new byte[ALL][];
 

@@ -1,5 +1,7 @@
 package io.pontoon.common.ring;
 
+import java.util.Arrays;
+
 /**
  * The hash slot of a key, as in the Redis Cluster specification ("Key distribution model" and "Hash
  * tags"): CRC16 modulo 16384, of the whole key or, when it has a hash tag, of the tag alone.
@@ -14,25 +16,49 @@ public final class Slots {
 
   private Slots() {}
 
-  /** The slot of the key in {@code bytes[offset .. offset + length)}. */
-  public static int of(byte[] bytes, int offset, int length) {
+  /**
+   * The slot that cluster-aware clients compute for the key in {@code bytes[offset .. offset +
+   * length)}. The key may be stored in another one: see {@link PrefixRules#slot}.
+   */
+  public static int plain(byte[] bytes, int offset, int length) {
+    long hashed = hashedRange(bytes, offset, length);
+    return crc16(bytes, from(hashed), end(hashed)) & (COUNT - 1);
+  }
+
+  public static int plain(byte[] key) {
+    return plain(key, 0, key.length);
+  }
+
+  /** Whether two keys share a slot under any prefix rules: the same bytes of both are hashed. */
+  public static boolean hashAlike(byte[] one, byte[] other) {
+    long ofOne = hashedRange(one, 0, one.length);
+    long ofOther = hashedRange(other, 0, other.length);
+    return Arrays.equals(one, from(ofOne), end(ofOne), other, from(ofOther), end(ofOther));
+  }
+
+  /** The range of the key's hash tag, or else of the whole key: {@link #from} and {@link #end}. */
+  static long hashedRange(byte[] bytes, int offset, int length) {
     int end = offset + length;
     int open = indexOf(bytes, offset, end, '{');
     if (open < end) {
       int close = indexOf(bytes, open + 1, end, '}');
       // The first pair of braces only, and only when something stands between them: {}x has no tag.
       if (close < end && close > open + 1) {
-        return crc16(bytes, open + 1, close) & (COUNT - 1);
+        return (long) (open + 1) << Integer.SIZE | close;
       }
     }
-    return crc16(bytes, offset, end) & (COUNT - 1);
+    return (long) offset << Integer.SIZE | end;
   }
 
-  public static int of(byte[] key) {
-    return of(key, 0, key.length);
+  static int from(long range) {
+    return (int) (range >>> Integer.SIZE);
   }
 
-  private static int indexOf(byte[] bytes, int from, int end, char wanted) {
+  static int end(long range) {
+    return (int) range;
+  }
+
+  static int indexOf(byte[] bytes, int from, int end, char wanted) {
     int at = from;
     while (at < end && bytes[at] != wanted) {
       at++;

@@ -3,6 +3,7 @@ package io.pontoon.common.topology;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.HashRing;
+import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +27,7 @@ import java.util.List;
  * @param version what its members may say and write, see {@link ClusterVersion}
  * @param settings what {@code CONFIG SET} has set for all members
  * @param users who may log in, and do what
+ * @param rules the prefix rules, which decide in which slot a key is stored
  */
 public record ClusterMap(
     long epoch,
@@ -40,7 +42,8 @@ public record ClusterMap(
     int nextGroup,
     int version,
     ClusterSettings settings,
-    Users users) {
+    Users users,
+    ClusterRules rules) {
   /**
    * What holds for all groups.
    *
@@ -120,7 +123,8 @@ public record ClusterMap(
         nextGroup,
         ClusterVersion.CURRENT,
         ClusterSettings.DEFAULTS,
-        Users.NONE);
+        Users.NONE,
+        ClusterRules.NONE);
   }
 
   /** The next map, whose members may say and write more. */
@@ -138,7 +142,8 @@ public record ClusterMap(
         nextGroup,
         to,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The same as the first map of a cluster that an earlier build could have founded. */
@@ -156,7 +161,36 @@ public record ClusterMap(
         nextGroup,
         at,
         settings,
-        users);
+        users,
+        rules);
+  }
+
+  /** The same as the first map of a cluster that starts with these prefix rules. */
+  public ClusterMap founded(PrefixRules initial) {
+    return with(epoch, slotsEpoch, ClusterRules.initial(initial));
+  }
+
+  private ClusterMap with(long newEpoch, long newSlotsEpoch, ClusterRules changed) {
+    return new ClusterMap(
+        newEpoch,
+        cluster,
+        clusterId,
+        ring,
+        nodes,
+        groups,
+        slots,
+        moves,
+        newSlotsEpoch,
+        nextGroup,
+        version,
+        settings,
+        users,
+        changed);
+  }
+
+  /** The slot in which a key is stored. */
+  public int slotOf(byte[] key) {
+    return rules.current().slot(key);
   }
 
   /** The next map, in which slots set out to where the ring wants them, or do not. */
@@ -181,7 +215,8 @@ public record ClusterMap(
         next,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The next map, with other settings. */
@@ -199,7 +234,8 @@ public record ClusterMap(
         nextGroup,
         version,
         changed,
-        users);
+        users,
+        rules);
   }
 
   /** The next map, with other users. */
@@ -217,7 +253,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        changed);
+        changed,
+        rules);
   }
 
   /** The next map, with another ring. */
@@ -235,7 +272,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The next map, of the cluster that has this id. */
@@ -253,7 +291,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The next map, in which other slots are under way. */
@@ -271,7 +310,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The next map, in which a slot has arrived at a group, and is not under way any more. */
@@ -291,7 +331,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** The same map as the one that follows {@code before}: several changes make one epoch. */
@@ -314,7 +355,8 @@ public record ClusterMap(
         nextGroup,
         version,
         settings,
-        users);
+        users,
+        rules);
   }
 
   /** Whether nodes and replicas are the same as in another map: only slots have moved. */

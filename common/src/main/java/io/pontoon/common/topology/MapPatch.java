@@ -45,6 +45,7 @@ public record MapPatch(
             && after.version() == before.version()
             && after.settings().equals(before.settings())
             && after.users().equals(before.users())
+            && after.rules().equals(before.rules())
             && after.hasSamePlaces(before);
     if (!onlySlots) {
       return null;
@@ -83,6 +84,7 @@ public record MapPatch(
         map.nextGroup(),
         map.version(),
         map.settings(),
-        map.users());
+        map.users(),
+        map.rules());
   }
 }

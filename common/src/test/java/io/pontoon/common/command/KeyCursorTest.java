@@ -126,7 +126,7 @@ class KeyCursorTest {
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
       String key = args.text(keys.index());
-      assertEquals(Slots.of(key.getBytes(StandardCharsets.US_ASCII)), keys.slot());
+      assertEquals(Slots.plain(key.getBytes(StandardCharsets.US_ASCII)), keys.plainSlot());
       found.add(key + (keys.spec().isWritten() ? "!" : ""));
     }
     return String.join(" ", found);

@@ -15,7 +15,7 @@ class DatabaseTest {
   void aNameHasTheSlotAndTheDatabaseOfItsKey(
       @ForAll byte[] key, @ForAll @IntRange(max = Database.COUNT - 1) int database) {
     byte[] name = Database.named(database, key);
-    assertEquals(Slots.of(key), Slots.of(name));
+    assertEquals(Slots.plain(key), Slots.plain(name));
     assertEquals(database, Database.of(name, 0, name.length));
     int prefix = Database.prefixLength(name, 0, name.length);
     assertArrayEquals(key, Arrays.copyOfRange(name, prefix, name.length));
@@ -27,7 +27,7 @@ class DatabaseTest {
     byte[] key = Database.named(0, name);
     assertFalse(Arrays.equals(name, key));
     assertEquals(0, Database.of(key, 0, key.length));
-    assertEquals(Slots.of(name), Slots.of(key));
+    assertEquals(Slots.plain(name), Slots.plain(key));
     assertArrayEquals(Database.named(5, name), Database.renamed(5, key, 0, key.length));
   }
 

@@ -150,7 +150,7 @@ class HashRingTest {
     int[] owners = HashRing.owners(groups(12), SHIPPED);
     int[] keys = new int[12];
     for (int i = 0; i < 120_000; i++) {
-      keys[owners[Slots.of(("key:" + i).getBytes(StandardCharsets.US_ASCII))] - 1]++;
+      keys[owners[Slots.plain(("key:" + i).getBytes(StandardCharsets.US_ASCII))] - 1]++;
     }
     assertTrue(mostToMean(keys) <= 1.15, Arrays.toString(keys));
   }

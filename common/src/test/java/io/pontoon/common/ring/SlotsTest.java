@@ -35,7 +35,7 @@ class SlotsTest {
     "'', 0"
   })
   void aKeyHasTheSlotThatRedisGivesIt(String key, int slot) {
-    assertEquals(slot, Slots.of(key.getBytes(StandardCharsets.US_ASCII)));
+    assertEquals(slot, Slots.plain(key.getBytes(StandardCharsets.US_ASCII)));
   }
 
   @Property
@@ -59,6 +59,6 @@ class SlotsTest {
     System.arraycopy(before, 0, all, 0, before.length);
     System.arraycopy(key, 0, all, before.length, key.length);
     System.arraycopy(after, 0, all, before.length + key.length, after.length);
-    assertEquals(Slots.of(key), Slots.of(all, before.length, key.length));
+    assertEquals(Slots.plain(key), Slots.plain(all, before.length, key.length));
   }
 }

@@ -3,10 +3,10 @@ package io.pontoon.node.command;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Blocked;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -530,11 +530,11 @@ public final class BlockedCommands {
     }
   }
 
-  /** The slot is not this group's any more: what waits for its keys is sent on by the router. */
-  public void slotLeft(int slot, long now) {
+  /** These keys leave the group: the router sends the commands blocked on them again. */
+  public void keysLeft(Predicate<byte[]> leaving, long now) {
     for (ByteBuffer key : List.copyOf(waiting.keySet())) {
       // Who has waited for this key may have left with an earlier one.
-      if (Slots.of(key.array(), 0, key.limit()) == slot && waiting.containsKey(key)) {
+      if (leaving.test(Arrays.copyOf(key.array(), key.limit())) && waiting.containsKey(key)) {
         for (Command command : List.copyOf(waiting.get(key).all())) {
           reply(command, Blocked.again(command.ticket), now);
         }

@@ -3,7 +3,6 @@ package io.pontoon.node.command;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -88,7 +87,8 @@ public final class KeyspaceEvents {
     byte[] key = x.args.bytes(0);
     for (EventClass each : EventClass.values()) {
       if (x.args.is(1, Integer.toString(each.bit()))) {
-        x.changes.event(each, x.args.text(2), key, x.events.nextPlace(Slots.of(key)));
+        x.changes.event(
+            each, x.args.text(2), key, x.events.nextPlace(x.keyspace.rules().slot(key)));
       }
     }
     x.reply.ok();
@@ -108,7 +108,7 @@ public final class KeyspaceEvents {
     for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
       if (cursor.spec().isWritten() && !x.parser.isStandIn(cursor.index())) {
         Key key = key(cursor.index());
-        key.place = x.events.nextPlace(cursor.slot());
+        key.place = x.events.nextPlace(cursor.slot(x.keyspace.rules()));
         expire(x, key.name, key.place);
         key.existed = exists(key);
       }

@@ -2,12 +2,12 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Slots;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The keys that clients watch until their next transaction (WATCH). Part of a group's replicated
@@ -115,10 +115,10 @@ public final class Watches {
     return List.copyOf(byKey.keySet());
   }
 
-  /** The slot is not this group's any more, and its keys may change elsewhere. */
-  public void slotLeft(int slot) {
+  /** These keys leave the group, and may change elsewhere. */
+  public void keysLeft(Predicate<byte[]> leaving) {
     for (ByteBuffer key : all()) {
-      if (Slots.of(key.array(), 0, key.limit()) == slot) {
+      if (leaving.test(key.array())) {
         changed(key.array(), 0, key.limit());
       }
     }

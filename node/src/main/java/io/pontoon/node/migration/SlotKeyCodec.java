@@ -2,6 +2,7 @@ package io.pontoon.node.migration;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
 
@@ -90,14 +91,14 @@ final class SlotKeyCodec {
    *
    * @throws IllegalArgumentException when they are not records of keys of this slot
    */
-  static void read(byte[] from, int slot, Keyspace into) {
+  static void read(byte[] from, int slot, PrefixRules rules, Keyspace into) {
     ByteReader reader = new ByteReader(from, 0, from.length);
     while (reader.hasMore()) {
       int kind = reader.nextByte();
       ValueType type = ValueType.of(reader.nextByte());
       int keyLength = reader.nextLength();
       int key = reader.skip(keyLength);
-      if (kind < SET || kind > GONE || Keyspace.slotOf(type, from, key, keyLength) != slot) {
+      if (kind < SET || kind > GONE || Keyspace.slotOf(rules, type, from, key, keyLength) != slot) {
         throw new IllegalArgumentException("what came for slot " + slot + " is not of it");
       }
       long expireAt = kind == SET ? reader.nextVarint() - 1 : 0;

@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
@@ -67,7 +68,7 @@ public final class SlotStateMachine {
       return spec.route() == CommandSpec.Route.EVERY_GROUP && exact ? Slots.COUNT : -1;
     }
     for (keys.reset(spec, args); keys.next(); ) {
-      int slot = keys.slot();
+      int slot = keys.slot(keyspace.rules());
       if (table.redirects(slot, epoch)) {
         return slot;
       }
@@ -109,7 +110,7 @@ public final class SlotStateMachine {
       }
       case SlotChange.Clear c -> {
         if (isLeftOver(c.slot())) {
-          SlotKeyCodec.read(c.keys(), c.slot(), keyspace);
+          SlotKeyCodec.read(c.keys(), c.slot(), keyspace.rules(), keyspace);
           keyspace.hide(c.slot(), keyspace.slotEntries(c.slot()) > 0);
         }
       }
@@ -148,7 +149,7 @@ public final class SlotStateMachine {
         return Long.MIN_VALUE;
       }
     }
-    SlotKeyCodec.read(piece.keys(), slot, keyspace);
+    SlotKeyCodec.read(piece.keys(), slot, keyspace.rules(), keyspace);
     if (piece.last()) {
       table.take(slot);
       mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
@@ -162,8 +163,8 @@ public final class SlotStateMachine {
    *
    * @throws IllegalArgumentException when it may not
    */
-  public static void check(SlotChange.Piece piece) {
-    SlotKeyCodec.read(piece.keys(), piece.slot(), null);
+  public static void check(SlotChange.Piece piece, PrefixRules rules) {
+    SlotKeyCodec.read(piece.keys(), piece.slot(), rules, null);
     new Mailboxes().takeOver(piece.slot(), piece.from(), piece.mailboxes(), 0);
   }
 

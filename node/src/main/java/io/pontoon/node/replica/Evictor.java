@@ -4,7 +4,6 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
 import java.util.ArrayList;
@@ -196,7 +195,7 @@ final class Evictor {
     names.putVarint(keyLength);
     int at = names.extend(keyLength);
     keyspace.readKey(entry, names.array(), at);
-    if (held.test(Slots.of(names.array(), at, keyLength))) {
+    if (held.test(keyspace.rules().slot(names.array(), at, keyLength))) {
       return true;
     }
     names.truncate(start);
@@ -211,7 +210,7 @@ final class Evictor {
       int keyLength = names.nextLength();
       int at = names.skip(keyLength);
       // A slot may have gone to another group since, with its keys.
-      if (held.test(Slots.of(payload, at, keyLength))) {
+      if (held.test(keyspace.rules().slot(payload, at, keyLength))) {
         execution.changes.evict(payload, at, keyLength);
       }
     }

@@ -2,7 +2,6 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
 import java.util.function.IntPredicate;
@@ -55,7 +54,7 @@ final class ExpirySweep {
     int at = names.extend(keyLength);
     keyspace.readKey(entry, names.array(), at);
     // A key whose slot moves expires once, in the group that holds it: that one tells of it.
-    if (!held.test(Slots.of(names.array(), at, keyLength))) {
+    if (!held.test(keyspace.rules().slot(names.array(), at, keyLength))) {
       names.truncate(start);
       return;
     }
@@ -66,7 +65,7 @@ final class ExpirySweep {
   private boolean isWhole(long entry, byte[] key, int offset, int length) {
     return entry == Keyspace.ABSENT
         || !keyspace.hasFieldsThatExpire(entry)
-        || held.test(Slots.of(key, offset, length));
+        || held.test(keyspace.rules().slot(key, offset, length));
   }
 
   /** {@code execution}: at the entry's time. */
@@ -77,7 +76,7 @@ final class ExpirySweep {
       int keyLength = names.nextLength();
       int at = names.skip(keyLength);
       if (execution.isFollowed()
-          ? held.test(Slots.of(payload, at, keyLength))
+          ? held.test(keyspace.rules().slot(payload, at, keyLength))
           : isWhole(
               keyspace.find(payload, at, keyLength, Long.MIN_VALUE), payload, at, keyLength)) {
         fields -= execution.changes.removeExpired(payload, at, keyLength, fields);

@@ -38,6 +38,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /** A data group's state: its keys and its sessions. */
@@ -86,7 +87,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final Watches watches = new Watches();
   private final BlockedCommands blocked = new BlockedCommands();
   private final LateReplies lateReplies = new LateReplies(blocked);
-  private final Transactions transactions = new Transactions();
+  private final Transactions transactions;
   private final ScriptSources scripts = new ScriptSources();
   private final ScriptClock scriptClock = new ScriptClock();
   private final LockedKeys lockedKeys;
@@ -157,6 +158,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.lockedKeys = new LockedKeys(table);
     this.commands = commands;
     this.keyspace = keyspace;
+    this.transactions = new Transactions(keyspace::rules);
     this.limits = limits;
     this.settings = new GroupSettings(keyspace);
     this.sessionMax = sessionMax;
@@ -304,8 +306,9 @@ public final class KeyspaceStateMachine implements StateMachine {
       if (!transactions.mayLeave(leaving.slot(), stamp)) {
         return; // its leader tries again
       }
-      watches.slotLeft(leaving.slot());
-      blocked.slotLeft(leaving.slot(), stamp);
+      Predicate<byte[]> inSlot = key -> keyspace.rules().slot(key) == leaving.slot();
+      watches.keysLeft(inSlot);
+      blocked.keysLeft(inSlot, stamp);
     }
     stamp = Math.max(stamp, slots.apply(change, stamp));
     transactions.rest().allChanged();

@@ -249,7 +249,7 @@ public final class SlotMigrations implements KeyChangeListener {
     if (settled) {
       reply(slots, source, piece);
     } else {
-      SlotStateMachine.check(piece);
+      SlotStateMachine.check(piece, slots.keyspace().rules());
       sources.put(piece.slot(), source);
       propose(piece);
       // An attempt fails while much is left of the one before, and the next follows at once: each

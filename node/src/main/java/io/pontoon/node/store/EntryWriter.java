@@ -1,6 +1,8 @@
 package io.pontoon.node.store;
 
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import java.util.function.Supplier;
 
 /**
  * How entries are made, changed and removed: which cell they need, what the index must learn, and
@@ -12,6 +14,7 @@ final class EntryWriter {
   private final KeyIndex index;
   private final long seed;
   private final KeyUse use;
+  private final Supplier<PrefixRules> rules;
 
   // Where the entry last found stands, so that the write which follows need not hash its key again.
   private long placedEntry;
@@ -31,7 +34,8 @@ final class EntryWriter {
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic = new Traffic();
 
-  EntryWriter(CellArena arena, KeyIndex index, long seed, KeyUse use) {
+  EntryWriter(CellArena arena, KeyIndex index, long seed, KeyUse use, Supplier<PrefixRules> rules) {
+    this.rules = rules;
     this.arena = arena;
     this.index = index;
     this.seed = seed;
@@ -284,7 +288,7 @@ final class EntryWriter {
     NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, length);
     int slot =
         Cell.type(cell) < ValueType.PAGE.code
-            ? Slots.of(keyScratch, 0, length)
+            ? rules.get().slot(keyScratch, 0, length)
             : Pages.part(Pages.slot(keyScratch, 0));
     place(entry, slot, KeyHash.of(keyScratch, 0, length, seed));
   }

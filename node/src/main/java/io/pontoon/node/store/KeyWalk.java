@@ -1,7 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.ring.Slots;
-
 /** Entries chosen otherwise than by key: in the order of scans, by chance, or all of a slot. */
 final class KeyWalk {
   private static final int PICKS_BY_CHANCE = 256;
@@ -134,7 +132,7 @@ final class KeyWalk {
     }
     byte[] key = new byte[keyspace.keyLength(entry)];
     keyspace.readKey(entry, key, 0);
-    return !hidden.contains(Slots.of(key));
+    return !hidden.contains(keyspace.rules().slot(key));
   }
 
   private long firstAlive(KeyIndex index, HiddenSlots hidden, int database, long now) {

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -69,6 +70,7 @@ public final class Keyspace implements AutoCloseable {
   }
 
   private final long seed;
+  private PrefixRules rules = PrefixRules.NONE;
   private CellArena arena = new CellArena();
   private KeyIndex index;
   private EntryWriter writer;
@@ -123,10 +125,21 @@ public final class Keyspace implements AutoCloseable {
     expiresActively = settings.text("active-expire").equals("yes");
   }
 
+  /** The prefix rules by which keys are stored in slots. */
+  public PrefixRules rules() {
+    return rules;
+  }
+
+  /** Stores keys by other rules. It must hold no key to which these give another slot. */
+  public void rules(PrefixRules changed) {
+    rules = changed;
+  }
+
   /** An empty one that encodes values alike, for values from several groups. */
   public Keyspace scratch() {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
+    scratch.rules = rules;
     return scratch;
   }
 
@@ -141,7 +154,7 @@ public final class Keyspace implements AutoCloseable {
 
   private void beginEmpty() {
     index = new KeyIndex(arena, seed);
-    writer = new EntryWriter(arena, index, seed, use);
+    writer = new EntryWriter(arena, index, seed, use, this::rules);
     writer.toldTo(listener);
     expiryScan = new ExpiryScan(index);
     evictionScan = new ExpiryScan(index);
@@ -150,7 +163,7 @@ public final class Keyspace implements AutoCloseable {
 
   /** The entry of a key alive at {@code now} (ms since 1970), or {@link #ABSENT}. */
   public long find(byte[] key, int offset, int length, long now) {
-    int slot = Slots.of(key, offset, length);
+    int slot = rules.slot(key, offset, length);
     long hash = KeyHash.of(key, offset, length, seed);
     long entry = index.find(slot, hash, key, offset, length);
     if (entry == ABSENT) {
@@ -272,7 +285,7 @@ public final class Keyspace implements AutoCloseable {
       int valueOffset,
       int valueLength,
       long expireAt) {
-    int slot = Slots.of(key, keyOffset, keyLength);
+    int slot = rules.slot(key, keyOffset, keyLength);
     detachPages(slot, key, keyOffset, keyLength);
     writer.put(
         ValueType.STRING,
@@ -288,7 +301,7 @@ public final class Keyspace implements AutoCloseable {
 
   /** Makes a key hold an empty collection, in the place of what has expired there. */
   long create(ValueType type, byte[] key, int offset, int length, byte[] empty) {
-    int slot = Slots.of(key, offset, length);
+    int slot = rules.slot(key, offset, length);
     detachPages(slot, key, offset, length);
     return writer.put(type, slot, key, offset, length, empty, 0, empty.length, NO_EXPIRY);
   }
@@ -311,7 +324,7 @@ public final class Keyspace implements AutoCloseable {
   public void copy(long entry, byte[] key, int offset, int length, long expireAt, long chance) {
     Pages pages = writer.pages();
     int from = writer.slotOf(entry);
-    int to = Slots.of(key, offset, length);
+    int to = rules.slot(key, offset, length);
     ValueType type = type(entry);
     byte[] value = new byte[valueLength(entry)];
     readValue(entry, 0, value, 0, value.length);
@@ -339,7 +352,7 @@ public final class Keyspace implements AutoCloseable {
    * @param chance as for {@link #copy}
    */
   public void rename(long entry, byte[] key, int offset, int length, long chance) {
-    int slot = Slots.of(key, offset, length);
+    int slot = rules.slot(key, offset, length);
     if (Pages.isPaged(this, entry) && writer.slotOf(entry) != slot) {
       copy(entry, key, offset, length, expireAt(entry), chance);
       remove(entry);
@@ -361,7 +374,7 @@ public final class Keyspace implements AutoCloseable {
     readValue(draft, 0, value, 0, value.length);
     writer.remove(draft);
     remove(key, offset, length);
-    int slot = Slots.of(key, offset, length);
+    int slot = rules.slot(key, offset, length);
     writer.put(type, slot, key, offset, length, value, 0, value.length, NO_EXPIRY);
   }
 
@@ -489,7 +502,7 @@ public final class Keyspace implements AutoCloseable {
     int length = value.nextLength();
     int at = value.skip(length);
     if (type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED) {
-      int slot = Slots.of(key, keyOffset, keyLength);
+      int slot = rules.slot(key, keyOffset, keyLength);
       long id = writer.pages().freeId(slot, chance);
       java.nio.ByteBuffer.wrap(whole)
           .order(java.nio.ByteOrder.nativeOrder())
@@ -550,9 +563,9 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /** The slot of an entry by its name. */
-  public static int slotOf(ValueType type, byte[] key, int offset, int length) {
+  public static int slotOf(PrefixRules rules, ValueType type, byte[] key, int offset, int length) {
     if (type.isKey()) {
-      return Slots.of(key, offset, length);
+      return rules.slot(key, offset, length);
     }
     int slot = length == Pages.NAME ? Pages.slot(key, offset) : Slots.COUNT;
     if (slot >= Slots.COUNT) {
@@ -561,8 +574,8 @@ public final class Keyspace implements AutoCloseable {
     return slot;
   }
 
-  private static int part(ValueType type, byte[] key, int offset, int length) {
-    int slot = slotOf(type, key, offset, length);
+  private int part(ValueType type, byte[] key, int offset, int length) {
+    int slot = slotOf(rules, type, key, offset, length);
     return type.isKey() ? slot : Pages.part(slot);
   }
 

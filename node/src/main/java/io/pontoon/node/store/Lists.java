@@ -1,6 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.ring.Slots;
 import java.util.Arrays;
 
 /**
@@ -89,7 +88,10 @@ public final class Lists {
 
   /** Begins a list that no key holds yet, see {@link Keyspace#give}. */
   public long draft(byte[] key, int offset, int length, long chance) {
-    return keyspace.writer().pages().draft(Slots.of(key, offset, length), chance, EMPTY);
+    return keyspace
+        .writer()
+        .pages()
+        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private boolean isPaged(long list) {

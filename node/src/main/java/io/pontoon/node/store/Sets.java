@@ -1,6 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.Hashes.FieldVisitor;
 
 /**
@@ -58,7 +57,10 @@ public final class Sets {
 
   /** Begins a set that no key holds yet, see {@link Keyspace#give}. */
   public long draft(byte[] key, int offset, int length, long chance) {
-    return keyspace.writer().pages().draft(Slots.of(key, offset, length), chance, EMPTY);
+    return keyspace
+        .writer()
+        .pages()
+        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private boolean isIntset(long set) {

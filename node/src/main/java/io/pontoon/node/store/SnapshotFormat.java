@@ -107,7 +107,7 @@ final class SnapshotFormat {
         boolean paged =
             type != ValueType.STRING && valueLength > 0 && block[valueAt] == Pages.PAGED;
         passesOver = false;
-        int slot = Keyspace.slotOf(type, block, keyAt, keyLength);
+        int slot = Keyspace.slotOf(into.rules(), type, block, keyAt, keyLength);
         if (selection.takes(type, slot, paged, valueLength)) {
           into.putEntry(type, block, keyAt, keyLength, block, valueAt, valueLength, expireAt);
           selection.loaded(type, block, keyAt, keyLength);
@@ -120,7 +120,7 @@ final class SnapshotFormat {
       longFilled = 0;
       longKey = Arrays.copyOfRange(block, keyAt, keyAt + keyLength);
       longType = type;
-      int slot = Keyspace.slotOf(type, longKey, 0, keyLength);
+      int slot = Keyspace.slotOf(into.rules(), type, longKey, 0, keyLength);
       // Whether it lies in pages stands in its first byte, which is not here yet.
       passesOver = !selection.takes(type, slot, type != ValueType.STRING, longLength);
       if (!passesOver) {

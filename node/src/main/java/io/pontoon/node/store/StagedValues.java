@@ -2,7 +2,6 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -137,7 +136,7 @@ public final class StagedValues {
    * its pages. Returns false when it is not here as a whole.
    */
   public boolean attach(long id, byte[] key) {
-    int slot = Slots.of(key);
+    int slot = keyspace.rules().slot(key);
     long last = pages().find(slot, id + ENTRY, 1);
     if (last == Keyspace.ABSENT) {
       return false;

@@ -1,6 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.ring.Slots;
 import java.util.Arrays;
 
 /**
@@ -84,7 +83,7 @@ public final class Streams {
 
   /** Begins a stream that no key holds yet, see {@link Keyspace#give}, and opens that. */
   public Streams draft(byte[] name, int offset, int length, long chance) {
-    int slot = Slots.of(name, offset, length);
+    int slot = keyspace.rules().slot(name, offset, length);
     stream = keyspace.writer().pages().draft(slot, chance, new byte[HEAD]);
     return this;
   }

@@ -2,7 +2,7 @@ package io.pontoon.node.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Slots;
+import io.pontoon.common.ring.PrefixRules;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -79,11 +79,11 @@ public final class LockTable {
    * Whether anybody holds a key of this slot, or waits for all keys: he has been told that they are
    * here.
    */
-  boolean holdsAny(int slot) {
+  boolean holdsAny(int slot, PrefixRules rules) {
     for (Map.Entry<ByteBuffer, Lock> each : locks.entrySet()) {
       Lock lock = each.getValue();
       if ((lock.changing || lock.readers > 0)
-          && Slots.of(each.getKey().array(), 0, each.getKey().limit()) == slot) {
+          && rules.slot(each.getKey().array(), 0, each.getKey().limit()) == slot) {
         return true;
       }
     }

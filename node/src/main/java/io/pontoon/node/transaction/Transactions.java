@@ -2,7 +2,7 @@ package io.pontoon.node.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Slots;
+import io.pontoon.common.ring.PrefixRules;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * One group's parts of transactions over several groups. A part that was granted holds its keys
@@ -169,6 +170,18 @@ public final class Transactions {
 
   private long index;
   private long expireAt = Long.MAX_VALUE;
+
+  private final Supplier<PrefixRules> rules;
+
+  /** For keys that no prefix rule places. */
+  public Transactions() {
+    this(() -> PrefixRules.NONE);
+  }
+
+  /** {@code rules}: those of the group's keyspace. */
+  public Transactions(Supplier<PrefixRules> rules) {
+    this.rules = rules;
+  }
 
   /** For how long keys have not changed, as far as this replica knows. */
   public RestTimes rest() {
@@ -414,7 +427,7 @@ public final class Transactions {
    * then it has to stay, and no other transaction gets any for a while.
    */
   public boolean mayLeave(int slot, long now) {
-    if (!locks.isIdle() && locks.holdsAny(slot)) {
+    if (!locks.isIdle() && locks.holdsAny(slot, rules.get())) {
       closing.put(slot, now);
       return false;
     }
@@ -432,7 +445,7 @@ public final class Transactions {
       return false;
     }
     for (ByteBuffer name : keys.names()) {
-      Long since = closing.get(Slots.of(name.array(), 0, name.limit()));
+      Long since = closing.get(rules.get().slot(name.array(), 0, name.limit()));
       if (since != null && now - since < LEAVES_MILLIS) {
         return true;
       }

@@ -69,7 +69,7 @@ class DataCheckTest {
         }
       }
       byte[] key = "needle".getBytes(StandardCharsets.US_ASCII);
-      needleGroup = cluster.map().slots().of(Slots.of(key, 0, key.length));
+      needleGroup = cluster.map().slots().of(Slots.plain(key, 0, key.length));
       killed = copy(cluster.directory(1), shared.resolve("killed"));
     }
     closed = config.get(NodeConfig.DATA_DIR);

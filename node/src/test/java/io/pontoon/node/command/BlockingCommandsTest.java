@@ -293,8 +293,8 @@ class BlockingCommandsTest {
   @Test
   void whatWaitsInASlotThatLeavesIsSentOn() {
     blPop(1, LOOP, "k");
-    int slot = Slots.of(bytes("k"), 0, 1);
-    blocked.slotLeft(slot, store.now);
+    int slot = Slots.plain(bytes("k"), 0, 1);
+    blocked.keysLeft(key -> Slots.plain(key) == slot, store.now);
     assertArrayEquals(Blocked.AGAIN, blocked.takeReplied().getFirst().reply());
   }
 

@@ -139,7 +139,7 @@ class TransactionCommandsTest {
     Watches read = new Watches();
     read.read(watches.write());
     assertEquals(watches.bytes(), read.bytes());
-    read.slotLeft(Slots.of(names, 0, 4));
+    read.keysLeft(key -> Slots.plain(key) == Slots.plain(names, 0, 4));
     assertFalse(read.end(-5));
     assertTrue(read.end(6));
     assertTrue(read.isEmpty());

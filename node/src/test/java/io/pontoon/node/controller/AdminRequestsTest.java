@@ -225,6 +225,7 @@ class AdminRequestsTest {
         now.nextGroup(),
         ClusterVersion.FIRST,
         now.settings(),
-        now.users());
+        now.users(),
+        now.rules());
   }
 }

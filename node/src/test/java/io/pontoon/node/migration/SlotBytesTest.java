@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What stands in logs and travels between groups, whole and damaged. */
 class SlotBytesTest {
   private static final byte[] KEY = "{a}key".getBytes(StandardCharsets.US_ASCII);
-  private static final int SLOT = Slots.of(KEY);
+  private static final int SLOT = Slots.plain(KEY);
 
   private static final List<SlotChange> CHANGES =
       List.of(
@@ -91,12 +92,12 @@ class SlotBytesTest {
   @Test
   void keysThatAreCutOffWithinARecordAreRefused() {
     byte[] whole = keys();
-    SlotKeyCodec.read(whole, SLOT, null);
+    SlotKeyCodec.read(whole, SLOT, PrefixRules.NONE, null);
     int sound = 0;
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       try {
-        SlotKeyCodec.read(cut, SLOT, null);
+        SlotKeyCodec.read(cut, SLOT, PrefixRules.NONE, null);
         sound++;
       } catch (IllegalArgumentException refused) {
         assertEquals(IllegalArgumentException.class, refused.getClass());
@@ -107,7 +108,9 @@ class SlotBytesTest {
 
   @Test
   void keysOfAnotherSlotAreRefused() {
-    assertThrows(IllegalArgumentException.class, () -> SlotKeyCodec.read(keys(), SLOT ^ 1, null));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> SlotKeyCodec.read(keys(), SLOT ^ 1, PrefixRules.NONE, null));
   }
 
   @Property
@@ -119,11 +122,11 @@ class SlotBytesTest {
     }
     try (Keyspace into = new Keyspace(2)) {
       try {
-        SlotKeyCodec.read(bytes, SLOT, null);
+        SlotKeyCodec.read(bytes, SLOT, PrefixRules.NONE, null);
       } catch (IllegalArgumentException refused) {
         return;
       }
-      SlotKeyCodec.read(bytes, SLOT, into);
+      SlotKeyCodec.read(bytes, SLOT, PrefixRules.NONE, into);
     }
   }
 

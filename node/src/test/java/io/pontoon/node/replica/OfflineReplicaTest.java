@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class OfflineReplicaTest {
   private static final Transactions.Id FIRST = new Transactions.Id(PartCommand.LOOP, 1);
-  private static final int SLOT = Slots.of(new byte[] {'k'}, 0, 1);
+  private static final int SLOT = Slots.plain(new byte[] {'k'}, 0, 1);
 
   private final SlotWorld world = new SlotWorld();
   private final int source = world.owner(SLOT);
@@ -56,7 +56,7 @@ class OfflineReplicaTest {
   /** Its part of the first transaction sets one key. */
   private void grant(int group) {
     byte[] key = {'a'};
-    while (world.owner(Slots.of(key, 0, 1)) != group) {
+    while (world.owner(Slots.plain(key, 0, 1)) != group) {
       key[0]++;
     }
     world.write(group, PartCommand.prepare(1, 0, "set " + (char) key[0] + " v"));

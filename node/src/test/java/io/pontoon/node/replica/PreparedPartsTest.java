@@ -161,7 +161,7 @@ class PreparedPartsTest {
     int all = PartHeader.ALL_KEYS;
     group.write(prepare(1, 0, "set k v"));
     assertEquals(TwoReplicas.WAITS, group.write(prepare(2, all | WAITS, "dbsize")));
-    int slot = Slots.of(new byte[] {'o'}, 0, 1);
+    int slot = Slots.plain(new byte[] {'o'}, 0, 1);
     group.change(new SlotChange.Freeze(slot, 2, 1));
     group.write(commit(1));
     group.change(new SlotChange.Freeze(slot, 2, 1));
@@ -365,7 +365,7 @@ class PreparedPartsTest {
 
   @Test
   void aSlotStaysUntilItsKeysAreReleased() {
-    int slot = Slots.of(PartCommand.bytes("k"), 0, 1);
+    int slot = Slots.plain(PartCommand.bytes("k"), 0, 1);
     SlotChange leaves = new SlotChange.Freeze(slot, 2, 9);
     group.write(prepare(1, 0, "set k v"));
     group.change(leaves);
@@ -382,7 +382,7 @@ class PreparedPartsTest {
 
   @Test
   void aSlotLeavesThoughOneTransactionFollowsTheOther() {
-    SlotChange leaves = new SlotChange.Freeze(Slots.of(PartCommand.bytes("k")), 2, 9);
+    SlotChange leaves = new SlotChange.Freeze(Slots.plain(PartCommand.bytes("k")), 2, 9);
     group.write(prepare(1, 0, "incr k"));
     group.change(leaves);
     group.write(commit(1));
@@ -393,7 +393,7 @@ class PreparedPartsTest {
 
   @Test
   void aPartForASlotThatHasLeftIsRefusedThoughItsRouterKnowsThatByNow() {
-    int slot = Slots.of(PartCommand.bytes("k"));
+    int slot = Slots.plain(PartCommand.bytes("k"));
     group.change(new SlotChange.Freeze(slot, 2, 1));
     group.change(new SlotChange.Gone(slot, 1, 1)); // in the epoch that all batches name
     assertEquals("MOVED", group.write(prepare(1, WAITS, "incr k")));

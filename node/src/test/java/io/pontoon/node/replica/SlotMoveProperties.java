@@ -109,7 +109,7 @@ class SlotMoveProperties {
   }
 
   private static int slotOf(String tag) {
-    return Slots.of(tag.getBytes(StandardCharsets.US_ASCII));
+    return Slots.plain(tag.getBytes(StandardCharsets.US_ASCII));
   }
 
   private void command() {

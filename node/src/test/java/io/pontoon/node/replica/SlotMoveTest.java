@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SlotMoveTest {
-  private static final int SLOT = Slots.of("{a}".getBytes(StandardCharsets.US_ASCII));
+  private static final int SLOT = Slots.plain("{a}".getBytes(StandardCharsets.US_ASCII));
 
   private final SlotWorld world = new SlotWorld();
   private final int giver = world.owner(SLOT);
@@ -388,7 +388,7 @@ class SlotMoveTest {
   }
 
   private static int slotOfTag(int tag) {
-    return Slots.of(("{" + tag + "}").getBytes(StandardCharsets.US_ASCII));
+    return Slots.plain(("{" + tag + "}").getBytes(StandardCharsets.US_ASCII));
   }
 
   @Test
@@ -435,7 +435,7 @@ class SlotMoveTest {
 
   private static String keyOf(int slot) {
     int i = 0;
-    while (Slots.of(("k" + i).getBytes(StandardCharsets.US_ASCII)) != slot) {
+    while (Slots.plain(("k" + i).getBytes(StandardCharsets.US_ASCII)) != slot) {
       i++;
     }
     return "k" + i;

@@ -29,7 +29,7 @@ class TransactionResolverTest {
   private static String key(SlotWorld world, int group) {
     for (int i = 0; ; i++) {
       byte[] key = PartCommand.bytes("k" + i);
-      if (world.owner(Slots.of(key, 0, key.length)) == group) {
+      if (world.owner(Slots.plain(key, 0, key.length)) == group) {
         return "k" + i;
       }
     }

@@ -114,7 +114,7 @@ class NodeTest {
     assertEquals(":1\r\n", router.command("INCR", "counter"));
     assertEquals(":2\r\n", router.command("INCR", "counter"));
     byte[] key = "counter".getBytes(StandardCharsets.US_ASCII);
-    int group = nodes.getFirst().map().slots().of(Slots.of(key, 0, key.length));
+    int group = nodes.getFirst().map().slots().of(Slots.plain(key, 0, key.length));
     byte[] same = TestRouter.encode(CommandTable.standard().find("incr").id(), List.of("counter"));
     assertEquals(":2\r\n", router.again(group, 2, same));
     assertEquals("$1\r\n2\r\n", router.command("GET", "counter"));
@@ -126,7 +126,7 @@ class NodeTest {
     start();
     assertEquals("+OK\r\n", router.command("SET", "k", "before"));
     byte[] key = "k".getBytes(StandardCharsets.US_ASCII);
-    int group = nodes.getFirst().map().slots().of(Slots.of(key, 0, key.length));
+    int group = nodes.getFirst().map().slots().of(Slots.plain(key, 0, key.length));
     int leader = router.leaderOf(group);
     nodes.get(leader - 1).close();
     String filler = "x".repeat(100_000);

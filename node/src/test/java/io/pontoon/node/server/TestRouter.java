@@ -102,7 +102,7 @@ final class TestRouter implements AutoCloseable {
   String command(String... words) throws InterruptedException {
     var spec = CommandTable.standard().find(words[0].toLowerCase(java.util.Locale.ROOT));
     byte[] key = words[1].getBytes(StandardCharsets.ISO_8859_1);
-    int group = map.slots().of(Slots.of(key, 0, key.length));
+    int group = map.slots().of(Slots.plain(key, 0, key.length));
     byte[] commands = encode(spec.id(), List.of(words).subList(1, words.length));
     long seq = spec.isWrite() ? sequences.merge(group, 1L, Long::sum) : 0;
     return deliver(group, seq, commands);

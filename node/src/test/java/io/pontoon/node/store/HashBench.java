@@ -75,7 +75,7 @@ final class HashBench {
       out.println("snapshot: " + steps(() -> next(snapshot, block)));
       out.println("write behind it: " + steps(100_000, this::overwrite));
     }
-    int slot = Slots.of(key);
+    int slot = Slots.plain(key);
     try (Keyspace other = new Keyspace()) {
       long[] cursor = {0};
       out.println("moved: " + steps(() -> move(slot, cursor, other)));

@@ -21,7 +21,7 @@ class HiddenSlotsProperties {
   }
 
   private static int slot(int tag) {
-    return Slots.of(bytes("{" + tag + "}"));
+    return Slots.plain(bytes("{" + tag + "}"));
   }
 
   @Property(tries = 150)
@@ -45,7 +45,7 @@ class HiddenSlotsProperties {
           hidden.remove(slot(tag));
         }
         Set<String> seen = new TreeSet<>(keys);
-        seen.removeIf(key -> hidden.contains(Slots.of(bytes(key))));
+        seen.removeIf(key -> hidden.contains(Slots.plain(bytes(key))));
         assertEquals(seen.size(), keyspace.size());
         assertEquals(seen, scan(keyspace, 1 + random.nextInt(20)));
         long picked = keyspace.pick(0, random.nextLong(), 0);
@@ -76,7 +76,7 @@ class HiddenSlotsProperties {
   private static void forget(Keyspace keyspace, Random random, Set<String> keys) {
     int slot = slot(random.nextInt(TAGS));
     Set<String> mine = new TreeSet<>(keys);
-    mine.removeIf(key -> Slots.of(bytes(key)) != slot);
+    mine.removeIf(key -> Slots.plain(bytes(key)) != slot);
     Set<String> found = new TreeSet<>();
     long cursor = 0;
     do {

@@ -66,7 +66,7 @@ class KeyspaceTest {
     for (int i = 0; i < count; i++) {
       put(keyspace, "{one}" + i, bytes("v" + i), i % 2 == 0 ? Keyspace.NO_EXPIRY : i);
     }
-    int slot = Slots.of(bytes("{one}"));
+    int slot = Slots.plain(bytes("{one}"));
     assertEquals(count, keyspace.slotSize(slot));
     assertTrue(
         keyspace.largestTable() <= BucketTable.SPLIT_AT, "a table of " + keyspace.largestTable());

@@ -14,7 +14,7 @@ final class OnHeapStore {
   private final int[] counts = new int[Slots.COUNT];
 
   byte[] find(byte[] key) {
-    int slot = Slots.of(key);
+    int slot = Slots.plain(key);
     byte[][] table = entries[slot];
     if (table == null) {
       return null;
@@ -24,7 +24,7 @@ final class OnHeapStore {
   }
 
   void put(byte[] key, byte[] value) {
-    int slot = Slots.of(key);
+    int slot = Slots.plain(key);
     if (entries[slot] == null) {
       entries[slot] = new byte[4][];
       tags[slot] = new char[4];

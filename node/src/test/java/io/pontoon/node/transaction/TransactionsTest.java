@@ -135,7 +135,7 @@ class TransactionsTest {
 
   @Test
   void aSlotLeavesOnceNobodyHoldsItsKeys() {
-    int slot = Slots.of(bytes("k"), 0, 1);
+    int slot = Slots.plain(bytes("k"), 0, 1);
     Part part = put(1, "k", "set");
     assertTrue(transactions.mayLeave(slot + 1, 1_000));
     assertFalse(transactions.mayLeave(slot, 1_000));
@@ -175,7 +175,7 @@ class TransactionsTest {
     Part part = put(5, "c", "set");
     transactions.await(77, changing("c"), id(6));
     transactions.await(78, changing("c"), null);
-    transactions.mayLeave(Slots.of(bytes("c"), 0, 1), 2_000);
+    transactions.mayLeave(Slots.plain(bytes("c"), 0, 1), 2_000);
 
     Transactions read = new Transactions();
     read.read(transactions.write());

@@ -106,10 +106,10 @@ final class WriteStream {
   private boolean isSpread(CommandSpec spec, Args args) {
     int slot = -1;
     for (keys.reset(spec, args); keys.next(); ) {
-      if (slot >= 0 && keys.slot() != slot) {
+      if (slot >= 0 && keys.plainSlot() != slot) {
         return true;
       }
-      slot = keys.slot();
+      slot = keys.plainSlot();
     }
     return false;
   }

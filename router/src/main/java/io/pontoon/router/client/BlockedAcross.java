@@ -228,7 +228,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, command); keys.next() && (pops() || keys.index() == 0); ) {
       byGroup
-          .computeIfAbsent(table.groupOf(keys.slot()), none -> new ArrayList<>())
+          .computeIfAbsent(table.groupOf(keys), none -> new ArrayList<>())
           .add(command.bytes(keys.index()));
     }
     return byGroup;

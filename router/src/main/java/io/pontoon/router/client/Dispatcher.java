@@ -424,7 +424,7 @@ final class Dispatcher {
         == KeyGroups.NONE) { // the arguments do not tell its keys: any group returns the error
       group = clusterClient.table().groupOf(0);
     }
-    if (!barrier.isEmpty() && keyGroups.anyHeld(spec, args, barrier)) {
+    if (!barrier.isEmpty() && keyGroups.anyHeld(spec, args, barrier, clusterClient.table())) {
       hold(client, session, spec, args.copy(), pendingReply);
     } else if (group != KeyGroups.SEVERAL) {
       send(client, session, group, spec, args, pendingReply);

@@ -25,9 +25,9 @@ final class KeyGroups {
     if (!keys.next()) {
       return ofSlot(spec, args, routes);
     }
-    int group = routes.groupOf(keys.slot());
+    int group = routes.groupOf(keys);
     while (keys.next()) {
-      if (routes.groupOf(keys.slot()) != group) {
+      if (routes.groupOf(keys) != group) {
         return SEVERAL;
       }
     }
@@ -43,9 +43,9 @@ final class KeyGroups {
   }
 
   /** Whether the barrier holds the slot of any key. */
-  boolean anyHeld(CommandSpec spec, Args args, SlotBarrier barrier) {
+  boolean anyHeld(CommandSpec spec, Args args, SlotBarrier barrier, RouteTable routes) {
     for (keys.reset(spec, args); keys.next(); ) {
-      if (barrier.isHeld(keys.slot())) {
+      if (barrier.isHeld(keys.slot(routes.rules()))) {
         return true;
       }
     }

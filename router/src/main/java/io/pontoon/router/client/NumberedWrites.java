@@ -7,7 +7,6 @@ import io.pontoon.common.command.WriteNumber;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
@@ -235,7 +234,7 @@ final class NumberedWrites {
       if (numbers.isOpen() && now - numbers.usedAt > RENEWED_NANOS) {
         numbers.usedAt = now;
         byte[] key = numbers.key();
-        int group = client.clusterClient().table().groupOf(Slots.of(key));
+        int group = client.clusterClient().table().groupOf(key);
         ClientSession session = client.session();
         Args kept = Args.of(List.of(key, KEPT_SECONDS));
         session.submit(group, expire, kept, new Transactions.Unheard(session, group), 0);

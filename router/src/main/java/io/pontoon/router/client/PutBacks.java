@@ -6,7 +6,6 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
@@ -174,7 +173,7 @@ final class PutBacks {
       boolean fits =
           commands.count() > 0 && CommandCodec.sizeBound(transaction) <= ClientBatch.COMMAND_MAX;
       int id = (fits ? compound.transaction(true) : push).id();
-      int group = loop.clusterClient().table().groupOf(Slots.of(args.bytes(0)));
+      int group = loop.clusterClient().table().groupOf(args.bytes(0));
       GroupLink link = loop.clusterClient().link(group);
       if (link == null
           || !link.add(id, flags, true, noReads, fits ? transaction : args, this, loop.now())) {

@@ -18,6 +18,9 @@ import java.util.Arrays;
  * <p>There are two exceptions. While no leader is known the command waits, as at a router, until
  * there is one or its deadline has passed. And commands for a leader without a client port are
  * forwarded to it.
+ *
+ * <p>Slots here are plain ones, as clients compute them. A key that a prefix rule stores in another
+ * slot is forwarded to its group by the node that serves its plain slot.
  */
 final class Redirects {
   private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
@@ -53,9 +56,9 @@ final class Redirects {
     if (!keys.next()) {
       return spec.name().equals("swapdb") ? "ERR SWAPDB is not allowed in cluster mode" : null;
     }
-    int slot = keys.slot();
+    int slot = keys.plainSlot();
     while (keys.next()) {
-      if (keys.slot() != slot) {
+      if (keys.plainSlot() != slot) {
         return CROSS_SLOT;
       }
     }

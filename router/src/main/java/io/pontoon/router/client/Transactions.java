@@ -7,7 +7,6 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
@@ -208,7 +207,7 @@ final class Transactions {
   private static SortedMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
     SortedMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
     for (byte[] key : keys) {
-      int group = table.groupOf(Slots.of(key, 0, key.length));
+      int group = table.groupOf(key);
       byGroup.computeIfAbsent(group, none -> new ArrayList<>()).add(key);
     }
     return byGroup;

@@ -1,6 +1,8 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 
@@ -9,6 +11,7 @@ public final class RouteTable {
   private final ClusterMap map;
   private final int[] groups;
   private final boolean keyspaceEvents;
+  private final PrefixRules rules;
 
   public RouteTable(ClusterMap map) {
     this(
@@ -23,6 +26,7 @@ public final class RouteTable {
   private RouteTable(ClusterMap map, int[] groups) {
     this.map = map;
     this.groups = groups;
+    this.rules = map.rules().current();
     this.keyspaceEvents = EventClass.of(map.settings()) != 0;
   }
 
@@ -49,6 +53,20 @@ public final class RouteTable {
   /** Whether {@code notify-keyspace-events} turns any on. */
   public boolean hasKeyspaceEvents() {
     return keyspaceEvents;
+  }
+
+  /** The prefix rules, which decide the slot of a key. */
+  public PrefixRules rules() {
+    return rules;
+  }
+
+  /** The group of the cursor's current key. */
+  public int groupOf(KeyCursor key) {
+    return groupOf(key.slot(rules));
+  }
+
+  public int groupOf(byte[] key) {
+    return groupOf(rules.slot(key));
   }
 
   public int groupOf(int slot) {

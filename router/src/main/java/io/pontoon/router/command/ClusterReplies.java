@@ -40,7 +40,7 @@ final class ClusterReplies {
       case "shards" -> ReplyValue.write(to, shards(cluster, masters.get()));
       case "nodes" -> to.verbatim("txt", nodes(cluster, masters.get()));
       case "info" -> to.verbatim("txt", info(cluster, masters.get()));
-      case "keyslot" -> to.integer(Slots.of(args.array(), args.offset(1), args.length(1)));
+      case "keyslot" -> to.integer(Slots.plain(args.array(), args.offset(1), args.length(1)));
       case "myid", "myshardid" -> to.bulk(ClusterMasters.selfId(cluster.map(), facts));
       case "links" -> to.array(0);
       case "saveconfig" -> to.ok();

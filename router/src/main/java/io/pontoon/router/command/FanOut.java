@@ -73,7 +73,7 @@ public final class FanOut {
     int count = 0;
     int keys = 0;
     for (cursor.reset(spec, args); cursor.next(); keys++) {
-      int group = table.groupOf(cursor.slot());
+      int group = table.groupOf(cursor);
       groupOfKey[keys] = indexOf(groups, count, group);
       if (groupOfKey[keys] == count) {
         groups = count == groups.length ? Arrays.copyOf(groups, count * 2) : groups;
@@ -115,7 +115,7 @@ public final class FanOut {
     Args keys = new Args();
     keys.reset(args.array());
     for (cursor.reset(spec, args); cursor.next(); ) {
-      group = client.table().groupOf(cursor.slot());
+      group = client.table().groupOf(cursor);
       keys.add(args.offset(cursor.index()), args.length(cursor.index()));
     }
     int computing = group;

@@ -2,7 +2,6 @@ package io.pontoon.router.command;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
@@ -97,7 +96,7 @@ final class PlacementReplies {
   }
 
   void route(Args args, Topology cluster, RespWriter to) {
-    int slot = Slots.of(args.array(), args.offset(0), args.length(0));
+    int slot = cluster.map().slotOf(args.bytes(0));
     GroupInfo group = cluster.map().group(cluster.map().slots().of(slot));
     NodeInfo leader = cluster.map().node(cluster.leader(group.id()));
     List<String> healthy =
@@ -143,7 +142,7 @@ final class PlacementReplies {
       fields.put("pending_requests", cluster.clusterClient().unanswered());
       fields.put("async_queue_size", 0);
     } else {
-      int slot = Slots.of(args.array(), args.offset(0), args.length(0));
+      int slot = cluster.map().slotOf(args.bytes(0));
       GroupInfo group = cluster.map().group(cluster.map().slots().of(slot));
       fields.put("key", args.bytes(0));
       fields.put("primary", NodeNames.node(cluster.leader(group.id())));

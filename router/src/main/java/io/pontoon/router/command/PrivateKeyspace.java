@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.router.cluster.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ public final class PrivateKeyspace {
   private final byte[] prefix;
 
   private PrivateKeyspace(String name) {
-    prefix = ("keyspace:" + name + ":").getBytes(StandardCharsets.US_ASCII);
+    prefix = (PrefixRules.PRIVATE_KEYSPACE + name + ":").getBytes(StandardCharsets.US_ASCII);
   }
 
   /** Null for a user who sees the common keyspace. */

@@ -6,7 +6,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
 import io.pontoon.common.script.ScriptCache;
@@ -357,7 +356,7 @@ public final class ScriptCatalog {
   }
 
   private int groupOfKey() {
-    return loop.clusterClient().table().groupOf(Slots.of(KEY));
+    return loop.clusterClient().table().groupOf(KEY);
   }
 
   private boolean hasLeader(int group) {

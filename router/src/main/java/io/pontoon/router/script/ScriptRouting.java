@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
+import java.util.function.ToIntFunction;
 
 /**
  * Chooses where a script runs, and learns from what groups refuse. Owned by one loop.
@@ -75,24 +75,24 @@ public final class ScriptRouting {
     return common(invocation, routes::groupOf);
   }
 
-  /** Whether the client's next commands may follow at once. Keys of one slot never part. */
+  /** Whether the client's next commands may follow at once. Keys of one hash tag never part. */
   public boolean mayPipeline(Invocation invocation) {
     Script script = invocation.script();
     History history = history(invocation);
+    List<byte[]> keys = invocation.keys();
     return history.finished
         && !history.refused
         && script.declaresAllKeys()
         && script.source().length <= INLINE_MAX
-        && common(invocation, slot -> slot) != ROUTER;
+        && !keys.isEmpty()
+        && keys.stream().allMatch(key -> Slots.hashAlike(key, keys.getFirst()));
   }
 
-  /**
-   * What the slots of all declared keys map to; {@link #ROUTER} when that differs or there is none.
-   */
-  private static int common(Invocation invocation, IntUnaryOperator ofSlot) {
+  /** What all declared keys map to; {@link #ROUTER} when that differs or there is none. */
+  private static int common(Invocation invocation, ToIntFunction<byte[]> ofKey) {
     int common = ROUTER;
     for (byte[] key : invocation.keys()) {
-      int its = ofSlot.applyAsInt(Slots.of(key));
+      int its = ofKey.applyAsInt(key);
       if (common != ROUTER && its != common) {
         return ROUTER;
       }

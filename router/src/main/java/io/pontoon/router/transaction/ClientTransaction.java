@@ -6,7 +6,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
@@ -114,7 +113,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
   }
 
   private int groupOfSession() {
-    return context.routes().groupOf(Slots.of(numbered.session()));
+    return context.routes().groupOf(numbered.session());
   }
 
   /** Has the client's session say whether it will keep the reply. */

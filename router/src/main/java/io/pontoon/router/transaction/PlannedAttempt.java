@@ -8,7 +8,6 @@ import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.OutcomeToken;
@@ -106,7 +105,7 @@ final class PlannedAttempt {
   }
 
   private int groupOf(byte[] key) {
-    return routes.groupOf(Slots.of(key));
+    return routes.groupOf(key);
   }
 
   private void enlist(int group) {

@@ -5,7 +5,6 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ public final class StreamParts {
   public static List<Args> byGroup(CommandSpec spec, Args args, RouteTable table) {
     int[] groups = new int[count(spec, args)];
     int first = args.count() - 2 * groups.length;
-    Arrays.setAll(groups, i -> table.groupOf(Slots.of(args.bytes(first + i))));
+    Arrays.setAll(groups, i -> table.groupOf(args.bytes(first + i)));
     return IntStream.of(groups).distinct().mapToObj(group -> only(args, groups, group)).toList();
   }
 

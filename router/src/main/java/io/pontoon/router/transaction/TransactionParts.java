@@ -15,7 +15,6 @@ import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
@@ -197,7 +196,7 @@ public final class TransactionParts {
       keysOfCommands += add(compound.command(args, i), its, held, false);
     }
     for (int i = 2 + keysOfCommands; i < first; i++) {
-      int slot = Slots.of(args.array(), args.offset(i), args.length(i));
+      int slot = table.rules().slot(args.array(), args.offset(i), args.length(i));
       part(table.groupOf(slot)).watched.add(args.bytes(i));
       allKeys.putIfAbsent(ByteBuffer.wrap(args.bytes(i)), false);
     }
@@ -225,7 +224,7 @@ public final class TransactionParts {
   private int addWhole(CommandSpec spec, int flags, Args args, boolean alone) {
     int place = added++;
     if (eventOrder != null) {
-      eventOrder.add(spec, args);
+      eventOrder.add(spec, args, table.rules());
     }
     if (spec.isOfAllKeys()) {
       AllKeysCommand command =
@@ -238,7 +237,7 @@ public final class TransactionParts {
     int[] partOfKey = new int[args.count()];
     int count = 0;
     for (keys.reset(spec, args); keys.next(); count++) {
-      Part part = part(table.groupOf(keys.slot()));
+      Part part = part(table.groupOf(keys));
       ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
       part.keys.add(key);
       allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
@@ -443,7 +442,7 @@ public final class TransactionParts {
     }
     for (Map.Entry<ByteBuffer, ByteBuffer> each : changed.entrySet()) {
       Args args = args(List.of(each.getKey(), each.getValue()));
-      int slot = Slots.of(args.array(), args.offset(0), args.length(0));
+      int slot = table.rules().slot(args.array(), args.offset(0), args.length(0));
       add(assign, args, part(table.groupOf(slot)));
     }
     if (ReplyScan.number(evaluated, 0) > 2) {
@@ -461,7 +460,7 @@ public final class TransactionParts {
       Args event = args(words.subList(i, i + 3));
       add(notify, event, partOf(event.bytes(0)));
       if (eventOrder != null) {
-        eventOrder.add(notify, event);
+        eventOrder.add(notify, event, table.rules());
       }
     }
   }
@@ -499,7 +498,7 @@ public final class TransactionParts {
 
   /** The part that has this key. */
   Part partOf(byte[] key) {
-    return part(table.groupOf(Slots.of(key, 0, key.length)));
+    return part(table.groupOf(key));
   }
 
   /** Before the first {@link Part#next}. */

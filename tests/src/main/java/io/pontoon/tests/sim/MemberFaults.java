@@ -49,11 +49,11 @@ final class MemberFaults {
     for (int i = (int) chance.magnitude(1, 12); i > 0; i--) {
       int slot = chance.below(Slots.COUNT);
       if (!together.isEmpty() && chance.chance(0.8)) {
-        slot = Slots.of(chance.pick(together).getBytes(StandardCharsets.US_ASCII));
+        slot = map.slotOf(chance.pick(together).getBytes(StandardCharsets.US_ASCII));
       } else if (!keys.isEmpty() && chance.chance(0.9)) {
         // The newest ones are those in use.
         int back = (int) Math.min(keys.size(), chance.magnitude(1, keys.size()));
-        slot = Slots.of(keys.get(keys.size() - back).getBytes(StandardCharsets.US_ASCII));
+        slot = map.slotOf(keys.get(keys.size() - back).getBytes(StandardCharsets.US_ASCII));
       }
       int from = map.slots().of(slot);
       int to = chance.pick(map.groups()).id();

@@ -3,7 +3,6 @@ package io.pontoon.tests.sim;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -413,7 +412,7 @@ final class SimWorld {
     }
     for (int i = 0; ; i++) {
       byte[] key = ("probe" + i).getBytes(StandardCharsets.US_ASCII);
-      if (map.slots().of(Slots.of(key, 0, key.length)) == group) {
+      if (map.slots().of(map.slotOf(key)) == group) {
         return "probe" + i;
       }
     }

@@ -153,7 +153,7 @@ final class Proof {
         Bootstrap.map(
                 "verify", nodes, plan.groups(), 1, defaults.get(NodeConfig.RING_VIRTUAL_NODES))
             .slots();
-    return key -> owners.of(Slots.of(key.getBytes(StandardCharsets.ISO_8859_1)));
+    return key -> owners.of(Slots.plain(key.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   private List<String> oneKeyOfEach(ToIntFunction<String> groupOf) {

@@ -85,7 +85,7 @@ abstract class Scenario {
   }
 
   static int slotOf(String key) {
-    return Slots.of(key.getBytes(StandardCharsets.US_ASCII));
+    return Slots.plain(key.getBytes(StandardCharsets.US_ASCII));
   }
 
   final int groupOf(String key) {

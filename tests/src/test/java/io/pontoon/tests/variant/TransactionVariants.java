@@ -204,7 +204,7 @@ final class TransactionVariants {
           Variant.of(
                   "a slot freezes under a lock",
                   NODE + "transaction/Transactions.java",
-                  "!locks.isIdle() && locks.holdsAny(slot)",
+                  "!locks.isIdle() && locks.holdsAny(slot, rules.get())",
                   "slot < 0",
                   10,
                   HALF)

@@ -11,7 +11,6 @@ import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.node.command.CommandRunner;
@@ -194,7 +193,7 @@ final class AppliedScript {
         continue;
       }
       // Only routers know who has which slot. That of a declared key is here.
-      if (!slots.get(cursor.slot())) {
+      if (!slots.get(cursor.slot(x.keyspace.rules()))) {
         return ScriptRefusal.NOT_LOCAL;
       }
       if (locks.isEverythingTaken()
@@ -230,7 +229,7 @@ final class AppliedScript {
       slots = new BitSet();
       for (byte[] each : keys) {
         declared.add(ByteBuffer.wrap(each));
-        slots.set(Slots.of(each));
+        slots.set(x.keyspace.rules().slot(each));
       }
     }
     return declared.contains(key);

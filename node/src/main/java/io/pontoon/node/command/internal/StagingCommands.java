@@ -9,7 +9,6 @@ import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.CommandRunner;
@@ -114,7 +113,8 @@ public final class StagingCommands {
       return;
     }
     long id = firstId(x.args, ByteBuffer.wrap(x.args.bytes(2)).getInt());
-    new StagedValues(x.keyspace).append(Slots.of(x.args.bytes(1)), id, piece, Integer.BYTES);
+    new StagedValues(x.keyspace)
+        .append(x.keyspace.rules().slot(x.args.bytes(1)), id, piece, Integer.BYTES);
     x.reply.ok();
   }
 

@@ -64,7 +64,8 @@ public final class DatabaseCommands {
   /** The function libraries, which outlive a flush; null when this group does not have them. */
   private static byte[] catalog(Execution x) {
     long entry = find(x, CATALOG);
-    if (entry == ABSENT || x.keyspace.nextHidden(Slots.of(CATALOG)) == Slots.of(CATALOG)) {
+    int slot = x.keyspace.rules().slot(CATALOG);
+    if (entry == ABSENT || x.keyspace.nextHidden(slot) == slot) {
       return null;
     }
     byte[] value = new byte[x.keyspace.valueLength(entry)];

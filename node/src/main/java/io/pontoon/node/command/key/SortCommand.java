@@ -117,7 +117,7 @@ public final class SortCommand {
 
   private boolean readPattern(boolean isBy, int i) {
     KeyPattern pattern = new KeyPattern(x, i);
-    if (!x.mayFindOthers() && !SortSyntax.staysInSlot(x.args, i)) {
+    if (!x.mayFindOthers() && !SortSyntax.staysInSlot(x.args, i, x.keyspace.rules())) {
       x.reply.error(
           "ERR "
               + (isBy ? "BY" : "GET")

@@ -1,134 +1,138 @@
 package io.pontoon.ops;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.pontoon.node.check.CheckReport;
 import io.pontoon.node.check.CheckReport.Finding;
 import io.pontoon.node.check.CheckReport.GroupState;
 import io.pontoon.node.snapshot.SnapshotFile;
 import io.pontoon.node.wal.WalReport;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** What {@code pontoon check} found, for programs. Whatever is not known is null. */
 final class CheckJson {
   private CheckJson() {}
 
   static String of(CheckReport report) {
-    return Json.object(
-        json -> {
-          json.put("directory", report.directory()).put("clean", report.clean());
-          if (report.identity() == null) {
-            json.putNull("cluster").putNull("node");
-          } else {
-            json.put("cluster", report.identity().cluster()).put("node", report.identity().node());
-          }
-          if (report.map() == null) {
-            json.putNull("map");
-          } else {
-            json.object(
-                "map",
-                () ->
-                    json.put("epoch", report.map().epoch())
-                        .put("nodes", report.map().nodes())
-                        .put("groups", report.map().groups()));
-          }
-          json.object("log", () -> log(json, report.log()));
-          json.array(
-              "snapshots",
-              report.snapshots(),
-              snapshot -> json.element(() -> snapshot(json, snapshot)));
-          json.array("groups", report.groups(), group -> json.element(() -> group(json, group)));
-          json.array(
-              "findings", report.findings(), finding -> json.element(() -> finding(json, finding)));
-        });
+    return object(report, CheckJson::report) + "\n";
   }
 
-  private static void log(Json json, WalReport log) {
-    json.array(
+  private static void report(JsonObject json, CheckReport report) {
+    json.addProperty("directory", report.directory());
+    json.addProperty("clean", report.clean());
+    json.addProperty("cluster", report.identity() == null ? null : report.identity().cluster());
+    json.addProperty("node", report.identity() == null ? null : report.identity().node());
+    json.add(
+        "map",
+        object(
+            report.map(),
+            (to, map) -> {
+              to.addProperty("epoch", map.epoch());
+              to.addProperty("nodes", map.nodes());
+              to.addProperty("groups", map.groups());
+            }));
+    json.add("log", object(report.log(), CheckJson::log));
+    json.add("snapshots", objects(report.snapshots(), CheckJson::snapshot));
+    json.add("groups", objects(report.groups(), CheckJson::group));
+    json.add("findings", objects(report.findings(), CheckJson::finding));
+  }
+
+  private static void log(JsonObject json, WalReport log) {
+    json.add(
         "files",
-        log.segments(),
-        segment ->
-            json.element(
-                () ->
-                    json.put("file", segment.file())
-                        .put("bytes", segment.bytes())
-                        .put("records", segment.records())
-                        .put("end", segment.end())));
-    if (log.tail() == null) {
-      json.putNull("tail");
-      return;
-    }
-    json.object(
+        objects(
+            log.segments(),
+            (to, segment) -> {
+              to.addProperty("file", segment.file());
+              to.addProperty("bytes", segment.bytes());
+              to.addProperty("records", segment.records());
+              to.addProperty("end", segment.end());
+            }));
+    json.add(
         "tail",
-        () ->
-            json.put("file", log.tail().file())
-                .put("offset", log.tail().offset())
-                .put("closed", log.tail().closed())
-                .put("torn", log.tail().torn()));
+        object(
+            log.tail(),
+            (to, tail) -> {
+              to.addProperty("file", tail.file());
+              to.addProperty("offset", tail.offset());
+              to.addProperty("closed", tail.closed());
+              to.addProperty("torn", tail.torn());
+            }));
   }
 
-  private static void snapshot(Json json, SnapshotFile snapshot) {
-    json.put("file", snapshot.file())
-        .put("group", snapshot.id().group())
-        .put("index", snapshot.id().index())
-        .put("term", snapshot.id().term())
-        .put("bytes", snapshot.bytes())
-        .put("blocks", snapshot.blocks())
-        .put("intact", snapshot.intact());
+  private static void snapshot(JsonObject json, SnapshotFile snapshot) {
+    json.addProperty("file", snapshot.file());
+    json.addProperty("group", snapshot.id().group());
+    snapshotPosition(json, snapshot);
+    json.addProperty("blocks", snapshot.blocks());
+    json.addProperty("intact", snapshot.intact());
   }
 
-  private static void group(Json json, GroupState group) {
-    json.put("group", group.group());
-    WalReport.GroupLog log = group.log();
-    if (log == null) {
-      json.putNull("log");
-    } else {
-      json.object(
-          "log",
-          () ->
-              json.put("term", log.term())
-                  .put("vote", log.votedFor())
-                  .put("termAndVoteKnown", log.stateKnown())
-                  .put("mark", log.markIndex())
-                  .put("first", log.markIndex() + 1)
-                  .put("last", log.lastIndex())
-                  .array("missing", log.missing(), range -> range(json, range)));
+  private static void snapshotPosition(JsonObject json, SnapshotFile snapshot) {
+    json.addProperty("index", snapshot.id().index());
+    json.addProperty("term", snapshot.id().term());
+    json.addProperty("bytes", snapshot.bytes());
+  }
+
+  private static void group(JsonObject json, GroupState group) {
+    json.addProperty("group", group.group());
+    json.add("log", object(group.log(), CheckJson::groupLog));
+    json.add("snapshot", object(group.snapshot(), CheckJson::snapshotPosition));
+    json.add("otherNodes", array(group.elsewhere(), JsonPrimitive::new));
+  }
+
+  private static void groupLog(JsonObject json, WalReport.GroupLog log) {
+    json.addProperty("term", log.term());
+    json.addProperty("vote", log.votedFor());
+    json.addProperty("termAndVoteKnown", log.stateKnown());
+    json.addProperty("mark", log.markIndex());
+    json.addProperty("first", log.markIndex() + 1);
+    json.addProperty("last", log.lastIndex());
+    json.add("missing", objects(log.missing(), CheckJson::range));
+  }
+
+  private static void range(JsonObject json, WalReport.Range range) {
+    json.addProperty("first", range.first());
+    json.addProperty("last", range.last());
+  }
+
+  private static void finding(JsonObject json, Finding finding) {
+    json.addProperty("severity", finding.severity().name().toLowerCase(Locale.ROOT));
+    json.addProperty("file", finding.file());
+    json.addProperty("from", finding.from() < 0 ? null : finding.from());
+    json.addProperty("to", finding.to() < 0 ? null : finding.to());
+    json.addProperty("what", finding.what());
+    json.add("held", array(finding.held(), JsonPrimitive::new));
+    json.add("lost", array(finding.lost(), JsonPrimitive::new));
+    json.addProperty("todo", finding.todo());
+  }
+
+  /** Returns null for null. */
+  private static <T> JsonObject object(T value, BiConsumer<JsonObject, T> members) {
+    if (value == null) {
+      return null;
     }
-    if (group.snapshot() == null) {
-      json.putNull("snapshot");
-    } else {
-      json.object(
-          "snapshot",
-          () ->
-              json.put("index", group.snapshot().id().index())
-                  .put("term", group.snapshot().id().term())
-                  .put("bytes", group.snapshot().bytes()));
-    }
-    if (group.elsewhere() == null) {
-      json.putNull("otherNodes");
-    } else {
-      json.array("otherNodes", group.elsewhere(), json::element);
-    }
+    JsonObject json = new JsonObject();
+    members.accept(json, value);
+    return json;
   }
 
-  private static void range(Json json, WalReport.Range range) {
-    json.element(() -> json.put("first", range.first()).put("last", range.last()));
+  private static <T> JsonArray objects(List<T> values, BiConsumer<JsonObject, T> members) {
+    return array(values, value -> object(value, members));
   }
 
-  private static void finding(Json json, Finding finding) {
-    json.put("severity", finding.severity().name().toLowerCase(Locale.ROOT))
-        .put("file", finding.file());
-    offset(json, "from", finding.from());
-    offset(json, "to", finding.to());
-    json.put("what", finding.what())
-        .array("held", finding.held(), held -> json.element(held))
-        .array("lost", finding.lost(), lost -> json.element(lost))
-        .put("todo", finding.todo());
-  }
-
-  private static void offset(Json json, String name, long offset) {
-    if (offset < 0) {
-      json.putNull(name);
-    } else {
-      json.put(name, offset);
+  /** Returns null for null. */
+  private static <T> JsonArray array(List<T> values, Function<T, JsonElement> element) {
+    if (values == null) {
+      return null;
     }
+    JsonArray json = new JsonArray();
+    values.forEach(value -> json.add(element.apply(value)));
+    return json;
   }
 }

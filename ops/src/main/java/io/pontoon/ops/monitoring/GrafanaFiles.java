@@ -1,11 +1,14 @@
 package io.pontoon.ops.monitoring;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import io.pontoon.ops.monitoring.Panel.Kind;
 import io.pontoon.ops.monitoring.Panel.Query;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
@@ -13,6 +16,9 @@ import java.util.TreeMap;
  * are variables: what they are called elsewhere need not be known here.
  */
 public final class GrafanaFiles {
+  private static final Gson GSON =
+      new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
   /** Of Grafana 10; later ones bring it up to date by themselves. */
   private static final int SCHEMA = 39;
 
@@ -26,7 +32,7 @@ public final class GrafanaFiles {
   public static Map<String, String> json() {
     Map<String, String> files = new TreeMap<>();
     for (Dashboard dashboard : Dashboards.all()) {
-      files.put(dashboard.id() + ".json", JsonText.of(dashboard(dashboard)));
+      files.put(dashboard.id() + ".json", GSON.toJson(ordered(dashboard(dashboard))) + "\n");
     }
     return files;
   }
@@ -216,5 +222,19 @@ public final class GrafanaFiles {
       targets.add(target);
     }
     return targets;
+  }
+
+  /** Sorts the maps that have no order of their own, so that the text is the same each time. */
+  private static Object ordered(Object value) {
+    return switch (value) {
+      case Map<?, ?> map -> {
+        Map<Object, Object> copy =
+            map instanceof SequencedMap ? new LinkedHashMap<>() : new TreeMap<>();
+        map.forEach((name, member) -> copy.put(name, ordered(member)));
+        yield copy;
+      }
+      case List<?> list -> list.stream().map(GrafanaFiles::ordered).toList();
+      default -> value;
+    };
   }
 }

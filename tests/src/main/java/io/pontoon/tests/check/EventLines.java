@@ -1,6 +1,11 @@
 package io.pontoon.tests.check;
 
-import io.pontoon.ops.Json;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.Strictness;
+import com.google.gson.reflect.TypeToken;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.Map;
@@ -21,29 +26,30 @@ import java.util.function.BiConsumer;
 public final class EventLines {
   private static final String NEMESIS = "nemesis";
 
+  private static final Gson GSON = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+  private static final TypeToken<Map<String, String>> SCALARS = new TypeToken<>() {};
+
   private EventLines() {}
 
   /** Writes one line, its end included. */
   public static void append(Event event, Appendable to) throws IOException {
-    StringBuilder line = new StringBuilder("{\"process\":");
+    JsonObject line = new JsonObject();
     if (event.ofNemesis()) {
-      Json.quote(NEMESIS, line);
+      line.addProperty("process", NEMESIS);
     } else {
-      line.append(event.process());
+      line.addProperty("process", event.process());
     }
-    line.append(",\"type\":\"").append(event.type().word());
-    line.append("\",\"f\":\"").append(event.f()).append('"');
+    line.addProperty("type", event.type().word());
+    line.addProperty("f", event.f());
     if (event.key() != null) {
-      line.append(",\"key\":");
-      Json.quote(event.key(), line);
+      line.addProperty("key", event.key());
     }
-    line.append(",\"value\":");
-    Json.quote(event.value(), line);
+    line.addProperty("value", event.value());
     if (event.error() != null) {
-      line.append(",\"error\":");
-      Json.quote(event.error(), line);
+      line.addProperty("error", event.error());
     }
-    to.append(line.append(",\"time\":").append(event.time()).append("}\n"));
+    line.addProperty("time", event.time());
+    to.append(line + "\n");
   }
 
   /**
@@ -67,8 +73,16 @@ public final class EventLines {
     }
   }
 
+  private static Map<String, String> members(String line) {
+    try {
+      return GSON.fromJson(line, SCALARS);
+    } catch (JsonParseException e) {
+      throw new IllegalArgumentException("not a JSON object of scalars: " + line, e);
+    }
+  }
+
   private static Event event(String line) {
-    Map<String, String> members = JsonText.object(line);
+    Map<String, String> members = members(line);
     String process = members.get("process");
     return new Event(
         process.equals(NEMESIS) ? Event.NEMESIS : Integer.parseInt(process),

@@ -16,8 +16,8 @@ import picocli.CommandLine.ScopeType;
  * password: everybody on a machine can read its processes' arguments.
  */
 final class AccessOptions {
-  private static final String PASSWORD = "PONTOON_PASSWORD";
-  private static final String USER = "PONTOON_USER";
+  private static final String PASSWORD = Access.PASSWORD_VARIABLE;
+  private static final String USER = Access.USER_VARIABLE;
 
   @Option(
       names = "--user",
@@ -68,18 +68,14 @@ final class AccessOptions {
   private String serverName;
 
   Access access() throws StartupException {
-    String password = passwordFile == null ? variable(PASSWORD) : firstLine(passwordFile);
-    String name = user == null ? variable(USER) : user;
+    Access inherited = Access.fromEnvironment(ProcessText.environment(), null);
+    String password = passwordFile == null ? inherited.password() : firstLine(passwordFile);
+    String name = user == null ? inherited.user() : user;
     if (name != null && password == null) {
       throw StartupException.configuration(
           "--user: give the password in " + PASSWORD + " or by --password-file");
     }
     return new Access(tls("--", tls, authorities, certificate, key, serverName), name, password);
-  }
-
-  /** For the tools that run a cluster on this machine, and know its certificates themselves. */
-  static Access fromEnvironment(TlsClient tls) {
-    return new Access(tls, variable(USER), variable(PASSWORD));
   }
 
   /**
@@ -106,11 +102,6 @@ final class AccessOptions {
         authorities == null ? null : PemFile.read(prefix + "cacert", authorities).certificates(),
         own,
         serverName);
-  }
-
-  private static String variable(String name) {
-    String value = ProcessText.environment().get(name);
-    return value == null || value.isEmpty() ? null : value;
   }
 
   private static String firstLine(Path file) throws StartupException {

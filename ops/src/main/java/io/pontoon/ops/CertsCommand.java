@@ -3,11 +3,9 @@ package io.pontoon.ops;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,11 +24,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 final class CertsCommand implements Callable<Integer> {
-  /** Below the directory of a cluster on this machine. */
-  private static final String LOCAL = "tls";
-
-  private static final int DAYS = 365;
-
   @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "DIR", description = "Where the files are written.")
@@ -52,7 +45,7 @@ final class CertsCommand implements Callable<Integer> {
   @Option(
       names = "--days",
       paramLabel = "N",
-      defaultValue = "" + DAYS,
+      defaultValue = "" + TestAuthority.DAYS,
       description = "For how long they are valid (default: ${DEFAULT-VALUE}).")
   private int days;
 
@@ -71,24 +64,5 @@ final class CertsCommand implements Callable<Integer> {
     out.println(
         "# Where they need a certificate: client.crt and client.key. Keep ca.key to yourself.");
     return 0;
-  }
-
-  /** {@code --tls} of a cluster in {@code home}: adds the settings that are not given. */
-  static void turnOn(Path home, Map<String, String> settings) throws StartupException {
-    TestAuthority authority = TestAuthority.in(home.resolve(LOCAL));
-    if (!Files.exists(authority.certificate("peer"))) {
-      authority.server(TestAuthority.LOOPBACK, DAYS);
-      authority.peer(TlsConfig.PEERS_NAME.defaultText(), DAYS);
-    }
-    authority.settings().forEach(settings::putIfAbsent);
-  }
-
-  /** What redis-cli needs besides the port, at a server with these settings; may be empty. */
-  static String redisCliFlags(TlsConfig config) {
-    if (!config.has(TlsConfig.CLIENTS_CERT)) {
-      return "";
-    }
-    Path authority = config.get(TlsConfig.CLIENTS_CERT).resolveSibling("ca.crt");
-    return Files.exists(authority) ? " --tls --cacert " + authority : " --tls";
   }
 }

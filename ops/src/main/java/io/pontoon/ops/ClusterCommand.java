@@ -99,7 +99,7 @@ final class ClusterCommand implements Runnable {
 
   private int start(LocalCluster.Wanted wanted, boolean tls) throws StartupException {
     if (tls) {
-      CertsCommand.turnOn(home(), wanted.settings());
+      TestAuthority.turnOn(home(), wanted.settings());
     }
     LocalCluster cluster = LocalCluster.openOrCreate(home(), wanted);
     if (tls && !cluster.routers().getFirst().tls().has(TlsConfig.PEERS_CERT)) {

@@ -92,7 +92,7 @@ final class DevCommand implements Callable<Integer> {
     Shutdown shutdown = Shutdown.install(out);
     try {
       if (withTls) {
-        CertsCommand.turnOn(data, settings);
+        TestAuthority.turnOn(data, settings);
       }
       TlsConfig tlsConfig =
           RouterConfig.read(
@@ -104,7 +104,7 @@ final class DevCommand implements Callable<Integer> {
       out.println(
           "ready: redis-cli -p "
               + routerPort
-              + CertsCommand.redisCliFlags(tlsConfig)
+              + TestAuthority.redisCliFlags(tlsConfig)
               + "   (data and log in "
               + data
               + ", Ctrl-C stops)");
@@ -168,7 +168,8 @@ final class DevCommand implements Callable<Integer> {
 
   private void awaitReady(Shutdown shutdown, int clientPort) throws StartupException {
     Access access =
-        AccessOptions.fromEnvironment(tls.clients() == null ? null : tls.clients().self());
+        Access.fromEnvironment(
+            ProcessText.environment(), tls.clients() == null ? null : tls.clients().self());
     for (int i = 0; i < READY_TRIES; i++) {
       if (Probe.isReady(new InetSocketAddress("127.0.0.1", clientPort), access)) {
         return;

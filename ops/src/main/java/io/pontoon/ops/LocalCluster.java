@@ -340,7 +340,7 @@ public final class LocalCluster {
 
   /** How to reach its first router. */
   String redisCli() throws StartupException {
-    return "redis-cli -p " + routerPort() + CertsCommand.redisCliFlags(routers.getFirst().tls());
+    return "redis-cli -p " + routerPort() + TestAuthority.redisCliFlags(routers.getFirst().tls());
   }
 
   /** How to reach its nodes as a Redis Cluster; empty when they take no clients. */
@@ -352,7 +352,7 @@ public final class LocalCluster {
             + door.getHostString()
             + " -p "
             + door.getPort()
-            + CertsCommand.redisCliFlags(nodes.getFirst().tls());
+            + TestAuthority.redisCliFlags(nodes.getFirst().tls());
   }
 
   private static String text(InetSocketAddress address) {

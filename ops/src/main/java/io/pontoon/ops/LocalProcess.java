@@ -123,7 +123,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
 
   /** How to get in at {@link #clients}: as the environment says, or by its own requirepass. */
   Access access() throws StartupException {
-    Access given = AccessOptions.fromEnvironment(TlsClient.ofOwnServer(tls()));
+    Access given = Access.fromEnvironment(ProcessText.environment(), TlsClient.ofOwnServer(tls()));
     String own =
         kind == Kind.NODE
             ? NodeConfig.read(config(), Map.of(), Map.of()).get(AuthConfig.REQUIREPASS)

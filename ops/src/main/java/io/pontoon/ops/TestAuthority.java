@@ -26,6 +26,12 @@ import javax.naming.ldap.Rdn;
  * makes them; all keys are P-256, and only their owner may read the files. One thread at a time.
  */
 public final class TestAuthority {
+  /** The default validity of a certificate. */
+  static final int DAYS = 365;
+
+  /** Below the directory of a cluster on this machine. */
+  private static final String LOCAL = "tls";
+
   /** The names of this machine. */
   public static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
@@ -169,5 +175,24 @@ public final class TestAuthority {
     Files.writeString(
         next, "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** {@code --tls} of a cluster in {@code home}: adds the settings that are not given. */
+  static void turnOn(Path home, Map<String, String> settings) throws StartupException {
+    TestAuthority authority = in(home.resolve(LOCAL));
+    if (!Files.exists(authority.certificate("peer"))) {
+      authority.server(LOOPBACK, DAYS);
+      authority.peer(TlsConfig.PEERS_NAME.defaultText(), DAYS);
+    }
+    authority.settings().forEach(settings::putIfAbsent);
+  }
+
+  /** What redis-cli needs besides the port, at a server with these settings; may be empty. */
+  static String redisCliFlags(TlsConfig config) {
+    if (!config.has(TlsConfig.CLIENTS_CERT)) {
+      return "";
+    }
+    Path authority = config.get(TlsConfig.CLIENTS_CERT).resolveSibling("ca.crt");
+    return Files.exists(authority) ? " --tls --cacert " + authority : " --tls";
   }
 }

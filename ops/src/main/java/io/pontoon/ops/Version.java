@@ -13,7 +13,7 @@ final class Version implements Runnable, IVersionProvider {
 
   @Override
   public String[] getVersion() {
-    String version = Pontoon.class.getPackage().getImplementationVersion();
+    String version = Version.class.getPackage().getImplementationVersion();
     return new String[] {
       "pontoon " + (version == null ? "unpacked" : version) + " on Java " + Runtime.version()
     };

@@ -1,6 +1,10 @@
 package io.pontoon.ops;
 
 import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.cli.CommandTree;
+import io.pontoon.ops.cli.PlainFlags;
+import io.pontoon.ops.process.ProcessText;
+import io.pontoon.ops.process.Serving;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;

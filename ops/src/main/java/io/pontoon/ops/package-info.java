@@ -1,6 +1,2 @@
-/**
- * The {@code pontoon} command line: one class for each verb, and what starts and stops processes on
- * one machine. Called by the launcher {@code ops/pontoon}. Must not know Raft, RESP beyond one
- * line, or what a setting does.
- */
+/** The main class of every Pontoon process. Called by the launcher {@code ops/pontoon}. */
 package io.pontoon.ops;

@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.Access;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

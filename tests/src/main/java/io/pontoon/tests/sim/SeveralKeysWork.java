@@ -116,11 +116,11 @@ final class SeveralKeysWork implements Work {
     return new SimFailure(broken.kind(), broken.seen(), broken);
   }
 
-  private static io.pontoon.tests.harness.Reply heard(Reply reply) {
-    List<io.pontoon.tests.harness.Reply> parts =
+  private static io.pontoon.ops.client.Reply heard(Reply reply) {
+    List<io.pontoon.ops.client.Reply> parts =
         reply.elements() == null
             ? null
             : reply.elements().stream().map(SeveralKeysWork::heard).toList();
-    return new io.pontoon.tests.harness.Reply(reply.kind(), reply.text(), parts);
+    return new io.pontoon.ops.client.Reply(reply.kind(), reply.text(), parts);
   }
 }

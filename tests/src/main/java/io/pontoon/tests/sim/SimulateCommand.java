@@ -2,7 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
-import io.pontoon.ops.Verb;
+import io.pontoon.ops.cli.Verb;
 import io.pontoon.tests.together.Spread;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.pontoon.tests.together;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.tests.check.Anomaly;
 import io.pontoon.tests.check.History;
 import io.pontoon.tests.check.Operation;
@@ -9,7 +10,6 @@ import io.pontoon.tests.check.Transaction;
 import io.pontoon.tests.check.Transaction.Append;
 import io.pontoon.tests.check.Transaction.Read;
 import io.pontoon.tests.check.Transaction.Step;
-import io.pontoon.tests.harness.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -12,7 +12,7 @@ import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
 import io.pontoon.node.snapshot.SnapshotStore;
-import io.pontoon.tests.harness.Reply;
+import io.pontoon.ops.client.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

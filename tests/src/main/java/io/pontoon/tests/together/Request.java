@@ -1,6 +1,6 @@
 package io.pontoon.tests.together;
 
-import io.pontoon.tests.harness.Reply;
+import io.pontoon.ops.client.Reply;
 
 /**
  * A command, and who wants to know what becomes of it. One of both ends comes to each that was

@@ -1,7 +1,7 @@
 package io.pontoon.tests.together;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.tests.check.History;
-import io.pontoon.tests.harness.Reply;
 import java.util.ArrayList;
 import java.util.List;
 

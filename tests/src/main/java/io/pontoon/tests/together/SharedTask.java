@@ -1,6 +1,6 @@
 package io.pontoon.tests.together;
 
-import io.pontoon.tests.harness.Reply;
+import io.pontoon.ops.client.Reply;
 import java.util.List;
 
 /** What some clients do with keys that only they use, so that all of it can be judged as one. */

@@ -1,6 +1,6 @@
 package io.pontoon.tests.together;
 
-import io.pontoon.tests.harness.Reply;
+import io.pontoon.ops.client.Reply;
 import java.util.ArrayList;
 import java.util.List;
 

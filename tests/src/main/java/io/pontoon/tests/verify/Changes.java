@@ -1,7 +1,7 @@
 package io.pontoon.tests.verify;
 
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.verify.Fault.Change;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

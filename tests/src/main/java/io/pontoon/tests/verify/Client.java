@@ -1,9 +1,9 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.check.Operation.Action;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.verify.Keys.Ask;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;

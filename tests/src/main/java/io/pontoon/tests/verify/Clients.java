@@ -1,8 +1,8 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
-import io.pontoon.ops.LocalProcess;
+import io.pontoon.ops.local.LocalProcess;
 import java.util.function.Consumer;
 
 /**

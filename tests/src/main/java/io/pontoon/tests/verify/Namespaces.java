@@ -1,6 +1,6 @@
 package io.pontoon.tests.verify;
 
-import io.pontoon.ops.ProcessLocation;
+import io.pontoon.ops.local.ProcessLocation;
 import io.pontoon.tests.verify.Fault.Cut;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.check.History;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.together.Asker;
 import io.pontoon.tests.together.BrokenPromise;
 import io.pontoon.tests.together.Request;

@@ -2,9 +2,9 @@ package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
-import io.pontoon.ops.LocalCluster;
-import io.pontoon.ops.LocalProcess;
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.local.LocalCluster;
+import io.pontoon.ops.local.LocalProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

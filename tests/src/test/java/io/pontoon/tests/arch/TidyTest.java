@@ -43,7 +43,7 @@ class TidyTest {
       List.of(
           new Ban(
               "Thread\\.sleep",
-              "ops/src/main/java/io/pontoon/ops/ProcessWait.java",
+              "ops/src/main/java/io/pontoon/ops/local/ProcessWait.java",
               "waits for an event, not for time"),
           new Ban(
               "System\\.(nanoTime|currentTimeMillis)",

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.TlsClient;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TlsConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;

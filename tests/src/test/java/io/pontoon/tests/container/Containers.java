@@ -2,8 +2,8 @@ package io.pontoon.tests.container;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ExposedPort;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

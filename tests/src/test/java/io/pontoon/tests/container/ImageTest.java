@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.SteadyLoad;
 import java.util.List;
 import java.util.Map;

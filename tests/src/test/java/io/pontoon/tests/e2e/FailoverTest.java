@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.ArrayList;

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
-import io.pontoon.ops.transfer.Access;
+import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
@@ -15,7 +16,6 @@ import io.pontoon.ops.transfer.LiveImport;
 import io.pontoon.ops.transfer.TransferReport;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.RedisServer;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;

@@ -3,8 +3,8 @@ package io.pontoon.tests.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.pontoon.tests.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.config.StartupException;
-import io.pontoon.ops.LocalCluster;
-import io.pontoon.ops.LocalProcess;
-import io.pontoon.ops.ProcessLocation;
+import io.pontoon.ops.local.LocalCluster;
+import io.pontoon.ops.local.LocalProcess;
+import io.pontoon.ops.local.ProcessLocation;
 import io.pontoon.tests.harness.Places;
 import java.io.IOException;
 import java.nio.file.Files;

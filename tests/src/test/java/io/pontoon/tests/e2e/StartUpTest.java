@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;

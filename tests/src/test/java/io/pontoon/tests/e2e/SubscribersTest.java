@@ -3,9 +3,9 @@ package io.pontoon.tests.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;

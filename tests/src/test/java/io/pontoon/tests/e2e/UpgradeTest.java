@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Bookkeepers;
 import io.pontoon.tests.harness.Places;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.acl.PasswordHash;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

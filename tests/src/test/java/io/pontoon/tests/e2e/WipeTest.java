@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import io.pontoon.tests.harness.Workload;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;

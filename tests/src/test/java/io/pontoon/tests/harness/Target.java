@@ -1,5 +1,7 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.ops.client.RespConnection;
+
 /**
  * Something on this machine that speaks the Redis protocol: our router, or a real redis-server to
  * compare with.

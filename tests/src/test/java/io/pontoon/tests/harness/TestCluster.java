@@ -1,5 +1,6 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,6 +2,8 @@ package io.pontoon.tests.harness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.check.History;
 import io.pontoon.tests.check.Judgement;
 import io.pontoon.tests.check.Operation.Action;

@@ -3,12 +3,12 @@ package io.pontoon.tests.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.GroupCounts;
 import io.pontoon.tests.harness.RedisServer;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestSeed;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.pontoon.tests.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;

@@ -2,9 +2,9 @@ package io.pontoon.tests.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RedisServer;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestSeed;

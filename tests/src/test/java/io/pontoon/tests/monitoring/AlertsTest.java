@@ -2,10 +2,10 @@ package io.pontoon.tests.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Prometheus;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;

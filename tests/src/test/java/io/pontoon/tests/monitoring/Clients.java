@@ -1,6 +1,6 @@
 package io.pontoon.tests.monitoring;
 
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.UncheckedIOException;
 import java.time.Duration;

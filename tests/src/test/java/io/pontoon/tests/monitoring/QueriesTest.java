@@ -1,10 +1,10 @@
 package io.pontoon.tests.monitoring;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.ops.monitoring.GrafanaFiles;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Prometheus;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.pontoon.tests.release;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

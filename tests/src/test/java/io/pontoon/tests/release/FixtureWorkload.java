@@ -1,8 +1,8 @@
 package io.pontoon.tests.release;
 
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.Reply;
-import io.pontoon.tests.harness.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

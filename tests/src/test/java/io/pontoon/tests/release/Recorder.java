@@ -1,7 +1,7 @@
 package io.pontoon.tests.release;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.RespConnection;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

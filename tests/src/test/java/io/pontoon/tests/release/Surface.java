@@ -56,7 +56,12 @@ final class Surface {
 
   /** By reflection, because this also runs against released jars, where the tree is private. */
   private static CommandLine commandLine() throws ReflectiveOperationException {
-    Class<?> tree = Class.forName("io.pontoon.ops.CommandTree");
+    Class<?> tree;
+    try {
+      tree = Class.forName("io.pontoon.ops.cli.CommandTree");
+    } catch (ClassNotFoundException released) {
+      tree = Class.forName("io.pontoon.ops.CommandTree");
+    }
     Constructor<?> constructor = tree.getDeclaredConstructor();
     Method addCommands = tree.getDeclaredMethod("addCommands", CommandLine.class, String.class);
     constructor.setAccessible(true);

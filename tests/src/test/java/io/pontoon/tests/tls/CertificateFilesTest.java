@@ -10,7 +10,7 @@ import io.pontoon.common.tls.Identity;
 import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
-import io.pontoon.ops.TestAuthority;
+import io.pontoon.ops.local.TestAuthority;
 import io.pontoon.router.Router;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;

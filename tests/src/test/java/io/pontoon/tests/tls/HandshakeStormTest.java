@@ -3,7 +3,7 @@ package io.pontoon.tests.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.tls.TlsClient;
-import io.pontoon.ops.TestAuthority;
+import io.pontoon.ops.local.TestAuthority;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.TestCluster;

@@ -3,8 +3,8 @@ package io.pontoon.tests.together;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.tests.check.History;
-import io.pontoon.tests.harness.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

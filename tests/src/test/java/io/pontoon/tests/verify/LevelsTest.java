@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
-import io.pontoon.tests.harness.RespConnection;
 import io.pontoon.tests.verify.Fault.Cut;
 import java.nio.file.Path;
 import java.time.Duration;

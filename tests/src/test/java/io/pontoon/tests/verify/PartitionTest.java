@@ -1,7 +1,7 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.StartupException;
-import io.pontoon.ops.LocalProcess;
+import io.pontoon.ops.local.LocalProcess;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;

@@ -3,10 +3,10 @@ package io.pontoon.tests.verify;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.check.Verdict.Kind;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.RedisServer;
-import io.pontoon.tests.harness.RespConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,0 +1,127 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.client.Access;
+import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.transfer.BackupDirectory;
+import io.pontoon.ops.transfer.BackupFile;
+import io.pontoon.ops.transfer.Endpoint;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code pontoon backup}: all keys of a cluster, as they are at one moment, in one file. */
+@Command(
+    name = "backup",
+    description = {
+      "Save all keys of a cluster, as they are at one moment, in one dump file on this machine.",
+      "The cluster goes on meanwhile. 'pontoon restore' and every Redis read the file."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:all is saved, and was read again",
+      "1:the cluster gave no backup: it is said why, and nothing is left behind",
+      "2:asked wrongly",
+      "10:the file cannot be written: the disk is full, for example"
+    })
+final class BackupCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "The file to write; it must not be there yet. With -, standard output; with --keep, a"
+              + " directory.")
+  private Path file;
+
+  @Option(
+      names = "--from",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:6379",
+      description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
+  private String from;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Name the backup by its time, and when it is saved delete all but the newest N.")
+  private Integer keep;
+
+  @Mixin private AccessOptions access;
+
+  @Override
+  public Integer call() throws StartupException {
+    Logging.toStandardError();
+    try {
+      if (keep != null) {
+        CountRange.check("--keep", keep, 1, 100_000);
+        BackupDirectory backups = new BackupDirectory(file, keep);
+        Path newest = backups.fileAt(Instant.ofEpochMilli(Clock.system().wallMillis()));
+        save(newest, spec.commandLine().getOut());
+        backups.prune(newest);
+      } else if (file.toString().equals("-")) {
+        stream();
+      } else {
+        save(file, spec.commandLine().getOut());
+      }
+      return 0;
+    } catch (IllegalStateException refused) {
+      throw new StartupException("backup: " + refused.getMessage(), refused);
+    } catch (IOException failed) {
+      throw StartupException.storage("backup: " + ErrorText.of(failed), failed);
+    }
+  }
+
+  private void save(Path to, PrintWriter messages) throws IOException, StartupException {
+    BackupFile backup = new BackupFile(endpoint("--from", from, access.access()), to);
+    Thread discard = new Thread(backup::discard);
+    Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
+    CountDownLatch done = new CountDownLatch(1);
+    Thread.ofVirtual().start(() -> Progress.showUntil(done, backup::progress, messages));
+    try {
+      messages.println("saved: " + backup.save());
+      messages.flush();
+    } finally {
+      done.countDown();
+      Runtime.getRuntime().removeShutdownHook(discard);
+    }
+  }
+
+  /** By way of a file in the working directory: only what was read again is handed on. */
+  private void stream() throws IOException, StartupException {
+    Path staged = Path.of("pontoon-backup-" + UUID.randomUUID() + ".rdb");
+    staged.toFile().deleteOnExit();
+    try (OutputStream out = new FileOutputStream(FileDescriptor.out)) {
+      save(staged, spec.commandLine().getErr());
+      Files.copy(staged, out);
+    }
+  }
+
+  static Endpoint endpoint(String option, String place, Access access) throws StartupException {
+    try {
+      return new Endpoint(HostPort.parse(place), access);
+    } catch (IllegalArgumentException unclear) {
+      throw new StartupException(option + ": " + unclear.getMessage(), unclear);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.ops.local.TestAuthority;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code pontoon certs}: all that a trial of TLS needs. */
+@Command(
+    name = "certs",
+    description = {
+      "Make a test authority, and certificates for servers, peers and a client.",
+      "An authority that DIR has already stays: then the others are renewed."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+final class CertsCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "DIR", description = "Where the files are written.")
+  private Path dir;
+
+  @Option(
+      names = "--host",
+      paramLabel = "NAME",
+      description = "A name or address under which clients connect, besides those of loopback.")
+  private List<String> hosts = new ArrayList<>();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "The common name of the client's certificate (default: ${DEFAULT-VALUE}).")
+  private String user;
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      defaultValue = "" + TestAuthority.DAYS,
+      description = "For how long they are valid (default: ${DEFAULT-VALUE}).")
+  private int days;
+
+  @Override
+  public Integer call() throws StartupException {
+    CountRange.check("--days", days, 1, 3_650);
+    TestAuthority authority = TestAuthority.in(dir);
+    hosts.addAll(TestAuthority.LOOPBACK);
+    authority.server(hosts, days);
+    authority.peer(TlsConfig.PEERS_NAME.defaultText(), days);
+    authority.client(user, days);
+    PrintWriter out = spec.commandLine().getOut();
+    out.println("# For nodes and routers:");
+    new TreeMap<>(authority.settings()).forEach((name, file) -> out.println(name + ": " + file));
+    out.println("# For clients: redis-cli --tls --cacert " + authority.certificate("ca"));
+    out.println(
+        "# Where they need a certificate: client.crt and client.key. Keep ca.key to yourself.");
+    return 0;
+  }
+}

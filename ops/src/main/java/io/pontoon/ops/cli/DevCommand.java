@@ -1,0 +1,198 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.NodeAddress;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.tls.Tls;
+import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Probe;
+import io.pontoon.ops.local.Layout;
+import io.pontoon.ops.local.Ports;
+import io.pontoon.ops.local.ProcessLocation;
+import io.pontoon.ops.local.Settings;
+import io.pontoon.ops.local.TestAuthority;
+import io.pontoon.ops.process.Components;
+import io.pontoon.ops.process.IdleMemory;
+import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.process.MemoryFit;
+import io.pontoon.ops.process.ProcessText;
+import io.pontoon.ops.process.Shutdown;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * A whole cluster in one process: every node and the router, talking over loopback as separate
+ * processes would.
+ */
+@Command(
+    name = "dev",
+    description = "Run a cluster and its router in one process, on disk under DIR.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+final class DevCommand implements Callable<Integer> {
+  private static final int READY_TRIES = 600;
+  private static final int READY_WAIT_MILLIS = 50;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--port",
+      paramLabel = "P",
+      defaultValue = "6379",
+      description = "Port for clients; 0 picks a free one (default: ${DEFAULT-VALUE}).")
+  private int port;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Nodes, at the first start (default: 3).")
+  private Integer nodes;
+
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "Groups that share the keys, at the first start (default: 6).")
+  private Integer shards;
+
+  @Option(
+      names = "--client-port",
+      paramLabel = "P",
+      description =
+          "Port where node 1 takes clients that know the slots; the other nodes have those behind"
+              + " it. 0: none (default: 1001 above --port, or free ones).")
+  private Integer clientPort;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      defaultValue = "data",
+      description = "Where log and snapshots are kept (default: ./${DEFAULT-VALUE}).")
+  private Path data;
+
+  @Option(
+      names = "--set",
+      paramLabel = "NAME=VALUE",
+      description = "A setting of nodes and router, as in a configuration file.")
+  private Map<String, String> settings = new LinkedHashMap<>();
+
+  @Option(
+      names = "--tls",
+      description = "With TLS for clients and peers, by a test authority in DIR/tls.")
+  private boolean withTls;
+
+  /** Of all nodes and the router. */
+  private Tls tls;
+
+  @Override
+  public Integer call() throws StartupException {
+    PrintWriter out = spec.commandLine().getOut();
+    CountRange.check(nodes, shards, port);
+    Logging.toFile(data.resolve("log"));
+    Shutdown shutdown = Shutdown.install(out);
+    try {
+      if (withTls) {
+        TestAuthority.turnOn(data, settings);
+      }
+      TlsConfig tlsConfig =
+          RouterConfig.read(
+                  null, ProcessText.environment(), new Settings(settings).of(RouterConfig.SCHEMA))
+              .tls();
+      tls = Tls.open(tlsConfig).watch();
+      int routerPort = start(shutdown, out);
+      awaitReady(shutdown, routerPort);
+      out.println(
+          "ready: redis-cli -p "
+              + routerPort
+              + TestAuthority.redisCliFlags(tlsConfig)
+              + "   (data and log in "
+              + data
+              + ", Ctrl-C stops)");
+      out.flush();
+    } catch (StartupException e) {
+      shutdown.closeAll();
+      throw e;
+    }
+    IdleMemory.start();
+    shutdown.serveUntilAsked();
+    return 0;
+  }
+
+  private int start(Shutdown shutdown, PrintWriter out) throws StartupException {
+    Ports ports = new Ports();
+    Layout layout = Layout.open(data, nodes, shards, ProcessLocation.LOOPBACK, ports);
+    Settings given = new Settings(settings);
+    List<Integer> doors = ports.ofClients(layout.nodes().size(), given.lanes(), port, clientPort);
+    out.println("clients that know the slots: " + doorText(doors));
+    List<Components.Part> parts = new ArrayList<>();
+    for (NodeAddress node : layout.nodes()) {
+      Map<String, String> flags = given.of(NodeConfig.SCHEMA);
+      flags.put(NodeConfig.NODE_ID.name(), Integer.toString(node.id()));
+      flags.put(NodeConfig.NODE_PORT.name(), Integer.toString(node.port()));
+      flags.put(NodeConfig.DATA_DIR.name(), data.resolve("node" + node.id()).toString());
+      flags.putIfAbsent(NodeConfig.CLIENT_PORT.name(), doors.removeFirst().toString());
+      NodeConfig config =
+          NodeConfig.read(data.resolve(Layout.FILE), ProcessText.environment(), flags);
+      NodeConfig fitting = MemoryFit.fit(config, layout.nodes().size());
+      parts.add(shutdown.closing(Components.node(fitting, tls, shutdown::fail)));
+    }
+    Map<String, String> flags = given.of(RouterConfig.SCHEMA);
+    flags.put(RouterConfig.PORT.name(), Integer.toString(port));
+    flags.put(
+        RouterConfig.CLUSTER_NODES.name(),
+        layout.nodes().stream().map(NodeAddress::toString).collect(Collectors.joining(",")));
+    // One /metrics for all: on a free port, unless another was asked for.
+    if (!ProcessText.environment().containsKey(RouterConfig.METRICS_PORT.environment())) {
+      flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
+    }
+    RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
+    Components.Part router = shutdown.closing(Components.router(config, tls));
+    parts.add(router);
+    if (config.get(RouterConfig.METRICS_PORT) != Components.OFF) {
+      String bind = config.get(RouterConfig.METRICS_BIND);
+      int metricsPort = config.get(RouterConfig.METRICS_PORT);
+      int found =
+          shutdown
+              .closing(Components.metrics(bind, metricsPort, "dev", parts, tls, shutdown::isAsked))
+              .port();
+      out.println("metrics: http://" + bind + ":" + found + "/metrics");
+    }
+    return router.port();
+  }
+
+  private static String doorText(List<Integer> doors) {
+    return doors.getFirst() == 0
+        ? "none"
+        : "ports " + doors.stream().map(String::valueOf).collect(Collectors.joining(", "));
+  }
+
+  private void awaitReady(Shutdown shutdown, int clientPort) throws StartupException {
+    Access access =
+        Access.fromEnvironment(
+            ProcessText.environment(), tls.clients() == null ? null : tls.clients().self());
+    for (int i = 0; i < READY_TRIES; i++) {
+      if (Probe.isReady(new InetSocketAddress("127.0.0.1", clientPort), access)) {
+        return;
+      }
+      if (shutdown.askedWithin(READY_WAIT_MILLIS)) {
+        throw new StartupException("stopped before it was ready");
+      }
+    }
+    throw new StartupException(
+        "not every group has found a leader within "
+            + READY_TRIES * READY_WAIT_MILLIS / 1000
+            + " s");
+  }
+}

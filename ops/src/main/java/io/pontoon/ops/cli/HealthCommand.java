@@ -1,0 +1,100 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.client.Probe;
+import io.pontoon.ops.client.Replication;
+import io.pontoon.ops.client.RouterClient;
+import io.pontoon.ops.local.ProcessWait;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code pontoon health}: for where neither curl nor redis-cli is at hand. */
+@Command(
+    name = "health",
+    description =
+        "Ask the process of this container whether it is ready; or a router whether the cluster"
+            + " takes writes, answers reads and has all its replicas.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+final class HealthCommand implements Callable<Integer> {
+  private static final int WHOLE_SECONDS = 60;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--router",
+      paramLabel = "HOST:PORT",
+      description = "Ask through this router; it writes one key and deletes it.")
+  private String router;
+
+  @Mixin private AccessOptions access;
+
+  @Override
+  public Integer call() throws StartupException {
+    spec.commandLine().getOut().println(router == null ? askProcess() : askCluster());
+    return 0;
+  }
+
+  private static String askProcess() throws StartupException {
+    String port = System.getenv(NodeConfig.METRICS_PORT.environment());
+    if (port == null) {
+      throw new StartupException(
+          "health: "
+              + NodeConfig.METRICS_PORT.environment()
+              + " does not say where to ask; with --router a router is asked");
+    }
+    String answer = Probe.text("http://127.0.0.1:" + port + "/ready");
+    if (!answer.equals("ok")) {
+      throw new StartupException(answer);
+    }
+    return answer;
+  }
+
+  private String askCluster() throws StartupException {
+    HostPort place;
+    try {
+      place = HostPort.parse(router);
+    } catch (IllegalArgumentException unclear) {
+      throw new StartupException("--router: " + unclear.getMessage(), unclear);
+    }
+    RouterClient client =
+        new RouterClient(
+            List.of(new InetSocketAddress(place.host(), place.port())), access.access());
+    String key = "pontoon:health:" + UUID.randomUUID();
+    told(client, "SET", key, key, "EX", "60");
+    if (!told(client, "GET", key).equals(key)) {
+      throw new StartupException("a key that was written is not read back");
+    }
+    told(client, "DEL", key);
+    if (!ProcessWait.until(
+        WHOLE_SECONDS, () -> Replication.read(client.ask("INFO", "raft").lines()).isWhole())) {
+      throw new StartupException("not every group has all its replicas; see NODES and INFO raft");
+    }
+    return "ok: it takes writes, answers reads, and every group has all its replicas";
+  }
+
+  /** Patient: just after an installation, or on a busy machine, a connection may take its time. */
+  private static String told(RouterClient client, String... words) throws StartupException {
+    AtomicReference<RouterClient.Told> told = new AtomicReference<>();
+    if (!ProcessWait.until(
+            WHOLE_SECONDS,
+            () -> {
+              told.set(client.ask(words));
+              return told.get().done() || told.get().isRefusal();
+            })
+        || !told.get().done()) {
+      throw new StartupException(told.get().first());
+    }
+    return told.get().first();
+  }
+}

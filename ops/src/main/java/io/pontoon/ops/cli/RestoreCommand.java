@@ -1,0 +1,99 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.transfer.BackupSummary;
+import io.pontoon.ops.transfer.Destination;
+import io.pontoon.ops.transfer.Endpoint;
+import io.pontoon.ops.transfer.FileImport;
+import io.pontoon.ops.transfer.TransferReport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code pontoon restore}: what a backup holds comes into an empty cluster. */
+@Command(
+    name = "restore",
+    description = {
+      "Put all keys of a backup into an empty cluster, of any number of nodes and groups.",
+      "The file is read as a whole first: nothing is written when it is damaged."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:every key is there that was not to expire meanwhile",
+      "1:the cluster holds keys already, or did not take all: it is said which",
+      "2:asked wrongly",
+      "10:the file is damaged or cannot be read"
+    })
+final class RestoreCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "FILE", description = "The backup.")
+  private Path file;
+
+  @Option(
+      names = "--to",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:6379",
+      description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
+  private String to;
+
+  @Option(
+      names = "--connections",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "Connections over which keys are spread (default: ${DEFAULT-VALUE}).")
+  private int connections;
+
+  @Mixin private AccessOptions access;
+
+  private volatile Supplier<String> progress = () -> "reading the whole file first";
+
+  @Override
+  public Integer call() throws StartupException {
+    CountRange.check("--connections", connections, 1, 64);
+    Endpoint router = BackupCommand.endpoint("--to", to, access.access());
+    PrintWriter out = spec.commandLine().getOut();
+    CountDownLatch done = new CountDownLatch(1);
+    Thread.ofVirtual().start(() -> Progress.showUntil(done, () -> progress.get(), out));
+    TransferReport report = new TransferReport();
+    try {
+      long there = router.keys();
+      if (there > 0) {
+        throw new StartupException(
+            "restore: the cluster at "
+                + to
+                + " holds "
+                + there
+                + " keys already; a backup goes into an empty one ('pontoon import' adds keys)");
+      }
+      out.println("the file is whole: " + BackupSummary.read(file));
+      out.flush();
+      FileImport reading = new FileImport(file, report);
+      progress = reading::progress;
+      reading.run(new Destination(router, connections), false);
+    } catch (IllegalStateException refused) {
+      if (report.keys() > 0) {
+        report.print(out); // what is there already
+      }
+      throw new StartupException("restore: " + refused.getMessage(), refused);
+    } catch (IOException damaged) {
+      throw StartupException.storage("restore: " + ErrorText.of(damaged), damaged);
+    } finally {
+      done.countDown();
+    }
+    report.print(out);
+    return report.isWhole() ? 0 : 1;
+  }
+}

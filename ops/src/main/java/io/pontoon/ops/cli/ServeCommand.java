@@ -1,0 +1,118 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.Setting;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.process.Serving;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code pontoon node} and {@code pontoon router}, with help and with words for what is wrong. Its
+ * flags are the schema's rows.
+ */
+@Command
+final class ServeCommand implements Callable<Integer> {
+  private final Serving serving;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = PlainFlags.FILE,
+      paramLabel = "FILE",
+      description = "Settings in YAML; flags and PONTOON_… variables win over it.")
+  private Path file;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this and exit.")
+  private boolean help;
+
+  private ServeCommand(Serving serving) {
+    this.serving = serving;
+  }
+
+  static CommandLine node() {
+    CommandLine line = line(new ServeCommand(Serving.NODE));
+    line.getCommandSpec()
+        .addOption(
+            OptionSpec.builder(Serving.STATEFUL_SET)
+                .type(boolean.class)
+                .description(
+                    "This is a pod of a StatefulSet of Kubernetes: node.id is its number and one,"
+                        + " and when it is scaled away it leaves the cluster first.")
+                .build());
+    return line;
+  }
+
+  static CommandLine router() {
+    return line(new ServeCommand(Serving.ROUTER));
+  }
+
+  private static CommandLine line(ServeCommand command) {
+    CommandLine line = new CommandLine(command);
+    CommandSpec spec = line.getCommandSpec();
+    spec.usageMessage()
+        .description("Run one " + command.serving.title() + " in this process.")
+        .sortOptions(false)
+        .abbreviateSynopsis(true);
+    for (Setting<?> setting : command.serving.schema().settings()) {
+      // A percent sign would be a format to picocli.
+      String meaning =
+          setting.meaning()
+              + " ("
+              + setting.kind().allowed()
+              + "; default "
+              + (setting.defaultText().isEmpty() ? "none" : setting.defaultText())
+              + ")";
+      spec.addOption(
+          OptionSpec.builder(flags(setting))
+              .paramLabel("X")
+              .type(String.class)
+              .description(meaning.replace("%", "%%"))
+              .build());
+    }
+    return line;
+  }
+
+  /** The setting's own name first, then those that it is also known by. */
+  private static String[] flags(Setting<?> setting) {
+    return Stream.concat(Stream.of(setting.name()), setting.aliases().stream())
+        .map(name -> "--" + name)
+        .distinct()
+        .toArray(String[]::new);
+  }
+
+  /** One line for a flag that is no setting. */
+  String unknown(String flag) {
+    return flag.startsWith("--")
+        ? serving.schema().unknown(flag.replaceFirst("^--", "").replaceFirst("=.*", ""))
+        : "unexpected '" + flag + "'";
+  }
+
+  @Override
+  public Integer call() throws StartupException {
+    Map<String, String> flags = new LinkedHashMap<>();
+    for (Setting<?> setting : serving.schema().settings()) {
+      String text = spec.commandLine().getParseResult().matchedOptionValue(setting.flag(), null);
+      if (text != null) {
+        flags.put(setting.name(), text);
+      }
+    }
+    if (spec.findOption(Serving.STATEFUL_SET) != null
+        && spec.commandLine().getParseResult().matchedOptionValue(Serving.STATEFUL_SET, false)) {
+      flags.put(Serving.STATEFUL_SET, "");
+    }
+    serving.serve(file, flags, spec.commandLine().getOut());
+    return 0;
+  }
+}

@@ -1,0 +1,275 @@
+package io.pontoon.ops.process;
+
+import io.pontoon.common.config.AuthConfig;
+import io.pontoon.common.config.NodeAddress;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.Switch;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.membership.Member;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.metrics.MetricsServer;
+import io.pontoon.common.metrics.ProcessMeters;
+import io.pontoon.common.tls.Tls;
+import io.pontoon.node.server.Node;
+import io.pontoon.router.Router;
+import io.pontoon.router.auth.Account;
+import io.pontoon.router.auth.BasicAuth;
+import io.pontoon.router.auth.StartValues;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The things that this command line runs, each behind the same small face. */
+public final class Components {
+  /** As a port of {@code /metrics}: none. */
+  public static final int OFF = -1;
+
+  private Components() {}
+
+  /** Something that listens until it is closed. */
+  public interface Running extends AutoCloseable {
+    /** The port on which it listens. */
+    public int port();
+
+    @Override
+    void close();
+  }
+
+  /** A node or router that runs. */
+  public interface Part extends Running {
+    /** What it measures, each of its parts by itself. */
+    public List<Metrics> metrics();
+
+    /** What is missing before it can serve as it should; null when nothing is. Any thread. */
+    String unready();
+
+    /** Who may read what it measures. */
+    MetricsServer.Readers readers();
+
+    /** The port for clients that know the slots; 0 when it takes none. */
+    default int clientPort() {
+      return 0;
+    }
+  }
+
+  /** {@code door}: null when the node takes no clients and has no start values of users. */
+  record RunningNode(Node node, Router door, MetricsServer.Readers readers) implements Part {
+    @Override
+    public int port() {
+      return node.peerPort();
+    }
+
+    @Override
+    public int clientPort() {
+      return door == null ? 0 : door.port();
+    }
+
+    @Override
+    public String unready() {
+      return node.isReady() ? null : "it has not caught up with its groups yet";
+    }
+
+    @Override
+    public List<Metrics> metrics() {
+      return door == null ? List.of(node.metrics()) : List.of(node.metrics(), door.metrics());
+    }
+
+    @Override
+    public void close() {
+      // While the node gives its groups away, clients are told where they go.
+      node.drain();
+      if (door != null) {
+        door.close();
+      }
+      node.close();
+    }
+  }
+
+  /** {@code router}: in a process of its own. */
+  record RunningRouter(Router router, MetricsServer.Readers readers) implements Part {
+    @Override
+    public int port() {
+      return router.port();
+    }
+
+    @Override
+    public String unready() {
+      return router.isReady() ? null : "it has no map of the cluster, or sees no node";
+    }
+
+    @Override
+    public List<Metrics> metrics() {
+      return List.of(router.metrics());
+    }
+
+    @Override
+    public void close() {
+      router.close();
+    }
+  }
+
+  private record RunningMetrics(MetricsServer server) implements Running {
+    @Override
+    public int port() {
+      return server.port();
+    }
+
+    @Override
+    public void close() {
+      server.close();
+    }
+  }
+
+  /**
+   * A new node founds its cluster on disk before it listens: what is in the way of that is to be
+   * found first.
+   */
+  static void checkPorts(NodeConfig config) throws StartupException {
+    String bind = config.get(NodeConfig.NODE_BIND);
+    checkPort("node.port", bind, config.get(NodeConfig.NODE_PORT));
+    int clients = config.get(NodeConfig.CLIENT_PORT);
+    for (int lane = 0; clients > 0 && lane < config.lanes(); lane++) {
+      checkPort("client.port", bind, clients + lane);
+    }
+    checkPort(
+        "metrics.port", config.get(NodeConfig.METRICS_BIND), config.get(NodeConfig.METRICS_PORT));
+  }
+
+  private static void checkPort(String setting, String bind, int port) throws StartupException {
+    if (port <= 0) {
+      return;
+    }
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(bind, port));
+    } catch (IOException taken) {
+      throw new StartupException(
+          setting + ": cannot listen on " + bind + ":" + port + ": " + taken.getMessage(), taken);
+    }
+  }
+
+  private static String unready(List<Part> parts, BooleanSupplier stops) {
+    if (stops.getAsBoolean()) {
+      return "it is about to stop";
+    }
+    return parts.stream().map(Part::unready).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  /** {@code onFailure} is told, on any thread, why a node that ran cannot go on. */
+  public static RunningNode node(NodeConfig config, Tls tls, Consumer<StartupException> onFailure)
+      throws StartupException {
+    Router.checkStartValues(config.ofClientPort());
+    Node node = Node.start(config, tls);
+    node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
+    try {
+      Router door = door(config, tls, node);
+      Function<String, Account> accounts =
+          door != null ? door.access()::account : name -> Account.find(node.map().users(), name);
+      return new RunningNode(node, door, readers(config.get(AuthConfig.METRICS_AUTH), accounts));
+    } catch (StartupException refused) {
+      node.close();
+      throw refused;
+    }
+  }
+
+  private static MetricsServer.Readers readers(Switch auth, Function<String, Account> accounts) {
+    return auth == Switch.ON
+        ? new BasicAuth(accounts, Clock.system())
+        : MetricsServer.Readers.ANYBODY;
+  }
+
+  private static StartupException stopped(int node, Exception failure) {
+    String text = "node " + node + " stopped: " + ErrorText.of(failure);
+    return failure instanceof IOException
+        ? StartupException.storage(text, failure)
+        : new StartupException(text, failure);
+  }
+
+  /**
+   * A node's own client port is a router in its process that knows the slots' leaders and serves
+   * its node's alone, on the threads that own the keys; node and router know nothing of each other.
+   * Null when the node is to have none.
+   */
+  private static Router door(NodeConfig config, Tls tls, Node node) throws StartupException {
+    int port = config.get(NodeConfig.CLIENT_PORT);
+    RouterConfig shared = config.ofClientPort();
+    if (port == 0 && !StartValues.areGiven(shared)) {
+      return null;
+    }
+    int id = config.get(NodeConfig.NODE_ID);
+    NodeAddress self =
+        new NodeAddress(
+            id,
+            config.get(NodeConfig.NODE_HOST),
+            config.get(NodeConfig.NODE_PORT),
+            config.get(NodeConfig.NODE_ZONE));
+    Router door =
+        Router.onNode(
+            OpenFiles.fit(
+                shared
+                    .with(RouterConfig.BIND, config.get(NodeConfig.NODE_BIND))
+                    .with(RouterConfig.PORT, port == 0 ? Router.NO_PORT : port)
+                    .with(config.tls())
+                    .with(RouterConfig.LOOPS, config.lanes())
+                    .with(RouterConfig.WAL_FSYNC, config.get(NodeConfig.WAL_FSYNC))
+                    .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
+                    .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
+                    .with(RouterConfig.CLUSTER_NODES, List.of(self))),
+            tls,
+            id,
+            node.loops(),
+            node.within());
+    door.backupFiles(
+        SavedBackups.in(
+            config.get(NodeConfig.BACKUP_DIR),
+            config.get(NodeConfig.NODE_BIND),
+            door,
+            tls.clients()));
+    return door;
+  }
+
+  public static RunningRouter router(RouterConfig config, Tls tls) throws StartupException {
+    Router router = Router.start(OpenFiles.fit(config), tls);
+    router.backupFiles(
+        SavedBackups.in(
+            config.get(RouterConfig.BACKUP_DIR),
+            config.get(RouterConfig.BIND),
+            router,
+            tls.clients()));
+    return new RunningRouter(
+        router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account));
+  }
+
+  /**
+   * Shows what {@code parts} measure, and the memory of this process, at {@code /metrics}.
+   *
+   * @param process how the process is called there
+   * @param stops whether it is about to end, and should get no new clients
+   */
+  public static Running metrics(
+      String bind, int port, String process, List<Part> parts, Tls tls, BooleanSupplier stops)
+      throws StartupException {
+    List<Metrics> sources = new ArrayList<>();
+    for (Part part : parts) {
+      sources.addAll(part.metrics());
+    }
+    Metrics own =
+        new Metrics(MetricName.Of.PROCESS, process).ofCluster(sources.getFirst().cluster());
+    ProcessMeters.measure(own, Member.About.ownVersion());
+    tls.measure(own);
+    sources.add(own);
+    return new RunningMetrics(
+        MetricsServer.start(
+            bind, port, sources, () -> unready(parts, stops), parts.getLast().readers()));
+  }
+}

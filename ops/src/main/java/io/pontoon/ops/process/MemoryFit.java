@@ -1,0 +1,60 @@
+package io.pontoon.ops.process;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.StartupException;
+import java.lang.management.ManagementFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How much data a node can hold in the memory of its machine or container, if its user has not said
+ * it: who is over it is refused writes, while who is over the container's limit is killed, and its
+ * replicas elsewhere, which hold the same, right after it.
+ */
+public final class MemoryFit {
+  private static final Logger log = LoggerFactory.getLogger(MemoryFit.class);
+  private static final long MB = 1 << 20;
+
+  /** The JVM beside its heap: classes, compiled code, threads, the collector's own. */
+  private static final long JVM_BYTES = 160 * MB;
+
+  /** Of what is left: the rest goes into holes between values, and into copies for snapshots. */
+  private static final int PERCENT = 80;
+
+  private static final long LEAST_BYTES = 16 * MB;
+
+  private MemoryFit() {}
+
+  /** The same settings, with a bound for the data. {@code nodes}: those in this process. */
+  public static NodeConfig fit(NodeConfig config, int nodes) throws StartupException {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        ? fit(config, nodes, system.getTotalMemorySize(), Runtime.getRuntime().maxMemory())
+        : config;
+  }
+
+  /** {@code memory}, {@code heap}: bytes of the machine or container, and of the heap at most. */
+  public static NodeConfig fit(NodeConfig config, int nodes, long memory, long heap)
+      throws StartupException {
+    if (config.get(NodeConfig.MEMORY_MAX) != 0 || memory <= 0) {
+      return config;
+    }
+    // Netty's buffers may take as much as the heap.
+    long data = (memory - 2 * heap - JVM_BYTES) / 100 * PERCENT / nodes;
+    if (data < LEAST_BYTES) {
+      throw StartupException.configuration(
+          "memory.max: of "
+              + memory / MB
+              + " MB nothing is left for data beside a heap of "
+              + heap / MB
+              + " MB, buffers and the JVM; give it 512 MB or more, or set memory.max");
+    }
+    log.info(
+        "memory: {} MB, of them {} for the node's data, {} for the heap, the rest for buffers and"
+            + " the JVM",
+        memory / MB,
+        data / MB,
+        heap / MB);
+    return config.with(NodeConfig.MEMORY_MAX, data);
+  }
+}

@@ -1,0 +1,38 @@
+package io.pontoon.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.StartupException;
+import org.junit.jupiter.api.Test;
+
+class MemoryFitTest {
+  private static final long MB = 1 << 20;
+
+  private static long data(NodeConfig config, int nodes, long memory, long heap)
+      throws StartupException {
+    return MemoryFit.fit(config, nodes, memory * MB, heap * MB).get(NodeConfig.MEMORY_MAX) / MB;
+  }
+
+  @Test
+  void dataGetsWhatHeapAndBuffersLeave() throws StartupException {
+    NodeConfig open = NodeConfig.defaults();
+    assertTrue(data(open, 1, 512, 128) + 2 * 128 < 512);
+    assertTrue(data(open, 1, 16_384, 1_024) > 10_000);
+    assertEquals(data(open, 1, 16_384, 1_024) / 4, data(open, 4, 16_384, 1_024), 1);
+  }
+
+  @Test
+  void whatTheUserSaysCounts() throws StartupException {
+    assertEquals(7, data(NodeConfig.defaults().with(NodeConfig.MEMORY_MAX, 7 * MB), 1, 64, 32));
+  }
+
+  @Test
+  void tooLittleIsRefusedWithTheRemedy() {
+    StartupException refused =
+        assertThrows(StartupException.class, () -> data(NodeConfig.defaults(), 1, 256, 64));
+    assertTrue(refused.getMessage().contains("512 MB"), refused.getMessage());
+  }
+}

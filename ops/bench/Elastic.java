@@ -1,12 +1,8 @@
-import java.io.BufferedInputStream;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.io.BufferedReader;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,8 +39,8 @@ final class Elastic {
               Integer.parseInt(args[4]),
               Integer.parseInt(args[5]));
       case "ask" -> {
-        try (Door door = new Door(port)) {
-          door.ask(List.of(args).subList(2, args.length)).forEach(System.out::println);
+        try (RespConnection door = RespConnection.open(port).within(60_000)) {
+          ask(door, List.of(args).subList(2, args.length)).forEach(System.out::println);
         }
       }
       case "whole" -> {
@@ -52,18 +48,18 @@ final class Elastic {
         await(port, door -> isWhole(door, args[2], node));
       }
       case "balanced" ->
-          await(port, door -> door.ask(List.of("MIGRATE", "STATUS")).contains("balanced"));
+          await(port, door -> ask(door, List.of("MIGRATE", "STATUS")).contains("balanced"));
       default -> throw new IllegalArgumentException(args[0]);
     }
   }
 
   private interface Question {
-    boolean answer(Door door) throws IOException;
+    boolean answer(RespConnection door) throws IOException;
   }
 
   private static void await(int port, Question question) throws IOException {
     long start = System.nanoTime();
-    try (Door door = new Door(port)) {
+    try (RespConnection door = RespConnection.open(port).within(60_000)) {
       while (!question.answer(door)) {
         if (System.nanoTime() - start > GIVE_UP_NANOS) {
           throw new IOException("not within ten minutes");
@@ -73,9 +69,10 @@ final class Elastic {
     }
   }
 
-  private static boolean isWhole(Door door, String copies, String node) throws IOException {
+  private static boolean isWhole(RespConnection door, String copies, String node)
+      throws IOException {
     if (node != null) {
-      for (String line : door.ask(List.of("NODES"))) {
+      for (String line : ask(door, List.of("NODES"))) {
         String[] cells = line.split(" +");
         if (cells[0].equals(node) && !cells[5].equals("0")) {
           return false;
@@ -83,7 +80,7 @@ final class Elastic {
       }
     }
     Map<String, Map<String, String>> raft = new HashMap<>();
-    for (String line : door.ask(List.of("INFO", "raft"))) {
+    for (String line : ask(door, List.of("INFO", "raft"))) {
       if (line.startsWith("group")) {
         Map<String, String> fields = new HashMap<>();
         for (String field : line.substring(line.indexOf(':') + 1).split(",")) {
@@ -156,13 +153,12 @@ final class Elastic {
   private static void load(int port, int connections, int rate, int keys, int bytes)
       throws IOException {
     String value = "v".repeat(bytes);
-    try (Door door = new Door(port)) {
+    try (RespConnection door = RespConnection.open(port).within(60_000)) {
       for (int from = 0; from < keys; from += 1_000) {
         int to = Math.min(keys, from + 1_000);
         for (int i = from; i < to; i++) {
-          door.send(List.of("SET", "elastic:" + i, value));
+          door.send("SET", "elastic:" + i, value);
         }
-        door.flush();
         for (int i = from; i < to; i++) {
           door.read();
         }
@@ -195,7 +191,7 @@ final class Elastic {
     long[] nanos = new long[16];
     long due = System.nanoTime() + random.nextLong(pause);
     while (true) {
-      try (Door door = new Door(port)) {
+      try (RespConnection door = RespConnection.open(port).within(60_000)) {
         while (true) {
           Phase phase = phases.get();
           int count = 0;
@@ -205,7 +201,7 @@ final class Elastic {
             LockSupport.parkNanos(Math.max(0, due - System.nanoTime()));
             String key = "elastic:" + random.nextInt(keys);
             List<String> answer =
-                door.ask(random.nextBoolean() ? List.of("GET", key) : List.of("SET", key, value));
+                ask(door, random.nextBoolean() ? List.of("GET", key) : List.of("SET", key, value));
             nanos[count++] = System.nanoTime() - due;
             if (!answer.equals(List.of("OK")) && !answer.equals(List.of(value))) {
               phase.errors.incrementAndGet();
@@ -214,7 +210,7 @@ final class Elastic {
           }
           phase.add(java.util.Arrays.copyOf(nanos, count));
         }
-      } catch (IOException e) {
+      } catch (ServerException e) {
         phases.get().errors.incrementAndGet();
         phases.get().first.compareAndSet(null, "connection: " + e.getMessage());
         LockSupport.parkNanos(POLL_NANOS);
@@ -222,80 +218,8 @@ final class Elastic {
     }
   }
 
-  /** One connection. */
-  private static final class Door implements AutoCloseable {
-    private final Socket socket = new Socket();
-    private final InputStream in;
-    private final java.io.OutputStream out;
-
-    Door(int port) throws IOException {
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 5_000);
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(60_000);
-      in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
-      out = new java.io.BufferedOutputStream(socket.getOutputStream(), 1 << 16);
-    }
-
-    List<String> ask(List<String> words) throws IOException {
-      send(words);
-      flush();
-      return read();
-    }
-
-    void send(List<String> words) throws IOException {
-      StringBuilder text = new StringBuilder("*" + words.size() + "\r\n");
-      words.forEach(
-          word ->
-              text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n"));
-      out.write(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    void flush() throws IOException {
-      out.flush();
-    }
-
-    /** The lines of a reply, whatever it is made of. */
-    List<String> read() throws IOException {
-      List<String> lines = new ArrayList<>();
-      read(lines);
-      return lines;
-    }
-
-    private void read(List<String> lines) throws IOException {
-      String head = line();
-      String rest = head.substring(1);
-      switch (head.charAt(0)) {
-        case '$' -> {
-          int length = Integer.parseInt(rest);
-          byte[] body = in.readNBytes(Math.max(0, length));
-          in.skipNBytes(length < 0 ? 0 : 2);
-          lines.addAll(new String(body, StandardCharsets.ISO_8859_1).lines().toList());
-        }
-        case '*' -> {
-          for (int left = Integer.parseInt(rest); left > 0; left--) {
-            read(lines);
-          }
-        }
-        default -> lines.add(rest);
-      }
-    }
-
-    private String line() throws IOException {
-      StringBuilder text = new StringBuilder();
-      for (int b = in.read(); b != '\n'; b = in.read()) {
-        if (b < 0) {
-          throw new EOFException("the connection ended");
-        }
-        if (b != '\r') {
-          text.append((char) b);
-        }
-      }
-      return text.toString();
-    }
-
-    @Override
-    public void close() throws IOException {
-      socket.close();
-    }
+  /** The lines of the reply, whatever it is made of. */
+  private static List<String> ask(RespConnection connection, List<String> words) {
+    return connection.call(words.toArray(String[]::new)).lines();
   }
 }

@@ -1,10 +1,5 @@
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -46,19 +41,12 @@ final class Failover {
       AtomicLong killed,
       AtomicLong slowest,
       CountDownLatch done) {
-    byte[] command = ("SET " + key + " v\r\n").getBytes(StandardCharsets.US_ASCII);
     boolean first = true;
     while (true) {
-      try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
-        socket.setTcpNoDelay(true);
-        BufferedReader in =
-            new BufferedReader(
-                new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+      try (RespConnection connection = RespConnection.open(port)) {
         while (true) {
           long sent = System.nanoTime();
-          socket.getOutputStream().write(command);
-          boolean ok = "+OK".equals(in.readLine());
+          boolean ok = "OK".equals(connection.call("SET", key, "v").text());
           long now = System.nanoTime();
           if (first && ok) {
             first = false;
@@ -73,7 +61,7 @@ final class Failover {
             return;
           }
         }
-      } catch (IOException e) {
+      } catch (ServerException e) {
         // The router is asked again on a new connection.
       }
     }

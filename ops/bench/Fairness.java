@@ -1,11 +1,8 @@
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,11 +29,10 @@ final class Fairness {
     int commands = Integer.parseInt(args[1]);
     Path pipeline = pipeline(args[3], commands);
     List<List<Double>> columns = new ArrayList<>();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
-      socket.setTcpNoDelay(true);
+    try (RespConnection connection = RespConnection.open(Integer.parseInt(port))) {
       for (int round = 0; round < Integer.parseInt(args[2]); round++) {
         long end = System.nanoTime() + ALONE_NANOS;
-        List<Double> alone = modest(socket, args[4], () -> System.nanoTime() < end);
+        List<Double> alone = modest(connection, args[4], () -> System.nanoTime() < end);
         long began = System.nanoTime();
         Process greedy =
             new ProcessBuilder("redis-cli", "-p", port, "--pipe")
@@ -44,7 +40,7 @@ final class Fairness {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        List<Double> beside = modest(socket, args[4], greedy::isAlive);
+        List<Double> beside = modest(connection, args[4], greedy::isAlive);
         double seconds = (System.nanoTime() - began) / 1e9;
         if (greedy.exitValue() != 0) {
           throw new IllegalStateException("redis-cli --pipe has had errors");
@@ -87,30 +83,22 @@ final class Fairness {
   }
 
   private static byte[] command(String name, int number) {
-    String key = "$10\r\nkey:" + Integer.toString(1_000_000 + number % KEYS).substring(1) + "\r\n";
-    String text =
-        name.equals("SET")
-            ? "*3\r\n$3\r\nSET\r\n" + key + "$5\r\nvalue\r\n"
-            : "*2\r\n$3\r\nGET\r\n" + key;
-    return text.getBytes(StandardCharsets.US_ASCII);
+    String key = "key:" + Integer.toString(1_000_000 + number % KEYS).substring(1);
+    return RespConnection.encode(
+        name.equals("SET") ? List.of(name, key, "value") : List.of(name, key));
   }
 
   /** Milliseconds that each command took. */
-  private static List<Double> modest(Socket socket, String name, BooleanSupplier goesOn)
-      throws IOException {
-    BufferedReader in =
-        new BufferedReader(
-            new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+  private static List<Double> modest(
+      RespConnection connection, String name, BooleanSupplier goesOn) {
     List<Double> times = new ArrayList<>();
     while (goesOn.getAsBoolean()) {
       byte[] command = command(name, times.size());
       long sent = System.nanoTime();
-      socket.getOutputStream().write(command);
-      String reply = in.readLine();
-      if (reply.startsWith("-")) {
-        throw new IllegalStateException(reply);
-      } else if (reply.equals("$5")) {
-        in.readLine();
+      connection.send(command);
+      Reply reply = connection.read();
+      if (reply.isError()) {
+        throw new IllegalStateException(reply.text());
       }
       times.add((System.nanoTime() - sent) / 1e6);
       LockSupport.parkNanos(PAUSE_NANOS);

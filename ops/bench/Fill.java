@@ -1,12 +1,15 @@
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -119,13 +122,12 @@ final class Fill {
     long begin = System.nanoTime();
     String last = "";
     while (System.nanoTime() - begin < GIVE_UP_NANOS) {
-      try (Socket socket = connect(port)) {
-        InputStream in = new BufferedInputStream(socket.getInputStream());
-        last = check(socket, in, keys, valueBytes);
+      try (RespConnection connection = RespConnection.open(port).within(30_000)) {
+        last = check(connection, keys, valueBytes);
         if (last == null) {
           return;
         }
-      } catch (IOException notYet) {
+      } catch (ServerException notYet) {
         last = notYet.toString();
       }
       Thread.sleep(20);
@@ -135,43 +137,24 @@ final class Fill {
   }
 
   /** Null when all is there; otherwise what is not yet. */
-  private static String check(Socket socket, InputStream in, int keys, int valueBytes)
-      throws IOException {
+  private static String check(RespConnection connection, int keys, int valueBytes) {
     int samples = Math.min(SAMPLES, keys);
     for (int i = 0; i < samples; i++) {
       int number = (int) ((long) keys * i / samples);
-      String get = "GET " + new String(key(number), StandardCharsets.US_ASCII) + "\r\n";
-      socket.getOutputStream().write(get.getBytes(StandardCharsets.US_ASCII));
-      String head = line(in);
-      if (head.startsWith("-")) {
-        return head;
+      Reply value = connection.call("GET", new String(key(number), StandardCharsets.US_ASCII));
+      if (value.isError()) {
+        return value.text();
       }
-      String value = head.startsWith("$-") ? "nothing" : line(in);
-      String expected = new String(value(number, valueBytes), StandardCharsets.US_ASCII);
-      if (!value.equals(expected)) {
+      if (!Arrays.equals(value.bytes(), value(number, valueBytes))) {
         System.err.println("LOST: key " + number + " holds " + value);
         System.exit(2);
       }
     }
-    socket.getOutputStream().write("DBSIZE\r\n".getBytes(StandardCharsets.US_ASCII));
-    String size = line(in);
-    if (size.startsWith(":") && !size.equals(":" + keys)) {
-      System.err.println("LOST: DBSIZE is " + size.substring(1) + ", not " + keys);
+    Reply size = connection.call("DBSIZE");
+    if (!size.isError() && size.number() != keys) {
+      System.err.println("LOST: DBSIZE is " + size.number() + ", not " + keys);
       System.exit(2);
     }
-    return size.startsWith(":") ? null : size;
-  }
-
-  private static String line(InputStream in) throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int c = in.read(); c != '\n'; c = in.read()) {
-      if (c < 0) {
-        throw new IOException("closed");
-      }
-      if (c != '\r') {
-        line.append((char) c);
-      }
-    }
-    return line.toString();
+    return size.isError() ? size.text() : null;
   }
 }

@@ -36,17 +36,18 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-"$jdk/bin/javac" -d "$work/classes" "$here/Elastic.java"
-elastic() { "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work/classes" Elastic "$@"; }
+classes=$work/classes:$here/../target/pontoon.jar
+elastic() { "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" Elastic "$@"; }
 now() { date +%s%3N; }
 seconds() { awk -v ms="$1" 'BEGIN { printf "%.1f", ms / 1000 }'; }
 
 "$pontoon" cluster start --dir "$cluster" --nodes 3 --shards "$shards" --port 0 --set "placement.dead-after=${dead}s" \
   ${settings[@]+"${settings[@]}"} | tee "$work/started"
+"$jdk/bin/javac" -cp "$classes" -d "$work/classes" "$here/Elastic.java"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
 
 mkfifo "$work/phases"
-"$jdk/bin/java" -XX:+UseSerialGC -cp "$work/classes" Elastic load "$port" "$connections" "$rate" "$keys" "$bytes" \
+"$jdk/bin/java" -XX:+UseSerialGC -cp "$classes" Elastic load "$port" "$connections" "$rate" "$keys" "$bytes" \
   <"$work/phases" >"$work/load" &
 load=$!
 exec 9>"$work/phases"

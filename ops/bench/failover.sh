@@ -32,8 +32,9 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-"$jdk/bin/javac" -d "$work/classes" "$here/Failover.java"
+classes=$work/classes:$here/../target/pontoon.jar
 "$pontoon" cluster start --dir "$work/cluster" --nodes "$nodes" --shards "$shards" --port 0 ${settings[@]+"${settings[@]}"} | tee "$work/started"
+"$jdk/bin/javac" -cp "$classes" -d "$work/classes" "$here/Failover.java"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
 
 # Four keys for each group on average: with so many, a group without any is a rare thing.
@@ -42,7 +43,7 @@ for i in $(seq $((shards * 4))); do keys+=("failover:$i"); done
 
 for i in $(seq "$kills"); do
   node=node$(((i - 1) % nodes + 1))
-  millis=$("$jdk/bin/java" -XX:+UseSerialGC -cp "$work/classes" Failover "$port" "$(cat "$work/cluster/$node/pid")" "${keys[@]}")
+  millis=$("$jdk/bin/java" -XX:+UseSerialGC -cp "$classes" Failover "$port" "$(cat "$work/cluster/$node/pid")" "${keys[@]}")
   echo "kill $i, $node: $millis ms"
   echo "$millis" >>"$work/millis"
   "$pontoon" cluster restart "$node" --dir "$work/cluster" >/dev/null

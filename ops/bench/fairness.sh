@@ -28,13 +28,14 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-"$jdk/bin/javac" -d "$work/classes" "$here/Fairness.java"
+classes=$work/classes:$here/../target/pontoon.jar
 "$pontoon" cluster start --dir "$work/cluster" --nodes 3 --shards 6 --routers 1 --port "$port" ${settings[@]+"${settings[@]}"} >/dev/null
+"$jdk/bin/javac" -cp "$classes" -d "$work/classes" "$here/Fairness.java"
 port=$(sed -n 's/^router listens on port //p' "$work/cluster/router1/log")
 
 # rate COMMAND: prints commands a second of 50 clients with pipelines of 16
 rate() { redis-benchmark -p "$port" -c 50 -P 16 -n "$commands" -r 100000 -t "$1" --csv | awk -F'"' 'END { printf "%d", $4 }'; }
-measure() { "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work/classes" Fairness "$port" "$commands" "$@"; }
+measure() { "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" Fairness "$port" "$commands" "$@"; }
 
 for command in set get; do rate "$command" >/dev/null; done # four JVMs compile
 measure 1 SET SET >/dev/null

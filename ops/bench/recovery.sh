@@ -46,11 +46,12 @@ millis() {
   date +%s%3N
 }
 
-"$jdk/bin/javac" -d "$work/classes" "$here/Fill.java"
+classes=$work/classes:$here/../target/pontoon.jar
 fill() {
-  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work/classes" Fill "$1" "$port" "$keys" "$value"
+  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" Fill "$1" "$port" "$keys" "$value"
 }
 "$pontoon" cluster start --dir "$work/cluster" --nodes 1 --shards "$shards" --port 0 ${settings[@]+"${settings[@]}"} >"$work/started"
+"$jdk/bin/javac" -cp "$classes" -d "$work/classes" "$here/Fill.java"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
 home=$work/cluster/node1
 fill fill

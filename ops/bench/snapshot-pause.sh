@@ -35,11 +35,12 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-"$jdk/bin/javac" -d "$work/classes" "$here/Fill.java" "$here/Pause.java"
+classes=$work/classes:$here/../target/pontoon.jar
 "$pontoon" cluster start --dir "$work/cluster" --nodes "$nodes" --shards "$shards" --port 0 --set "wal.bytes-max=$log" ${settings[@]+"${settings[@]}"} >"$work/started"
+"$jdk/bin/javac" -cp "$classes" -d "$work/classes" "$here/Fill.java" "$here/Pause.java"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
 run() {
-  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work/classes" "$@"
+  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" "$@"
 }
 # memory FIELD: of each node, in MiB.
 memory() {

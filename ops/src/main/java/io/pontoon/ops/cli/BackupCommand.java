@@ -5,10 +5,11 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.process.Logging;
 import io.pontoon.ops.transfer.BackupDirectory;
 import io.pontoon.ops.transfer.BackupFile;
-import io.pontoon.ops.transfer.Endpoint;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class BackupCommand implements Callable<Integer> {
         save(file, spec.commandLine().getOut());
       }
       return 0;
-    } catch (IllegalStateException refused) {
+    } catch (IllegalStateException | ServerException refused) {
       throw new StartupException("backup: " + refused.getMessage(), refused);
     } catch (IOException failed) {
       throw StartupException.storage("backup: " + ErrorText.of(failed), failed);

@@ -3,11 +3,12 @@ package io.pontoon.ops.cli;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.process.ProcessText;
 import io.pontoon.ops.process.Shutdown;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
-import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.LiveImport;
 import io.pontoon.ops.transfer.TransferReport;
@@ -143,7 +144,7 @@ final class ImportCommand implements Callable<Integer> {
         show("comparing all keys");
         new Comparison(report).withFile(file, target);
       }
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | ServerException e) {
       report.print(out());
       throw new StartupException("import: " + e.getMessage(), e);
     } finally {
@@ -206,7 +207,7 @@ final class ImportCommand implements Callable<Integer> {
           show("Every write so far is there. Stop the writers, wait for 0 bytes, then Ctrl-C.");
         }
       }
-    } catch (IllegalStateException | StartupException e) {
+    } catch (IllegalStateException | ServerException | StartupException e) {
       shutdown.fail(new StartupException("import: " + e.getMessage(), e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -2,9 +2,10 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.ops.transfer.Destination;
-import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.TransferReport;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class RestoreCommand implements Callable<Integer> {
       FileImport reading = new FileImport(file, report);
       progress = reading::progress;
       reading.run(new Destination(router, connections), false);
-    } catch (IllegalStateException refused) {
+    } catch (IllegalStateException | ServerException refused) {
       if (report.keys() > 0) {
         report.print(out); // what is there already
       }

@@ -22,8 +22,9 @@ public final class Probe {
 
   /** Whether something accepts connections there. */
   public static boolean listens(InetSocketAddress address) {
-    try (Socket socket = connect(address)) {
-      return socket.isConnected();
+    try (Socket socket = new Socket()) {
+      socket.connect(address, CONNECT_MILLIS);
+      return true;
     } catch (IOException e) {
       return false;
     }
@@ -31,10 +32,9 @@ public final class Probe {
 
   /** The answer to a command without arguments, or null when there was none in time. */
   public static RouterClient.Told ask(InetSocketAddress address, Access access, String command) {
-    try (Socket socket = connect(address)) {
-      socket.setSoTimeout(ANSWER_MILLIS);
-      return RouterClient.ask(access.secure(socket, address.getHostString()), access, command);
-    } catch (IOException e) {
+    try {
+      return RouterClient.ask(address, access, CONNECT_MILLIS, ANSWER_MILLIS, command);
+    } catch (ServerException e) {
       return null;
     }
   }
@@ -97,17 +97,6 @@ public final class Probe {
       }
     } catch (IOException e) {
       return url + " does not answer: " + ErrorText.of(e);
-    }
-  }
-
-  private static Socket connect(InetSocketAddress address) throws IOException {
-    Socket socket = new Socket();
-    try {
-      socket.connect(address, CONNECT_MILLIS);
-      return socket;
-    } catch (IOException e) {
-      socket.close();
-      throw e;
     }
   }
 }

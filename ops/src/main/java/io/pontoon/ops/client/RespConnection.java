@@ -1,37 +1,41 @@
 package io.pontoon.ops.client;
 
+import io.pontoon.common.config.HostPort;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
- * A socket that speaks RESP, plain enough to send what no client library would, and to give back
- * the very bytes that came. Errors of the socket are {@link UncheckedIOException}. Owned by one
- * thread.
+ * A blocking connection that speaks RESP, plain enough to send what no client library would, and to
+ * return the very bytes that came. Failures are {@link ServerException}s. One thread may send while
+ * another reads, and any thread may close it.
  */
 public final class RespConnection implements AutoCloseable {
   /** Far above any deadline that a command may have: who waits so long was forgotten. */
   public static final int ANSWER_WITHIN_MILLIS = 300_000;
 
+  private final String server;
+
+  /** Beneath TLS, whose own close would wait for a thread that writes. */
   private final Socket socket;
+
   private final InputStream in;
   private final OutputStream out;
-  private ByteArrayOutputStream raw = new ByteArrayOutputStream();
+  private final ReplyParser replies;
 
-  private RespConnection(Socket socket) throws IOException {
+  private RespConnection(String server, Socket socket, Socket secured) throws IOException {
+    this.server = server;
     this.socket = socket;
-    this.in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
-    this.out = socket.getOutputStream();
+    this.in = new BufferedInputStream(secured.getInputStream(), 1 << 16);
+    this.out = secured.getOutputStream();
+    this.replies = new ReplyParser(in);
   }
 
   public static RespConnection open(int port) {
@@ -40,15 +44,34 @@ public final class RespConnection implements AutoCloseable {
 
   /** A connection that must stand within so many milliseconds. */
   public static RespConnection open(InetSocketAddress address, int millis) {
+    return open(address, Access.OPEN, millis, ANSWER_WITHIN_MILLIS);
+  }
+
+  /**
+   * Connects, with TLS and a login if {@code access} has them.
+   *
+   * @param replyMillis the timeout of each read; 0 for none
+   */
+  static RespConnection open(
+      InetSocketAddress address, Access access, int connectMillis, int replyMillis) {
+    String host = address.getHostString();
+    String server = new HostPort(host, address.getPort()).toString();
     Socket socket = new Socket();
     try {
-      socket.connect(address, millis);
+      socket.connect(address, connectMillis);
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(ANSWER_WITHIN_MILLIS);
-      return new RespConnection(socket);
+      socket.setSoTimeout(replyMillis);
+      RespConnection connection = new RespConnection(server, socket, access.secure(socket, host));
+      if (access.login() != null) {
+        connection.ask(access.login());
+      }
+      return connection;
     } catch (IOException e) {
       abandon(socket);
-      throw new UncheckedIOException(e);
+      throw new ServerException("cannot connect to " + server, e);
+    } catch (ServerException refused) {
+      abandon(socket);
+      throw refused;
     }
   }
 
@@ -56,7 +79,7 @@ public final class RespConnection implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // What went wrong with it is told already.
+      // It is closed either way.
     }
   }
 
@@ -65,7 +88,7 @@ public final class RespConnection implements AutoCloseable {
     try (RespConnection connection = open(port)) {
       connection.within(2_000);
       return connection.call("PING").equals(new Reply('+', "PONG", null));
-    } catch (UncheckedIOException e) {
+    } catch (ServerException e) {
       return false;
     }
   }
@@ -76,78 +99,95 @@ public final class RespConnection implements AutoCloseable {
       socket.setSoTimeout(millis);
       return this;
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new ServerException(server + " is gone", e);
     }
   }
 
   /** A command as an array of bulk strings; each character of an argument is one byte. */
   public static byte[] encode(List<String> command) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(("*" + command.size() + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
-    for (String argument : command) {
-      byte[] value = argument.getBytes(StandardCharsets.ISO_8859_1);
-      bytes.writeBytes(("$" + value.length + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
-      bytes.writeBytes(value);
-      bytes.writeBytes(new byte[] {'\r', '\n'});
-    }
-    return bytes.toByteArray();
+    CommandBytes bytes = new CommandBytes().begin(command.size());
+    command.forEach(argument -> bytes.add(argument.getBytes(StandardCharsets.ISO_8859_1)));
+    return Arrays.copyOf(bytes.array(), bytes.length());
   }
 
   public void send(byte[] bytes) {
-    try {
-      out.write(bytes);
-      out.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    send(bytes, bytes.length);
   }
 
+  public void send(CommandBytes commands) {
+    send(commands.array(), commands.length());
+  }
+
+  /** Each character of an argument is one byte. */
   public void send(String... command) {
     send(encode(List.of(command)));
   }
 
+  private void send(byte[] bytes, int count) {
+    try {
+      out.write(bytes, 0, count);
+    } catch (IOException e) {
+      throw new ServerException(server + " is gone", e);
+    }
+  }
+
+  /** Returns the reply, also if it is an error. Each character of an argument is one byte. */
   public Reply call(String... command) {
     send(command);
     return read();
   }
 
+  /**
+   * Sends the words as UTF-8, and returns the reply.
+   *
+   * @throws ServerException also if the reply is an error
+   */
+  public Reply ask(String... words) {
+    CommandBytes command = new CommandBytes().begin(words.length);
+    List.of(words).forEach(command::add);
+    send(command);
+    Reply reply = read();
+    if (reply.isError()) {
+      throw new ServerException(server + " answers " + words[0] + " with", reply.utf8());
+    }
+    return reply;
+  }
+
   /** The next reply. */
   public Reply read() {
-    raw = new ByteArrayOutputStream();
-    try {
-      return parse();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return reading(replies::read);
   }
 
   /** The first line of the next reply. What follows it is to be read with {@link #readBytes}. */
   public String readHead() {
-    raw = new ByteArrayOutputStream();
-    try {
-      return line();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return reading(replies::line);
   }
 
   /** So many bytes, of a reply too large to hold. */
   public byte[] readBytes(int count) {
-    try {
-      byte[] bytes = in.readNBytes(count);
-      if (bytes.length < count) {
-        throw new EOFException("the connection ended inside a reply");
-      }
-      return bytes;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return reading(() -> replies.bytes(count));
   }
 
   /** The next reply's bytes, as they came. */
   public byte[] readRaw() {
-    read();
-    return raw.toByteArray();
+    return reading(replies::readRaw);
+  }
+
+  /** The unread input, for a connection that switches to another protocol. */
+  public InputStream input() {
+    return in;
+  }
+
+  private interface Read<T> {
+    T read() throws IOException;
+  }
+
+  private <T> T reading(Read<T> step) {
+    try {
+      return step.read();
+    } catch (IOException e) {
+      throw new ServerException("cannot read from " + server, e);
+    }
   }
 
   /** Reads until the other side closes; returns what it said before. */
@@ -155,72 +195,15 @@ public final class RespConnection implements AutoCloseable {
     try {
       return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
     } catch (java.net.SocketTimeoutException e) {
-      throw new UncheckedIOException("the other side keeps the connection open", e);
+      throw new ServerException(server + " keeps the connection open", e);
     } catch (IOException e) {
       // Reset: the other side closed while bytes of ours were still unread there.
       return "";
     }
   }
 
-  private Reply parse() throws IOException {
-    String line = line();
-    char type = line.charAt(0);
-    String rest = line.substring(1);
-    return switch (type) {
-      case '+', '-', ':', ',', '#', '(' -> new Reply(type, rest, null);
-      case '_' -> new Reply(type, null, null);
-      case '$', '=', '!' -> new Reply(type, bulk(Integer.parseInt(rest)), null);
-      case '*', '~', '>' -> many(type, Integer.parseInt(rest));
-      case '%' -> many(type, 2 * Integer.parseInt(rest));
-      default -> throw new IOException("not a reply: " + line);
-    };
-  }
-
-  private Reply many(char type, int count) throws IOException {
-    if (count < 0) {
-      return new Reply(type, null, null);
-    }
-    List<Reply> parts = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      parts.add(parse());
-    }
-    return new Reply(type, null, parts);
-  }
-
-  private String bulk(int length) throws IOException {
-    if (length < 0) {
-      return null;
-    }
-    byte[] bytes = in.readNBytes(length + 2);
-    raw.writeBytes(bytes);
-    if (bytes.length < length + 2) {
-      throw new EOFException("the connection ended inside a reply");
-    }
-    return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
-  }
-
-  private String line() throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (int b = in.read(); b != '\n'; b = in.read()) {
-      if (b < 0) {
-        throw new EOFException("the connection ended");
-      }
-      raw.write(b);
-      text.append((char) b);
-    }
-    raw.write('\n');
-    if (text.length() < 2 || text.charAt(text.length() - 1) != '\r') {
-      throw new IOException("not a line of a reply: " + text);
-    }
-    return text.substring(0, text.length() - 1);
-  }
-
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    abandon(socket);
   }
 }

@@ -4,8 +4,9 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.transfer.BackupFile;
-import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.router.Router;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.BackupFiles;
@@ -66,7 +67,7 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
       Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
       String summary = file + ": " + new BackupFile(self, file).save();
       return () -> saved.accept(summary);
-    } catch (IllegalStateException refused) {
+    } catch (IllegalStateException | ServerException refused) {
       return () -> failed.accept(Failure.of("ERR " + refused.getMessage()));
     } catch (IOException broken) {
       return () -> failed.accept(Failure.of("ERR " + ErrorText.of(broken)));

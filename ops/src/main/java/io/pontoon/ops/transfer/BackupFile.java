@@ -10,6 +10,10 @@ import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,47 +95,47 @@ public final class BackupFile {
     }
     mine = true;
     try (disk;
-        Endpoint.Connection cluster = from.connect()) {
+        RespConnection cluster = from.connect()) {
       return save(cluster, disk);
     } finally {
       discard();
     }
   }
 
-  private Saved save(Endpoint.Connection cluster, Disk disk) throws IOException {
+  private Saved save(RespConnection cluster, Disk disk) throws IOException {
     Reply begun = cluster.ask("BACKUP", "BEGIN");
     CountDownLatch done = new CountDownLatch(1);
-    String name = begun.elements().get(0).text();
+    String name = begun.parts().get(0).utf8();
     List<BackupPart> parts =
-        begun.elements().get(3).elements().stream()
+        begun.parts().get(3).parts().stream()
             .map(part -> MessageCodec.decode(BackupPart.class, part.bytes()))
             .toList();
     left.addAll(parts);
     Thread.ofVirtual().name("backup is wanted").start(() -> wantUntil(done, name));
     boolean saved = false;
     try {
-      String clusterName = begun.elements().get(1).text();
+      String clusterName = begun.parts().get(1).utf8();
       long time = parts.stream().mapToLong(part -> part.stamp() + part.unixAhead()).max().orElse(0);
       SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
       long keys =
           new DumpFile(file, clusterName, time, parts.size())
               .save(to -> write(cluster, name, parts, store, to));
       saved = true;
-      return new Saved(keys, Files.size(file), parts.size(), begun.elements().get(2).number());
+      return new Saved(keys, Files.size(file), parts.size(), begun.parts().get(2).number());
     } finally {
       done.countDown();
       end(cluster, name, saved);
     }
   }
 
-  private static void end(Endpoint.Connection cluster, String name, boolean saved) {
+  private static void end(RespConnection cluster, String name, boolean saved) {
     try {
       if (saved) {
         cluster.ask("BACKUP", "END", name, "SAVED");
       } else {
         cluster.ask("BACKUP", "END", name);
       }
-    } catch (TransferException gone) {
+    } catch (ServerException gone) {
       log.debug("the nodes will forget backup {} by themselves: {}", name, gone.getMessage());
     }
   }
@@ -150,7 +154,7 @@ public final class BackupFile {
   }
 
   private long write(
-      Endpoint.Connection cluster,
+      RespConnection cluster,
       String name,
       List<BackupPart> parts,
       SnapshotStore store,
@@ -171,14 +175,14 @@ public final class BackupFile {
     return keys;
   }
 
-  private void fetch(Endpoint.Connection cluster, String name, BackupPart part, SnapshotStore store)
+  private void fetch(RespConnection cluster, String name, BackupPart part, SnapshotStore store)
       throws IOException {
     String place = part.group() + "@" + part.node();
     progress = "waiting for the snapshot of group " + part.group();
     Reply facts = piece(cluster, name, place, -1);
-    long size = facts.elements().get(0).number();
+    long size = facts.parts().get(0).number();
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-    try (SnapshotReceiver file = store.receive(id, facts.elements().get(1).number(), size)) {
+    try (SnapshotReceiver file = store.receive(id, facts.parts().get(1).number(), size)) {
       while (!file.complete()) {
         progress =
             String.format(
@@ -195,10 +199,10 @@ public final class BackupFile {
   }
 
   /** Asks until there is an answer; the router waits a while before it says that there is none. */
-  private static Reply piece(Endpoint.Connection cluster, String name, String place, long offset) {
+  private static Reply piece(RespConnection cluster, String name, String place, long offset) {
     while (true) {
       Reply reply = cluster.ask("BACKUP", "READ", name, place, Long.toString(offset));
-      if (reply.bytes() != null || !reply.elements().isEmpty()) {
+      if (reply.bytes() != null || (reply.parts() != null && !reply.parts().isEmpty())) {
         return reply;
       }
     }
@@ -206,13 +210,13 @@ public final class BackupFile {
 
   /** Keeps the snapshots from being forgotten whose turn comes later. */
   private void wantUntil(CountDownLatch done, String name) {
-    try (Endpoint.Connection cluster = from.connect()) {
+    try (RespConnection cluster = from.connect()) {
       while (!done.await(STILL_WANTED_SECONDS, TimeUnit.SECONDS)) {
         for (BackupPart part : left) {
           cluster.ask("BACKUP", "READ", name, part.group() + "@" + part.node(), "-1");
         }
       }
-    } catch (TransferException gone) {
+    } catch (ServerException gone) {
       log.debug("who fetches the snapshots will see it, too: {}", gone.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,7 +1,6 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.RdbException;
-import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.ValueVisitor;
 import java.io.IOException;
@@ -30,8 +29,7 @@ public record BackupSummary(String cluster, long time, int groups, long keys) {
   public static BackupSummary read(Path file) throws IOException {
     Found found = new Found();
     try (InputStream bytes = Files.newInputStream(file)) {
-      RdbReader.read(
-          new RdbInput(Endpoint.source(bytes, file.toString()), Endpoint.STRING_MAX), found);
+      RdbReader.read(DumpInput.of(bytes, file), found);
     } catch (RdbException | TransferException damaged) {
       throw new IOException(file + " is damaged: " + damaged.getMessage(), damaged);
     }

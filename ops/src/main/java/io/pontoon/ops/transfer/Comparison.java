@@ -5,6 +5,9 @@ import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +34,8 @@ public final class Comparison {
 
   private static final long UNKNOWN = -3;
 
-  private static final byte[] COUNT = Endpoint.bytes("COUNT");
-  private static final byte[] HUNDREDS = Endpoint.bytes(Integer.toString(BATCH));
+  private static final byte[] COUNT = CommandBytes.utf8("COUNT");
+  private static final byte[] HUNDREDS = CommandBytes.utf8(Integer.toString(BATCH));
 
   /** A key as one side has it; {@code expireAt}: ms since 1970, less than 0 for none. */
   private record Seen(ValueSummary value, long expireAt) {}
@@ -49,7 +52,7 @@ public final class Comparison {
   public void withFile(Path file, Destination target) {
     try (InputStream bytes = Files.newInputStream(file);
         Pipeline to = new Pipeline(target.place())) {
-      RdbInput in = new RdbInput(Endpoint.source(bytes, file.toString()), Endpoint.STRING_MAX);
+      RdbInput in = DumpInput.of(bytes, file);
       FileKeys keys = new FileKeys(to);
       RdbReader.read(in, keys);
       keys.compare();
@@ -74,17 +77,20 @@ public final class Comparison {
   }
 
   private boolean hasKeys(Pipeline server, int database) {
-    Reply keyspace = server.ask(command(Endpoint.bytes("INFO"), Endpoint.bytes("keyspace")));
-    return keyspace.text().contains("db" + database + ":");
+    Reply keyspace = server.ask(command(CommandBytes.utf8("INFO"), CommandBytes.utf8("keyspace")));
+    return keyspace.utf8().contains("db" + database + ":");
   }
 
   private void withDatabase(Pipeline from, Pipeline to) throws InterruptedException {
     String cursor = "0";
     do {
       Reply page =
-          from.ask(command(Endpoint.bytes("SCAN"), Endpoint.bytes(cursor), COUNT, HUNDREDS));
-      cursor = page.elements().getFirst().text();
-      List<byte[]> keys = page.elements().get(1).elements().stream().map(Reply::bytes).toList();
+          from.ask(command(CommandBytes.utf8("SCAN"), CommandBytes.utf8(cursor), COUNT, HUNDREDS));
+      if (page.isError()) {
+        throw new TransferException("the source answers SCAN with: " + page.utf8());
+      }
+      cursor = page.parts().getFirst().utf8();
+      List<byte[]> keys = page.parts().get(1).parts().stream().map(Reply::bytes).toList();
       List<byte[]> different = different(keys, from, to);
       for (int i = 0; i < TRIES && !different.isEmpty(); i++) {
         ended.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS);
@@ -127,10 +133,10 @@ public final class Comparison {
       int place = i;
       // Only the numbers are kept: the values of all these keys may not fit in memory.
       at.send(
-          command(Endpoint.bytes("DUMP"), keys.get(i)),
+          command(CommandBytes.utf8("DUMP"), keys.get(i)),
           reply -> values[place] = ValueSummary.of(reply));
       at.send(
-          command(Endpoint.bytes("PEXPIRETIME"), keys.get(i)),
+          command(CommandBytes.utf8("PEXPIRETIME"), keys.get(i)),
           reply -> expiries[place] = reply.isError() ? UNKNOWN : reply.number());
     }
     at.await();

@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,12 +20,13 @@ public record Destination(Endpoint place, int connections) {
   }
 
   Pipelines open() {
-    try (Endpoint.Connection probe = place.connect()) {
+    try (RespConnection probe = place.connect()) {
       probe.ask("DUMP", "pontoon:import"); // it may not know it until an upgrade is finished
     }
     List<Pipeline> pipelines = new ArrayList<>();
     for (int i = 0; i < connections; i++) {
       pipelines.add(new Pipeline(place));
+      pipelines.getLast().keepOrderAcrossKeys(false); // the keys of a dump are independent
     }
     return new Pipelines(List.copyOf(pipelines));
   }

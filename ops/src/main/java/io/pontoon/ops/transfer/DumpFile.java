@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.ops.client.ServerException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -70,6 +71,8 @@ public record DumpFile(Path file, String cluster, long time, int groups) {
       to.end();
       out.flush();
       channel.force(true);
+    } catch (ServerException gone) {
+      throw gone; // not a failure of this file
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }

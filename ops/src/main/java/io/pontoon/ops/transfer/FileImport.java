@@ -28,7 +28,7 @@ public final class FileImport {
   public void run(Destination target, boolean replaces) {
     try (InputStream bytes = Files.newInputStream(file);
         Destination.Pipelines to = target.open()) {
-      in = new RdbInput(Endpoint.source(bytes, file.toString()), Endpoint.STRING_MAX);
+      in = DumpInput.of(bytes, file);
       KeyWriter writer = new KeyWriter(in, to.all(), replaces, report, Clock.system());
       RdbReader.read(in, writer);
       writer.finish();

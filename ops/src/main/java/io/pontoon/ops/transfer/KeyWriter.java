@@ -8,6 +8,8 @@ import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,9 +34,9 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
 
   private static final String THERE = "keys that are there already; --replace overwrites them";
 
-  private static final byte[] RESTORE = Endpoint.bytes("RESTORE");
-  private static final byte[] ABSTTL = Endpoint.bytes("ABSTTL");
-  private static final byte[] REPLACE = Endpoint.bytes("REPLACE");
+  private static final byte[] RESTORE = CommandBytes.utf8("RESTORE");
+  private static final byte[] ABSTTL = CommandBytes.utf8("ABSTTL");
+  private static final byte[] REPLACE = CommandBytes.utf8("REPLACE");
 
   private final RdbInput in;
   private final List<Pipeline> pipelines;
@@ -112,7 +114,7 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
     CommandBytes load = command(replaces ? 4 : 3).add("FUNCTION").add("LOAD");
     Reply reply = pipelines.getFirst().ask((replaces ? load.add(REPLACE) : load).add(code));
     if (reply.isError()) {
-      report.notTaken("libraries of functions", reply.text());
+      report.notTaken("libraries of functions", reply.utf8());
     }
   }
 
@@ -152,7 +154,7 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
       value.count(count);
     }
     value.end();
-    byte[] ttl = Endpoint.bytes(expiry < 0 ? "0" : Long.toString(Math.max(1, expiry)));
+    byte[] ttl = CommandBytes.utf8(expiry < 0 ? "0" : Long.toString(Math.max(1, expiry)));
     byte[] payload = Arrays.copyOf(value.array(), value.length());
     if (value.array().length > 2 * PIECE) {
       value = new ValueWriter(4096);
@@ -199,7 +201,7 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
   }
 
   private static boolean isUndecided(Reply reply) {
-    return reply.isError() && reply.text().startsWith("INDETERMINATE");
+    return reply.isError() && reply.utf8().startsWith("INDETERMINATE");
   }
 
   /** Waits until every key is written, and tries again where it is not known. */
@@ -235,19 +237,19 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
     }
     if (mayBeThere && isBusy(reply)) {
       Reply there = to.ask(command(2).add("DUMP").add(restore.get(1)));
-      Reply wanted = new Reply('$', restore.get(3), List.of());
+      Reply wanted = Reply.of('$', restore.get(3));
       return ValueSummary.of(there).isAlike(ValueSummary.of(wanted)) ? there : reply;
     }
     return reply;
   }
 
   private static boolean isBusy(Reply reply) {
-    return reply.isError() && reply.text().startsWith("BUSYKEY");
+    return reply.isError() && reply.utf8().startsWith("BUSYKEY");
   }
 
   private boolean isRefused(String name, Reply reply) {
     if (reply.isError()) {
-      report.notTaken(isBusy(reply) ? THERE : "keys, since Pontoon answers: " + reply.text(), name);
+      report.notTaken(isBusy(reply) ? THERE : "keys, since Pontoon answers: " + reply.utf8(), name);
     }
     return reply.isError();
   }
@@ -388,7 +390,7 @@ final class KeyWriter implements RdbReader.Content, ValueVisitor {
   public StreamVisitor stream() {
     if (!isIgnored && !replaces) {
       Reply there = to.ask(command(2).add("EXISTS").add(key));
-      isIgnored = there.number() > 0;
+      isIgnored = !there.isError() && there.number() > 0;
       if (isIgnored) {
         report.notTaken(THERE, name());
       }

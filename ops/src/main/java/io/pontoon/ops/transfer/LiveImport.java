@@ -2,6 +2,9 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.RdbException;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +48,7 @@ public final class LiveImport {
       source.readSnapshot(writer);
       writer.finish();
       followUntilEnded(source, to.all().getFirst());
-    } catch (RdbException | TransferException e) {
+    } catch (RdbException | TransferException | ServerException e) {
       if (!isEnding()) {
         throw new TransferException(
             "while reading from " + from.place() + ": " + e.getMessage(), e);
@@ -58,7 +61,7 @@ public final class LiveImport {
   private void followUntilEnded(ReplicaLink source, Pipeline to) {
     try {
       follow(source, to);
-    } catch (RdbException | TransferException e) {
+    } catch (RdbException | TransferException | ServerException e) {
       if (!isEnding()) {
         throw e;
       }
@@ -68,6 +71,7 @@ public final class LiveImport {
 
   /** One connection, so that commands are carried out in their order. */
   private void follow(ReplicaLink source, Pipeline to) {
+    to.keepOrderAcrossKeys(true);
     WriteStream writes = new WriteStream(to, report);
     readTo = source.position();
     source.done(() -> done(to));
@@ -83,7 +87,7 @@ public final class LiveImport {
       if (!source.hasNext()) {
         to.flush();
       }
-      List<byte[]> words = source.next().elements().stream().map(Reply::bytes).toList();
+      List<byte[]> words = source.next();
       if (!words.isEmpty()) {
         writes.take(words);
       }
@@ -112,8 +116,8 @@ public final class LiveImport {
   }
 
   private long written() {
-    try (Endpoint.Connection asking = from.connect()) {
-      for (String line : asking.ask("INFO", "replication").text().split("\r?\n")) {
+    try (RespConnection asking = from.connect()) {
+      for (String line : asking.ask("INFO", "replication").utf8().split("\r?\n")) {
         if (line.startsWith("master_repl_offset:")) {
           return Long.parseLong(line.substring(line.indexOf(':') + 1));
         }

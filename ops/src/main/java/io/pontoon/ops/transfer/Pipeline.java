@@ -1,5 +1,9 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -21,7 +25,7 @@ final class Pipeline implements AutoCloseable {
   private record Waiting(int cost, Consumer<Reply> then) {}
 
   private final Endpoint to;
-  private final Endpoint.Connection connection;
+  private final RespConnection connection;
   private final Semaphore room = new Semaphore(WINDOW);
   private final ConcurrentLinkedQueue<Waiting> waiting = new ConcurrentLinkedQueue<>();
   private final CommandBytes gathered = new CommandBytes();
@@ -49,7 +53,7 @@ final class Pipeline implements AutoCloseable {
     sent++;
     if (command.length() >= GATHERED) {
       flush();
-      connection.send(command.array(), command.length());
+      connection.send(command);
       return;
     }
     gathered.addAll(command);
@@ -70,14 +74,28 @@ final class Pipeline implements AutoCloseable {
     Reply reply = ask(new CommandBytes().begin(2).add("SELECT").add(Long.toString(number)));
     if (reply.isError()) {
       throw new TransferException(
-          to.place() + " does not open database " + number + ": " + reply.text());
+          to.place() + " does not open database " + number + ": " + reply.utf8());
     }
     database = number;
   }
 
+  /**
+   * Chooses whether writes become visible in the order in which they were sent, or only those of
+   * one group do, which is faster. An error is ignored: a server that does not know the command has
+   * one order only.
+   */
+  void keepOrderAcrossKeys(boolean wanted) {
+    ask(
+        new CommandBytes()
+            .begin(3)
+            .add("CLIENT")
+            .add("ORDER")
+            .add(wanted ? "CONNECTION" : "GROUP"));
+  }
+
   /** Sends what was gathered. */
   void flush() {
-    connection.send(gathered.array(), gathered.length());
+    connection.send(gathered);
     gathered.clear();
   }
 
@@ -121,7 +139,7 @@ final class Pipeline implements AutoCloseable {
   private void read() {
     try {
       while (!isClosed) {
-        Reply reply = Reply.read(connection.in());
+        Reply reply = connection.read();
         Waiting next = waiting.element();
         next.then.accept(reply);
         waiting.remove();

@@ -2,7 +2,16 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.ReplyParser;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -15,8 +24,9 @@ final class ReplicaLink implements AutoCloseable {
   private static final int ACKNOWLEDGE_MILLIS = 1_000;
   private static final int MARK = 40;
 
-  private final Endpoint.Connection connection;
+  private final RespConnection connection;
   private final RdbInput in;
+  private final ReplyParser replies;
 
   /** Where in the source's writes its snapshot was taken, less what had been read here then. */
   private long ahead;
@@ -28,7 +38,8 @@ final class ReplicaLink implements AutoCloseable {
 
   ReplicaLink(Endpoint from) {
     connection = from.connect();
-    in = connection.in();
+    in = DumpInput.of(connection.input(), from.place());
+    replies = ReplyParser.ofReplication(new CountedInput());
   }
 
   RdbInput in() {
@@ -40,19 +51,20 @@ final class ReplicaLink implements AutoCloseable {
     connection.ask("PING");
     connection.ask("REPLCONF", "listening-port", "0");
     connection.ask("REPLCONF", "capa", "eof", "capa", "psync2");
-    String answer = connection.ask("PSYNC", "?", "-1").text();
+    connection.send("PSYNC", "?", "-1");
+    String answer = read().utf8();
     String[] words = answer.split(" ");
     if (!words[0].equals("FULLRESYNC") || words.length < 3) {
       throw new TransferException("the source does not begin to replicate: " + answer);
     }
-    String head = Reply.line(in);
+    String head = line();
     if (!head.startsWith("$")) {
       throw new TransferException("the source does not send its data: " + head);
     }
     long begin = in.position();
     RdbReader.read(in, to);
     if (head.startsWith("$EOF:")) {
-      if (!Arrays.equals(in.readBytes(MARK), Endpoint.bytes(head.substring(5)))) {
+      if (!Arrays.equals(in.readBytes(MARK), CommandBytes.utf8(head.substring(5)))) {
         throw new TransferException("the source's data does not end where it should");
       }
     } else if (in.position() - begin != Long.parseLong(head.substring(1))) {
@@ -69,9 +81,39 @@ final class ReplicaLink implements AutoCloseable {
     return in.position() + ahead;
   }
 
-  /** The next write; waits for it. */
-  Reply next() {
-    return Reply.read(in);
+  /** The words of the next write; waits for it. */
+  List<byte[]> next() {
+    List<Reply> words = read().parts();
+    return words == null ? List.of() : words.stream().map(Reply::bytes).toList();
+  }
+
+  private Reply read() {
+    try {
+      return replies.read();
+    } catch (IOException e) {
+      throw new TransferException(e.getMessage(), e);
+    }
+  }
+
+  private String line() {
+    try {
+      return replies.line();
+    } catch (IOException e) {
+      throw new TransferException(e.getMessage(), e);
+    }
+  }
+
+  /** Reads through {@link #in}, whose position is the replication offset. */
+  private final class CountedInput extends InputStream {
+    @Override
+    public int read() {
+      return in.readByte();
+    }
+
+    @Override
+    public byte[] readNBytes(int count) {
+      return in.readBytes(count);
+    }
   }
 
   /** Says who knows up to where all is done. */
@@ -93,9 +135,9 @@ final class ReplicaLink implements AutoCloseable {
       do {
         CommandBytes bytes = new CommandBytes();
         bytes.begin(3).add("REPLCONF").add("ACK").add(Long.toString(done()));
-        connection.send(bytes.array(), bytes.length());
+        connection.send(bytes);
       } while (!closed.await(ACKNOWLEDGE_MILLIS, TimeUnit.MILLISECONDS));
-    } catch (InterruptedException | TransferException e) {
+    } catch (InterruptedException | ServerException e) {
       // Who reads the writes notices that the source is gone.
     }
   }

@@ -3,6 +3,8 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Reply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,14 +33,14 @@ final class SpreadCommand {
   Reply run(CommandSpec spec, List<byte[]> words, Args args) {
     to.await();
     Reply direct = ask(words);
-    if (!direct.isError() || !direct.text().startsWith("CROSSSLOT")) {
+    if (!direct.isError() || !direct.utf8().startsWith("CROSSSLOT")) {
       return direct;
     }
     try {
       Reply moving = move(words);
       return moving == null ? runElsewhere(spec, words, args) : moving;
     } catch (TransferException e) { // a value may be too long to be copied
-      return new Reply('-', Endpoint.bytes(e.getMessage()), List.of());
+      return Reply.of('-', CommandBytes.utf8(e.getMessage()));
     }
   }
 
@@ -58,8 +60,8 @@ final class SpreadCommand {
         return copy(from, into);
       }
       case "SMOVE" -> {
-        ask(List.of(Endpoint.bytes("SREM"), from, words.get(3)));
-        return ask(List.of(Endpoint.bytes("SADD"), into, words.get(3)));
+        ask(List.of(CommandBytes.utf8("SREM"), from, words.get(3)));
+        return ask(List.of(CommandBytes.utf8("SADD"), into, words.get(3)));
       }
       case "RPOPLPUSH" -> {
         return moveElement(from, "R", into, "L");
@@ -82,7 +84,7 @@ final class SpreadCommand {
     Reply element = asked(left + "POP", from);
     return element.bytes() == null
         ? element
-        : ask(List.of(Endpoint.bytes(right + "PUSH"), into, element.bytes()));
+        : ask(List.of(CommandBytes.utf8(right + "PUSH"), into, element.bytes()));
   }
 
   private Reply runElsewhere(CommandSpec spec, List<byte[]> words, Args args) {
@@ -92,7 +94,7 @@ final class SpreadCommand {
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
       ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
-      byte[] free = Endpoint.bytes(PLACE + places.size());
+      byte[] free = CommandBytes.utf8(PLACE + places.size());
       byte[] place = places.computeIfAbsent(key, unused -> free);
       moved.set(keys.index() + 1, place);
       if (keys.spec().isWritten()) {
@@ -104,7 +106,7 @@ final class SpreadCommand {
     if (!reply.isError()) {
       written.forEach((key, place) -> copy(place, key.array()));
     }
-    places.values().forEach(place -> ask(List.of(Endpoint.bytes("DEL"), place)));
+    places.values().forEach(place -> ask(List.of(CommandBytes.utf8("DEL"), place)));
     return reply;
   }
 
@@ -118,21 +120,21 @@ final class SpreadCommand {
       return asked("DEL", into);
     }
     long expiry = asked("PEXPIRETIME", from).number();
-    byte[] ttl = Endpoint.bytes(Long.toString(Math.max(0, expiry)));
-    byte[] absolute = Endpoint.bytes("ABSTTL");
-    byte[] replace = Endpoint.bytes("REPLACE");
+    byte[] ttl = CommandBytes.utf8(Long.toString(Math.max(0, expiry)));
+    byte[] absolute = CommandBytes.utf8("ABSTTL");
+    byte[] replace = CommandBytes.utf8("REPLACE");
     return check(
-        ask(List.of(Endpoint.bytes("RESTORE"), into, ttl, dumped.bytes(), absolute, replace)));
+        ask(List.of(CommandBytes.utf8("RESTORE"), into, ttl, dumped.bytes(), absolute, replace)));
   }
 
   private Reply asked(String name, byte[] key) {
-    return check(ask(List.of(Endpoint.bytes(name), key)));
+    return check(ask(List.of(CommandBytes.utf8(name), key)));
   }
 
   private static Reply check(Reply reply) {
     if (reply.isError()) {
       throw new TransferException(
-          "a command over several groups cannot be carried out: " + reply.text());
+          "a command over several groups cannot be carried out: " + reply.utf8());
     }
     return reply;
   }

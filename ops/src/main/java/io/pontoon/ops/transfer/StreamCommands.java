@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.ops.client.CommandBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ final class StreamCommands implements StreamVisitor {
   private void send(Object... words) {
     CommandBytes command = new CommandBytes().begin(words.length);
     for (Object word : words) {
-      command.add(word instanceof byte[] bytes ? bytes : Endpoint.bytes(word.toString()));
+      command.add(word instanceof byte[] bytes ? bytes : CommandBytes.utf8(word.toString()));
     }
     to.accept(command);
   }

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.ops.client.CommandBytes;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ final class StreamSummary implements StreamVisitor {
   private void tell(byte[] name, Object... rest) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (Object one : rest) {
-      all.writeBytes(Endpoint.bytes(one + " "));
+      all.writeBytes(CommandBytes.utf8(one + " "));
     }
     all.writeBytes(name);
     to.accept(all.toByteArray());
@@ -27,7 +28,7 @@ final class StreamSummary implements StreamVisitor {
   public void entry(long millis, long sequence, List<byte[]> content) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (byte[] string : content) {
-      all.writeBytes(Endpoint.bytes(string.length + " "));
+      all.writeBytes(CommandBytes.utf8(string.length + " "));
       all.writeBytes(string);
     }
     tell(all.toByteArray(), "entry", millis, sequence);

@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.ops.client.Reply;
 
 /**
  * What a value holds, in a few numbers: two that are alike have the same ones, in whatever form and

@@ -6,6 +6,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,8 +82,8 @@ final class WriteStream {
 
   private void judge(String name, Reply reply) {
     // A key that the source has renamed in time may have expired here before.
-    if (reply.isError() && !reply.text().equals("ERR no such key")) {
-      report.notTaken("commands " + name + ", since Pontoon answers: " + reply.text(), null);
+    if (reply.isError() && !reply.utf8().equals("ERR no such key")) {
+      report.notTaken("commands " + name + ", since Pontoon answers: " + reply.utf8(), null);
     } else {
       report.applied();
     }

@@ -10,6 +10,7 @@ import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.TargetExtension;
@@ -125,7 +126,7 @@ class HostileDumpsTest {
       byte[] dump = damaged();
       try {
         RdbReader.read(
-            new RdbInput(new ByteArrayInputStream(dump)::read, Endpoint.STRING_MAX), NOBODY);
+            new RdbInput(new ByteArrayInputStream(dump)::read, DumpInput.STRING_MAX), NOBODY);
       } catch (RdbException inWords) {
         refused++;
       } catch (RuntimeException crash) {
@@ -158,7 +159,7 @@ class HostileDumpsTest {
   void gigabytesAreNotReadForAStringOfOneByte() {
     ByteArrayInputStream claim =
         new ByteArrayInputStream(HexFormat.of().parseHex("c3807fffffff01"));
-    RdbInput in = new RdbInput(claim::read, Endpoint.STRING_MAX);
+    RdbInput in = new RdbInput(claim::read, DumpInput.STRING_MAX);
     assertEquals(
         "a packed string is damaged",
         assertThrows(RdbException.class, in::readString).getMessage());

@@ -7,11 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.BackupSummary;
-import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
@@ -105,7 +106,7 @@ class BackupTest {
     }
     assertEquals(saved.keys(), BackupSummary.read(file).keys());
     assertEquals(List.of(file), files(), "nothing else is left");
-    assertThrows(IllegalStateException.class, () -> new BackupFile(at(target), file).save());
+    assertThrows(ServerException.class, () -> new BackupFile(at(target), file).save());
     try (RedisServer redis = new RedisServer("--dir", directory.toString());
         RespConnection restored = redis.connect()) {
       judge(restored, 3);

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
-import io.pontoon.ops.transfer.Endpoint;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.LiveImport;
 import io.pontoon.ops.transfer.TransferReport;

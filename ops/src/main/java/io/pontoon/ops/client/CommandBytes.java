@@ -1,49 +1,54 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.client;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
 /** Commands as RESP has them, one after another in one array. */
-final class CommandBytes {
+public final class CommandBytes {
   private byte[] bytes = new byte[256];
   private int length;
 
   /** One command alone, in an instance that is used again and again. */
-  static CommandBytes of(CommandBytes into, List<byte[]> words) {
+  public static CommandBytes of(CommandBytes into, List<byte[]> words) {
     into.clear();
     into.begin(words.size());
     words.forEach(into::add);
     return into;
   }
 
-  byte[] array() {
+  public static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  public byte[] array() {
     return bytes;
   }
 
-  int length() {
+  public int length() {
     return length;
   }
 
-  void clear() {
+  public void clear() {
     length = 0;
   }
 
   /** Begins a command of so many words, its name among them. */
-  CommandBytes begin(int words) {
+  public CommandBytes begin(int words) {
     head('*', words);
     return this;
   }
 
-  CommandBytes add(String word) {
-    byte[] its = Endpoint.bytes(word);
+  public CommandBytes add(String word) {
+    byte[] its = utf8(word);
     return add(its, 0, its.length);
   }
 
-  CommandBytes add(byte[] word) {
+  public CommandBytes add(byte[] word) {
     return add(word, 0, word.length);
   }
 
-  CommandBytes add(byte[] from, int offset, int count) {
+  public CommandBytes add(byte[] from, int offset, int count) {
     head('$', count);
     reserve(count + 2);
     System.arraycopy(from, offset, bytes, length, count);
@@ -53,7 +58,7 @@ final class CommandBytes {
   }
 
   private void head(char kind, int number) {
-    byte[] digits = Endpoint.bytes(Integer.toString(number));
+    byte[] digits = utf8(Integer.toString(number));
     reserve(digits.length + 3);
     bytes[length++] = (byte) kind;
     System.arraycopy(digits, 0, bytes, length, digits.length);
@@ -67,7 +72,7 @@ final class CommandBytes {
   }
 
   /** Adds what another has gathered. */
-  void addAll(CommandBytes other) {
+  public void addAll(CommandBytes other) {
     reserve(other.length);
     System.arraycopy(other.bytes, 0, bytes, length, other.length);
     length += other.length;

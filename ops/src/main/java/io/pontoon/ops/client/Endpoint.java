@@ -1,0 +1,28 @@
+package io.pontoon.ops.client;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.ring.Database;
+import java.net.InetSocketAddress;
+
+/** A server that speaks RESP, and how to get in there. */
+public record Endpoint(HostPort place, Access access) {
+  private static final int CONNECT_MILLIS = 5_000;
+
+  /** How many keys it holds, in all databases. */
+  public long keys() {
+    try (RespConnection connection = connect()) {
+      long keys = 0;
+      for (int database = 0; database < Database.COUNT; database++) {
+        connection.ask("SELECT", Integer.toString(database));
+        keys += connection.ask("DBSIZE").number();
+      }
+      return keys;
+    }
+  }
+
+  /** Connects and logs in. Replies may take any time. */
+  public RespConnection connect() {
+    return RespConnection.open(
+        new InetSocketAddress(place.host(), place.port()), access, CONNECT_MILLIS, 0);
+  }
+}

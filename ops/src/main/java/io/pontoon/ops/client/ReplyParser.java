@@ -1,0 +1,121 @@
+package io.pontoon.ops.client;
+
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Parses RESP2 and RESP3 from a blocking stream, and never reads ahead. One thread. */
+@NullMarked
+public final class ReplyParser {
+  private static final int LINE_MAX = 1 << 20;
+
+  private final InputStream in;
+  private final boolean skipsNewlines;
+  private @Nullable ByteArrayOutputStream recording;
+
+  ReplyParser(InputStream in) {
+    this(in, false);
+  }
+
+  private ReplyParser(InputStream in, boolean skipsNewlines) {
+    this.in = in;
+    this.skipsNewlines = skipsNewlines;
+  }
+
+  /** For what a Redis sends to a replica, where bare newlines are keepalives. */
+  public static ReplyParser ofReplication(InputStream in) {
+    return new ReplyParser(in, true);
+  }
+
+  public Reply read() throws IOException {
+    String line = line();
+    char type = line.charAt(0);
+    String rest = line.substring(1);
+    return switch (type) {
+      case '+', '-', ':', ',', '#', '(' -> new Reply(type, rest, null);
+      case '_' -> new Reply(type, null, null);
+      case '$', '=', '!' -> bulk(type, length(line));
+      case '*', '~', '>' -> aggregate(type, length(line));
+      case '%' -> aggregate(type, 2L * length(line));
+      default -> throw new IOException("not a reply: " + line);
+    };
+  }
+
+  /** Returns the bytes of the next reply as they came. */
+  byte[] readRaw() throws IOException {
+    ByteArrayOutputStream raw = new ByteArrayOutputStream();
+    recording = raw;
+    try {
+      read();
+      return raw.toByteArray();
+    } finally {
+      recording = null;
+    }
+  }
+
+  /** Returns the next line without its CRLF, one character a byte. It is not empty. */
+  public String line() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int b = in.read(); b != '\n' || (skipsNewlines && text.isEmpty()); b = in.read()) {
+      if (b < 0) {
+        throw new EOFException("the connection ended");
+      } else if (text.length() > LINE_MAX) {
+        throw new IOException("not a reply: a line without an end");
+      } else if (b != '\n') {
+        text.append((char) b);
+      }
+    }
+    if (text.length() < 2 || text.charAt(text.length() - 1) != '\r') {
+      throw new IOException("not a line of a reply: " + text);
+    }
+    if (recording != null) {
+      recording.writeBytes((text + "\n").getBytes(StandardCharsets.ISO_8859_1));
+    }
+    return text.substring(0, text.length() - 1);
+  }
+
+  byte[] bytes(int count) throws IOException {
+    byte[] bytes = in.readNBytes(count);
+    if (bytes.length < count) {
+      throw new EOFException("the connection ended inside a reply");
+    }
+    if (recording != null) {
+      recording.writeBytes(bytes);
+    }
+    return bytes;
+  }
+
+  private static int length(String line) throws IOException {
+    try {
+      return Integer.parseInt(line.substring(1));
+    } catch (NumberFormatException e) {
+      throw new IOException("not a reply: " + line, e);
+    }
+  }
+
+  private Reply bulk(char type, int length) throws IOException {
+    if (length < 0) {
+      return new Reply(type, null, null);
+    }
+    Reply reply = Reply.of(type, bytes(length));
+    bytes(2);
+    return reply;
+  }
+
+  private Reply aggregate(char type, long count) throws IOException {
+    if (count < 0) {
+      return new Reply(type, null, null);
+    }
+    List<Reply> parts = new ArrayList<>();
+    while (parts.size() < count) {
+      parts.add(read());
+    }
+    return new Reply(type, null, parts);
+  }
+}

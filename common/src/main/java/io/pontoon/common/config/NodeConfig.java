@@ -11,6 +11,7 @@ import static io.pontoon.common.config.ValueKind.path;
 import static io.pontoon.common.config.ValueKind.size;
 import static io.pontoon.common.config.ValueKind.word;
 
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClientPorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,13 @@ public final class NodeConfig {
           "0",
           "the version that a new cluster begins with, the same at all its nodes, so that processes"
               + " of an earlier build can be members; 0: the highest that this build knows");
+  public static final Setting<PrefixRules> CLUSTER_PREFIX_RULES =
+      Setting.of(
+          "cluster.prefix-rules",
+          ValueKind.prefixRules(),
+          "bull:*:,rq:",
+          "the prefix rules that a new cluster begins with, the same at all its nodes; empty:"
+              + " none");
   public static final Setting<Integer> RING_VIRTUAL_NODES =
       Setting.of(
           "ring.virtual-nodes",
@@ -312,6 +320,7 @@ public final class NodeConfig {
                   CLUSTER_SHARDS,
                   CLUSTER_REPLICAS,
                   CLUSTER_VERSION,
+                  CLUSTER_PREFIX_RULES,
                   RING_VIRTUAL_NODES,
                   DATA_DIR,
                   LANES,

@@ -1,8 +1,10 @@
 package io.pontoon.common.config;
 
+import io.pontoon.common.ring.PrefixRules;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -148,6 +150,19 @@ public record ValueKind<T>(
   /** Addresses, empty for none. */
   static ValueKind<List<HostPort>> addresses() {
     return new ValueKind<>("", "a list of host:port", ValueKind::readAddresses, true);
+  }
+
+  static ValueKind<PrefixRules> prefixRules() {
+    return new ValueKind<>("", "a list of prefix rules", ValueKind::readPrefixRules, true);
+  }
+
+  private static PrefixRules readPrefixRules(String text) {
+    try {
+      return new PrefixRules(
+          Arrays.stream(text.split("[,\\s]")).filter(part -> !part.isEmpty()).toList());
+    } catch (IllegalArgumentException e) {
+      throw new Refused(e.getMessage());
+    }
   }
 
   private static List<HostPort> readAddresses(String text) {

@@ -76,9 +76,9 @@ public final class PrefixRules implements Packed {
     if (pattern.isEmpty() || pattern.length() > LENGTH_MAX) {
       throw new IllegalArgumentException("a prefix rule has 1 to " + LENGTH_MAX + " characters");
     }
-    if (!pattern.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '{' && c != '}')) {
+    if (!pattern.chars().allMatch(c -> c > ' ' && c < 0x7f && ",{}".indexOf(c) < 0)) {
       throw new IllegalArgumentException(
-          "a prefix rule consists of printable ASCII characters without spaces and braces");
+          "a prefix rule consists of printable ASCII characters without spaces, commas and braces");
     }
     if (pattern.startsWith("*") || pattern.endsWith("*") || pattern.contains("**")) {
       throw new IllegalArgumentException(

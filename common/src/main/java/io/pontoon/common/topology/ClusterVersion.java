@@ -15,7 +15,7 @@ package io.pontoon.common.topology;
  * 4  transactions over several groups
  * 5  scripts, messages, settings of the whole cluster, users
  * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
- *    has microseconds
+ *    has microseconds, prefix rules
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -56,6 +56,9 @@ public final class ClusterVersion {
 
   /** From here on only its source wakes a blocked move, and groups drop lost routers' replies. */
   public static final int REVISED_WAITS = 6;
+
+  /** From here on the map and the groups' logs may hold prefix rules. */
+  public static final int PREFIX_RULES = 6;
 
   private ClusterVersion() {}
 

@@ -22,6 +22,7 @@ public final class SlotStateMachine {
 
   private final Keyspace keyspace;
   private final SlotOwnership table;
+  private final GroupRules rules;
   private final boolean slotsAtFirst;
   private final Mailboxes mailboxes = new Mailboxes();
   private final KeyCursor keys = new KeyCursor();
@@ -31,10 +32,15 @@ public final class SlotStateMachine {
     this.keyspace = keyspace;
     this.slotsAtFirst = slotsAtFirst;
     this.table = new SlotOwnership(slotsAtFirst);
+    this.rules = new GroupRules(keyspace, table);
   }
 
   public SlotOwnership table() {
     return table;
+  }
+
+  public GroupRules rules() {
+    return rules;
   }
 
   public Keyspace keyspace() {

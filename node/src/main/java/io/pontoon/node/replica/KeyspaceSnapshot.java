@@ -22,9 +22,12 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   /**
    * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
-   * scripts, 6 their clock.
+   * scripts, 6 their clock, 7 prefix rules.
    */
-  private static final int VERSION_MAX = 6;
+  private static final int VERSION_MAX = 7;
+
+  /** The number of the part that holds the prefix rules. */
+  static final int RULES_PART = 8;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;

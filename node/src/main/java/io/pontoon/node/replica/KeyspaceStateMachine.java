@@ -28,6 +28,7 @@ import io.pontoon.node.command.Watches;
 import io.pontoon.node.command.internal.LockedKeys;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.message.Mailboxes;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.store.Digest;
@@ -276,6 +277,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         case LogPayload.DROPPED_MAILBOX -> mailboxes.drop(reader.content().getLong());
         case LogPayload.CHECKSUM -> asksDigest = true;
         case LogPayload.SLOT -> change(SlotChange.decode(payload, reader.start(), reader.end()));
+        case LogPayload.RULES -> slots.rules().apply(RuleStep.decode(reader.content()));
         case LogPayload.ROUTERS -> {
           LateReplies.apply(reader.content(), blocked, stamp);
           wake(mix(reader.seed() + section));
@@ -730,7 +732,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         settings.write(),
         mailboxes.write(),
         scripts.write(),
-        scriptClock.write());
+        scriptClock.write(),
+        slots.rules().write());
   }
 
   @Override
@@ -787,6 +790,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       mailboxes.read(loader.part(5));
       scripts.read(loader.part(6));
       scriptClock.read(loader.part(7));
+      slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
       sessions.read(loader.sessions());
     }
   }

@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.node.migration.RuleStep;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ import java.util.Arrays;
  *   section TRANSACTION: 9 | length 4 | TransactionEnd
  *   section SETTINGS: 10 | length 4 | ClusterSettings
  *   section DROPPED_MAILBOX: 11 | length 4 | id 8
+ *   section RULES: 12 | length 4 | RuleStep
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -46,6 +48,7 @@ final class LogPayload {
   static final byte TRANSACTION = 9;
   static final byte SETTINGS = 10;
   static final byte DROPPED_MAILBOX = 11;
+  static final byte RULES = 12;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -166,6 +169,10 @@ final class LogPayload {
 
     void addSettings(ClusterSettings settings) {
       addBytes(SETTINGS, MessageCodec.encode(settings));
+    }
+
+    void addRules(RuleStep step) {
+      addBytes(RULES, step.encode());
     }
 
     /** Adds the mailbox of a router loop that is gone. */
@@ -309,7 +316,7 @@ final class LogPayload {
           start = at + 9;
           end = start + (int) INT.get(payload, at + 5);
         }
-        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS, DROPPED_MAILBOX -> {
+        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS, DROPPED_MAILBOX, RULES -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);
         }

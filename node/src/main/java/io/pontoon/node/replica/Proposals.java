@@ -5,6 +5,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.node.migration.GroupRules;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
@@ -227,11 +228,18 @@ final class Proposals {
     return !isEmpty()
         || replica.leads()
             && replica.stampNow() - before >= BEFORE_MILLIS
-            && (hasSettings() || replica.machine().hasBeforeCommands(replica.stampNow()));
+            && (hasSettings()
+                || replica.slots().lacksRules()
+                || replica.machine().hasBeforeCommands(replica.stampNow()));
   }
 
   /** Proposes the gathered commands as one entry, or replies why not. */
   void propose() {
+    if (replica.slots().lacksRules()) {
+      before = replica.stampNow();
+      reads.addRules(GroupRules.settle(replica.slots().map()));
+      readers.add(null);
+    }
     if (hasSettings()) {
       before = replica.stampNow();
       reads.addSettings(settings);

@@ -97,9 +97,15 @@ public final class SlotMigrations implements KeyChangeListener {
     return map;
   }
 
+  /** Whether this replica leads, and its map has prefix rules that its group has not applied. */
+  boolean lacksRules() {
+    return map != null && replica.leads() && slots() != null && slots().rules().isBehind(map);
+  }
+
   /** Whether there is work that hibernation must not interrupt. */
   public boolean isBusy() {
     return !moves.isEmpty()
+        || lacksRules()
         || slots() != null
             && !(slots().table().outgoing().isEmpty() && slots().table().incoming().isEmpty());
   }
@@ -155,7 +161,9 @@ public final class SlotMigrations implements KeyChangeListener {
           frozen == null
               ? slots.table().holds(move.slot()) && slots.table().since(move.slot()) < move.id()
               : frozen.move() == move.id();
-      if (here && !giving.containsKey(move.slot())) {
+      // Keys are copied by the rules of the map that moves their slot.
+      boolean sameRules = slots.keyspace().rules().equals(map.rules().current());
+      if (here && sameRules && !giving.containsKey(move.slot())) {
         long attempt = (replica.softState().term() << 20) + ++attempts;
         giving.put(move.slot(), new Giving(new SlotCopy(move, slots, attempt)));
       }
@@ -249,7 +257,8 @@ public final class SlotMigrations implements KeyChangeListener {
     if (settled) {
       reply(slots, source, piece);
     } else {
-      SlotStateMachine.check(piece, slots.keyspace().rules());
+      SlotStateMachine.check(
+          piece, lacksRules() ? map.rules().current() : slots.keyspace().rules());
       sources.put(piece.slot(), source);
       propose(piece);
       // An attempt fails while much is left of the one before, and the next follows at once: each

@@ -2,7 +2,9 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.migration.GroupRules;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
@@ -37,6 +39,7 @@ public final class SnapshotExport {
   private final BitSet slots;
   private final long[] pagedBytes = new long[Slots.COUNT];
   private final List<Span> blocks = new ArrayList<>();
+  private PrefixRules rules = PrefixRules.NONE;
 
   private SnapshotExport(SnapshotReader snapshot, BackupPart part, RdbWriter to) {
     this.snapshot = snapshot;
@@ -76,6 +79,7 @@ public final class SnapshotExport {
 
   private Keyspace scratch() {
     Keyspace keyspace = new Keyspace();
+    keyspace.rules(rules);
     keyspace.clock(part.stamp());
     return keyspace;
   }
@@ -83,10 +87,14 @@ public final class SnapshotExport {
   private void writeSmall() throws IOException {
     try (Keyspace keyspace = scratch()) {
       Small small = new Small(keyspace);
+      KeyspaceSnapshot.Loader head = new KeyspaceSnapshot.Loader();
       for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {
         small.begin();
         if (block[0] == KeyspaceSnapshot.KEYS) {
           keyspace.load(block, 1, block.length - 1, small);
+        } else if (head.block(block, keyspace)) {
+          rules = GroupRules.rulesOf(head.part(KeyspaceSnapshot.RULES_PART));
+          keyspace.rules(rules);
         }
       }
       keyspace.loadEnded();

@@ -7,6 +7,7 @@ import io.pontoon.common.config.Switch;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.DiskSpace;
@@ -53,7 +54,11 @@ final class NodeSettings {
             config.get(NodeConfig.CLUSTER_REPLICAS),
             config.get(NodeConfig.RING_VIRTUAL_NODES));
     int version = config.get(NodeConfig.CLUSTER_VERSION);
-    return version == 0 || version >= newest.version() ? newest : newest.founded(version);
+    ClusterMap first =
+        version == 0 || version >= newest.version() ? newest : newest.founded(version);
+    return first.version() < ClusterVersion.PREFIX_RULES
+        ? first
+        : first.founded(config.get(NodeConfig.CLUSTER_PREFIX_RULES));
   }
 
   static PlacementLimits placement(NodeConfig config) {

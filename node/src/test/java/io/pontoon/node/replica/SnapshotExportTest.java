@@ -12,7 +12,9 @@ import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -98,6 +100,21 @@ class SnapshotExportTest {
     assertTrue(keys.contains("0 k@" + at + "=v"), keys);
     assertTrue(keys.contains("f@" + at), keys);
     assertTrue(!keys.contains("gone"), keys);
+  }
+
+  @Test
+  void keysAreFoundInTheSlotsThatTheGroupsRulesGiveThem() throws IOException {
+    PrefixRules rules = PrefixRules.of("q:");
+    group.rules(new RuleStep.Settle(1, rules));
+    group.write("set q:small v");
+    group.write("rpush q:large " + "y".repeat(20_000) + " z");
+    group.write("set other v");
+    group.restore();
+    slots.clear();
+    slots.set(rules.slot("q:".getBytes(StandardCharsets.US_ASCII)));
+    TreeMap<String, String> keys = exported(1 << 20);
+    assertEquals("[0 q:large, 0 q:small]", keys.keySet().toString());
+    assertTrue(keys.get("0 q:large").endsWith("y z"));
   }
 
   /** Their pages lie behind all keys, and are gathered for some slots at a time. */

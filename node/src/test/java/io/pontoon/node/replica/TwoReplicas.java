@@ -11,6 +11,7 @@ import io.pontoon.common.command.Refusal;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.Keyspace;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +85,12 @@ final class TwoReplicas implements AutoCloseable {
   /** One entry with a change of a slot. */
   void change(io.pontoon.node.migration.SlotChange change) {
     builder.addSlot(change.encode());
+    apply();
+  }
+
+  /** One entry with a step of the prefix rules. */
+  void rules(RuleStep step) {
+    builder.addRules(step);
     apply();
   }
 

@@ -114,6 +114,10 @@ final class PlacementReplies {
     fields.put("healthy_replicas", healthy);
     fields.put("is_local", isHere(group));
     fields.put("is_primary", leader != null && leader.id() == facts.node());
+    String rule = cluster.map().rules().current().ruleOf(args.bytes(0));
+    if (rule != null) {
+      fields.put("rule", rule);
+    }
     ReplyValue.write(to, fields);
   }
 

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.SlotOwners;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
@@ -120,6 +121,8 @@ class MessagesTest {
       return new byte[random.nextInt(300)];
     } else if (plain.isEnum()) {
       return plain.getEnumConstants()[random.nextInt(plain.getEnumConstants().length)];
+    } else if (plain == PrefixRules.class) {
+      return new PrefixRules(List.of("bull:*:", "rq:").subList(0, random.nextInt(3)));
     } else if (plain == SlotOwners.class) {
       return new SlotOwners(new int[SlotOwners.SLOTS]).with(7, random.nextInt(SlotOwners.SLOTS));
     }

@@ -18,6 +18,7 @@ import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.Endings;
+import io.pontoon.router.transaction.TransactionLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,14 +60,14 @@ final class BackupCut {
     void failed(String error);
   }
 
-  private final RouterLoop loop;
+  private final TransactionLoop loop;
   private final Endings endings;
   private final CompoundCommand compound;
   private final CommandSpec release;
   private final CommandSpec dbsize;
   private final ClientReads own = new ClientReads();
 
-  BackupCut(CommandTable table, RouterLoop loop, Endings endings) {
+  BackupCut(CommandTable table, TransactionLoop loop, Endings endings) {
     this.loop = loop;
     this.endings = endings;
     this.compound = new CompoundCommand(table);
@@ -188,15 +189,13 @@ final class BackupCut {
     }
 
     private void after(long nanos, Runnable then) {
-      loop.scheduler()
-          .schedule(
-              () -> {
-                if (!over) {
-                  loop.wake();
-                  then.run();
-                }
-              },
-              nanos);
+      loop.later(
+          nanos,
+          () -> {
+            if (!over) {
+              then.run();
+            }
+          });
     }
 
     /** Asks a group for all its keys. */
@@ -348,13 +347,7 @@ final class BackupCut {
       if (of.attempts >= ATTEMPTS) {
         of.receiver.failed(why);
       } else {
-        loop.scheduler()
-            .schedule(
-                () -> {
-                  loop.wake();
-                  of.begin();
-                },
-                pause);
+        loop.later(pause, of::begin);
       }
     }
 

@@ -130,7 +130,8 @@ final class ClientSession implements Submitter {
    * A read has begun that may be sent more than once: the client's next write waits for the replies
    * to all before it.
    */
-  void readsAgain() {
+  @Override
+  public void readsAgain() {
     pending.replicaRead = true;
   }
 

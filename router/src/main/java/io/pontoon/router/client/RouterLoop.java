@@ -333,7 +333,8 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** The time at this moment, monotonic nanoseconds. */
-  long clockNow() {
+  @Override
+  public long clockNow() {
     return clock.monotonicNanos();
   }
 

@@ -28,6 +28,9 @@ public interface Submitter {
     return 0;
   }
 
+  /** A read has begun that may be sent more than once: the next write must wait for its reply. */
+  default void readsAgain() {}
+
   /** The reply to a write to the group has come. */
   void settled(int group);
 

@@ -245,7 +245,7 @@ final class Attempt implements Endings.Listener {
     remembers = true;
     finishes = true;
     granted = groups.size() - 1;
-    ask(parts.remember(context.compound.remember(), of.first().numbered, result));
+    ask(parts.remember(context.compound.remember(), of.first().numbered.remember(result)));
   }
 
   /** All groups hold the keys and have told what is in them: what does the command do to that? */
@@ -334,8 +334,7 @@ final class Attempt implements Endings.Listener {
         remembers = reply != null;
         parts.remember(
             context.compound.remember(),
-            of.first().numbered,
-            remembers ? reply : NumberedWrite.UNKNOWN);
+            of.first().numbered.remember(remembers ? reply : NumberedWrite.UNKNOWN));
       }
       granted = 0;
       parts.parts().forEach(this::ask);

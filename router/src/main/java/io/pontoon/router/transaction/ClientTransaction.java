@@ -119,7 +119,7 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
   /** Has the client's session say whether it will keep the reply. */
   void remember(TransactionParts parts) {
     if (numbered != null) {
-      parts.remember(context.compound.remember(), numbered, NumberedWrite.UNKNOWN);
+      parts.remember(context.compound.remember(), numbered.remember(NumberedWrite.UNKNOWN));
     }
   }
 

@@ -7,6 +7,9 @@ public interface TransactionLoop {
   /** The time of this turn, monotonic nanoseconds. */
   long now();
 
+  /** The time read from the clock, monotonic nanoseconds; not before {@link #now}. */
+  long clockNow();
+
   ClusterClient clusterClient();
 
   /** Runs once, in so many nanoseconds; what it adds to batches is sent at the end of that turn. */

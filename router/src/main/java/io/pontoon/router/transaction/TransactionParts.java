@@ -523,12 +523,12 @@ public final class TransactionParts {
    * Has the client's session keep the reply to a numbered write, which is the last thing to do in
    * its group. Returns that part.
    */
-  Part remember(CommandSpec remember, NumberedWrite write, byte[] reply) {
-    Part part = partOf(write.session());
+  Part remember(CommandSpec remember, Args args) {
+    Part part = partOf(args.bytes(0));
     if (part.remembers) {
       part.commands.removeLast();
     }
-    fits &= part.commands.add(remember, write.remember(reply));
+    fits &= part.commands.add(remember, args);
     part.remembers = true;
     return part;
   }

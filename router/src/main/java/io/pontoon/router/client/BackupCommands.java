@@ -14,6 +14,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.Endings;
+import io.pontoon.router.transaction.backup.BackupCut;
 import java.nio.ByteBuffer;
 
 /**

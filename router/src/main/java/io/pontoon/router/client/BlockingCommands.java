@@ -11,7 +11,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.transaction.StreamParts;
+import io.pontoon.router.scatter.StreamParts;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -15,7 +15,7 @@ import io.pontoon.router.cluster.OutcomeToken.OfCommand;
 import io.pontoon.router.cluster.OutcomeToken.OfTransaction;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.transaction.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

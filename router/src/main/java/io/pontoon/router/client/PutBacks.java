@@ -11,7 +11,7 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.transaction.CommandList;
+import io.pontoon.router.scatter.CommandList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.pontoon.router.cluster.MovedCommand;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Rerouter;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.command.FanOut;
+import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.transaction.TransactionCoordinator;
 
 /**

@@ -12,8 +12,8 @@ import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Level;
-import io.pontoon.router.transaction.TransactionParts;
-import io.pontoon.router.transaction.TransactionParts.Part;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
 import java.util.Arrays;
 import java.util.List;
 

@@ -9,6 +9,7 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.scatter.PartialReplies;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

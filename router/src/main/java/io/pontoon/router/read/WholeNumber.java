@@ -3,16 +3,16 @@ package io.pontoon.router.read;
 import io.pontoon.common.resp.Args;
 
 /** Parses integers as Redis does: no plus sign, no leading zero, no blank. */
-final class WholeNumber {
+public final class WholeNumber {
   /** Returned for an invalid number; this one value itself counts as invalid. */
-  static final long NONE = Long.MIN_VALUE;
+  public static final long NONE = Long.MIN_VALUE;
 
   private static final int DIGITS_MAX = 19;
 
   private WholeNumber() {}
 
   /** Argument {@code i} as a number, or {@link #NONE}. */
-  static long of(Args args, int i) {
+  public static long of(Args args, int i) {
     byte[] array = args.array();
     int at = args.offset(i);
     int end = at + args.length(i);

@@ -13,7 +13,7 @@ import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.transaction.Countdown;
+import io.pontoon.router.scatter.Countdown;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -72,7 +72,7 @@ public final class Endings {
   }
 
   /** It is not known whether all groups have granted their parts: they are told to find out. */
-  void resolve(long number, List<Integer> groups) {
+  public void resolve(long number, List<Integer> groups) {
     new Ending(resolve, number, groups, null).send();
   }
 
@@ -90,7 +90,7 @@ public final class Endings {
    *
    * @param order null while they are off
    */
-  void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
+  public void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
     if (order == null) {
       answer.run();
       commitSoon(number, groups);
@@ -105,7 +105,7 @@ public final class Endings {
   /**
    * All groups have granted their parts. Nobody waits for this: it leaves with the next command.
    */
-  void commitSoon(long number, List<Integer> groups) {
+  public void commitSoon(long number, List<Integer> groups) {
     commits.add(new Ending(commit, number, groups, null));
     if (!commitsPlanned) {
       commitsPlanned = true;

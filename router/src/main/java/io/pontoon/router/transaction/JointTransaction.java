@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction;
 
 import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.util.List;
 

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.WriteNumber;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.scatter.CommandList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -56,7 +57,7 @@ public record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec
   }
 
   /** Of {@code remember}: the reply that is to be kept; empty: to ask whether it would be. */
-  Args remember(byte[] reply) {
+  public Args remember(byte[] reply) {
     byte[] kept = reply.length > REPLY_MAX ? TOO_LONG : reply;
     return Args.of(List.of(session, number.encode(), kept));
   }

@@ -11,25 +11,26 @@ import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.transaction.transfer.ElementPlan;
 
 /** What the transactions of one loop share: the way to the groups, rows, and scratch buffers. */
-final class TransactionContext {
-  final TransactionLoop loop;
-  final Randomness randomness;
-  final CompoundCommand compound;
-  final ElementPlan plan;
-  final CommandSpec fetch;
+public final class TransactionContext {
+  public final TransactionLoop loop;
+  public final Randomness randomness;
+  public final CompoundCommand compound;
+  public final ElementPlan plan;
+  public final CommandSpec fetch;
   final CommandSpec fetchSmall;
-  final CommandSpec memoryUsage;
-  final CommandSpec readPiece;
-  final CommandSpec stage;
-  final CommandSpec withStaged;
-  final CommandSpec evaluate;
-  final CommandSpec assign;
-  final CommandSpec notify;
+  public final CommandSpec memoryUsage;
+  public final CommandSpec readPiece;
+  public final CommandSpec stage;
+  public final CommandSpec withStaged;
+  public final CommandSpec evaluate;
+  public final CommandSpec assign;
+  public final CommandSpec notify;
 
   /** Valid until it is filled again. */
-  final Args args = new Args();
+  public final Args args = new Args();
 
   private final RespWriter writer = new RespWriter(512);
   private final ClientReads noReads = new ClientReads();
@@ -52,17 +53,17 @@ final class TransactionContext {
   }
 
   /** An empty writer, valid until the next call. */
-  RespWriter writer(boolean resp3) {
+  public RespWriter writer(boolean resp3) {
     writer.truncate(0);
     return writer.protocol(resp3);
   }
 
-  RouteTable routes() {
+  public RouteTable routes() {
     return loop.clusterClient().table();
   }
 
   /** Null when the map has no such group. */
-  GroupLink link(int group) {
+  public GroupLink link(int group) {
     return loop.clusterClient().link(group);
   }
 
@@ -73,12 +74,13 @@ final class TransactionContext {
   }
 
   /** Adds a strong read to a group's next batch; returns false when too much waits there. */
-  boolean read(GroupLink link, CommandSpec spec, Args command, ReplySink sink) {
+  public boolean read(GroupLink link, CommandSpec spec, Args command, ReplySink sink) {
     return link.add(spec.id(), 0, false, new ClientReads(), command, sink, loop.now());
   }
 
   /** Adds a write to a group's next batch; returns false when too much waits there. */
-  boolean send(GroupLink link, CommandSpec spec, boolean resp3, Args command, ReplySink sink) {
+  public boolean send(
+      GroupLink link, CommandSpec spec, boolean resp3, Args command, ReplySink sink) {
     int flags = resp3 ? CommandCodec.RESP3 : 0;
     return link.add(spec.id(), flags, true, noReads, command, sink, loop.now());
   }

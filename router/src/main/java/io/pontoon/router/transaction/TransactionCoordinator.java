@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.util.List;
 
@@ -55,7 +56,7 @@ public final class TransactionCoordinator {
     return endings;
   }
 
-  TransactionContext context() {
+  public TransactionContext context() {
     return context;
   }
 

@@ -17,6 +17,7 @@ import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.BackupRequest.Kind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.router.transaction.backup.BackupCut;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -7,7 +7,8 @@ final class ScriptVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.ScriptSimulation";
 
   private static final String COMMANDS = "node/src/main/java/io/pontoon/node/command/internal/";
-  private static final String PLAN = "router/src/main/java/io/pontoon/router/transaction/Plan.java";
+  private static final String PLAN =
+      "router/src/main/java/io/pontoon/router/transaction/plan/Plan.java";
 
   static final List<Variant> ALL =
       List.of(

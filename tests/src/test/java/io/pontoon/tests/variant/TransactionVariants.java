@@ -126,7 +126,7 @@ final class TransactionVariants {
               .under("snapshot,kill", 3),
           Variant.of(
                   "a backup does not hold the keys",
-                  ROUTER + "client/BackupCut.java",
+                  ROUTER + "transaction/backup/BackupCut.java",
                   "PartHeader.HOLDS | PartHeader.ALL_KEYS |",
                   "PartHeader.HOLDS |",
                   100,

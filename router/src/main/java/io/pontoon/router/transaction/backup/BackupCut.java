@@ -1,4 +1,4 @@
-package io.pontoon.router.client;
+package io.pontoon.router.transaction.backup;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -36,7 +36,7 @@ import java.util.TreeSet;
  * <p>Clients wait as long as the keys are held, so that is bounded; when it takes too long the keys
  * are let go, and it begins again. One for each loop.
  */
-final class BackupCut {
+public final class BackupCut {
   /** So long keys are held at the most. */
   private static final long HOLD_NANOS = 1_000_000_000;
 
@@ -51,10 +51,10 @@ final class BackupCut {
    * @param loop by which the nodes know the backup, with {@code number}
    * @param heldNanos for how long keys were held
    */
-  record Cut(long loop, long number, long heldNanos, List<BackupPart> parts) {}
+  public record Cut(long loop, long number, long heldNanos, List<BackupPart> parts) {}
 
   /** Is told the end; exactly one of both comes. */
-  interface Receiver {
+  public interface Receiver {
     void taken(Cut cut);
 
     void failed(String error);
@@ -67,7 +67,7 @@ final class BackupCut {
   private final CommandSpec dbsize;
   private final ClientReads own = new ClientReads();
 
-  BackupCut(CommandTable table, TransactionLoop loop, Endings endings) {
+  public BackupCut(CommandTable table, TransactionLoop loop, Endings endings) {
     this.loop = loop;
     this.endings = endings;
     this.compound = new CompoundCommand(table);
@@ -80,7 +80,7 @@ final class BackupCut {
   }
 
   /** Takes one as soon as all groups answer: no keys are held while one of them cannot. */
-  void take(Receiver receiver) {
+  public void take(Receiver receiver) {
     Backup backup = new Backup(receiver);
     int[] groups = cluster().table().groups();
     TreeSet<Integer> silent = new TreeSet<>();
@@ -362,7 +362,7 @@ final class BackupCut {
   }
 
   /** A node may forget its snapshot. */
-  void end(long backupLoop, long number, int group, int node) {
+  public void end(long backupLoop, long number, int group, int node) {
     BackupRequest.Kind end = BackupRequest.Kind.END;
     cluster().askForBackup(node, group, backupLoop, number, end, 0, reply -> {});
   }
@@ -372,7 +372,7 @@ final class BackupCut {
    * between two groups, who is about to give it away. Null when there is none, which is so for a
    * moment when it arrives between two snapshots.
    */
-  static List<BackupPart> withSlots(List<BackupPart> parts) {
+  public static List<BackupPart> withSlots(List<BackupPart> parts) {
     BitSet found = new BitSet();
     for (BackupPart part : parts) {
       found.or(BitSet.valueOf(part.held()));

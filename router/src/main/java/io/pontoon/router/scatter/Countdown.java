@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.scatter;
 
 /** Runs an action when it has itself been run so many times. Owned by one loop. */
 public final class Countdown implements Runnable {

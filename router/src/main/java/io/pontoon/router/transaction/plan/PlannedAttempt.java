@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -14,7 +14,12 @@ import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.transaction.Plan.Call;
+import io.pontoon.router.scatter.CommandList;
+import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.transaction.Endings;
+import io.pontoon.router.transaction.TransactionContext;
+import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.pontoon.router.command;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;

@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.RespWriter;

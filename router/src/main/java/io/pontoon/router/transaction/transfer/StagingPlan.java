@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -7,7 +7,9 @@ import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.transaction.TransactionParts.Part;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
+import io.pontoon.router.transaction.TransactionContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -31,9 +33,9 @@ import java.util.stream.IntStream;
  * keys, each source goes piece by piece to the group that is to carry out its command. The router
  * has one piece at a time.
  */
-final class StagingPlan {
+public final class StagingPlan {
   /** A piece for a group: the arguments of the row {@code stage}. */
-  record Piece(Part to, Args args) {}
+  public record Piece(Part to, Args args) {}
 
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
   private record Step(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
@@ -76,7 +78,7 @@ final class StagingPlan {
   }
 
   /** Null when the command, or one of the transaction, cannot be carried out in this way. */
-  static StagingPlan of(
+  public static StagingPlan of(
       TransactionContext context, CommandSpec spec, Args args, TransactionParts parts) {
     if (context.routes().map().version() < context.stage.clusterVersion() || parts.needsAllKeys()) {
       return null;
@@ -146,7 +148,7 @@ final class StagingPlan {
   }
 
   /** Has the groups hold all keys, and tell their sizes. */
-  void askSizes() {
+  public void askSizes() {
     parts.clearCommands();
     for (Step step : steps) {
       for (Key key : step.keys) {
@@ -161,12 +163,12 @@ final class StagingPlan {
   }
 
   /** Whether all groups have answered {@link #askSizes}. */
-  boolean hasBegun() {
+  public boolean hasBegun() {
     return id != null;
   }
 
   /** Reads the sizes, and decides what goes where. */
-  void begin(byte[] attempt) {
+  public void begin(byte[] attempt) {
     id = attempt;
     parts.beginReplies();
     sizes.replaceAll(
@@ -236,7 +238,7 @@ final class StagingPlan {
    * Has a part ask for the next piece. When there is none, returns false, and the parts have the
    * client's commands.
    */
-  boolean askPiece() {
+  public boolean askPiece() {
     parts.clearCommands();
     if (transfers.isEmpty()) {
       commands.forEach(Runnable::run);
@@ -248,7 +250,7 @@ final class StagingPlan {
   }
 
   /** The piece that was asked for. */
-  Piece takePiece() {
+  public Piece takePiece() {
     Transfer transfer = transfers.getFirst();
     byte[] replies = transfer.source.part.replies;
     List<ByteBuffer> reply = TransactionParts.strings(replies, ReplyScan.afterLine(replies, 0));

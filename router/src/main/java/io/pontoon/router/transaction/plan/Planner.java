@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -9,8 +9,11 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.transaction.Plan.Call;
-import io.pontoon.router.transaction.TransactionParts.Part;
+import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
+import io.pontoon.router.transaction.TransactionContext;
+import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

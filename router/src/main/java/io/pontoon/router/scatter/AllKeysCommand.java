@@ -1,12 +1,10 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.command.CombinedReply;
-import io.pontoon.router.command.ScanCursor;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;

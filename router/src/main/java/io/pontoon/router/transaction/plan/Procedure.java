@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import java.util.function.Consumer;
 

@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -6,6 +6,8 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.transaction.NumberedWrite;
+import io.pontoon.router.transaction.TransactionQueue;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

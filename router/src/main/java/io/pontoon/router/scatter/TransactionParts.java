@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
@@ -19,7 +19,6 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.command.CombinedReply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +47,7 @@ public final class TransactionParts {
     private final TreeSet<ByteBuffer> keys = new TreeSet<>();
 
     /** Keys that the client watches in this group. */
-    final List<byte[]> watched = new ArrayList<>();
+    public final List<byte[]> watched = new ArrayList<>();
 
     /** The replies to its commands, in an array. */
     public byte[] replies;
@@ -69,12 +68,12 @@ public final class TransactionParts {
     }
 
     /** Whether it has the session of a client that numbers its writes. */
-    boolean hasSession() {
+    public boolean hasSession() {
       return remembers;
     }
 
     /** The error when the client's session cannot keep the reply; else null. */
-    Failure sessionError() {
+    public Failure sessionError() {
       if (!remembers) {
         return null;
       }
@@ -86,7 +85,7 @@ public final class TransactionParts {
     }
 
     /** The reply to the next of its commands. */
-    byte[] next() {
+    public byte[] next() {
       int from = at;
       at = ReplyScan.after(replies, from);
       return Arrays.copyOfRange(replies, from, at);
@@ -162,7 +161,7 @@ public final class TransactionParts {
    *
    * @param groups all that there are, ascending
    */
-  static TransactionParts none(RouteTable table, int[] groups) {
+  public static TransactionParts none(RouteTable table, int[] groups) {
     return new TransactionParts(table, groups);
   }
 
@@ -180,7 +179,7 @@ public final class TransactionParts {
    *
    * @param flags of {@link CommandCodec}, for one command
    */
-  void join(CommandSpec spec, int flags, Args args, CompoundCommand compound) {
+  public void join(CommandSpec spec, int flags, Args args, CompoundCommand compound) {
     transactions.add(commands.size());
     if (!compound.isTransaction(spec)) {
       add(spec, flags, args, true);
@@ -284,7 +283,7 @@ public final class TransactionParts {
   }
 
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
-  static boolean isOfNewKeys(CommandSpec spec) {
+  public static boolean isOfNewKeys(CommandSpec spec) {
     return spec.name().equals("msetnx");
   }
 
@@ -312,7 +311,7 @@ public final class TransactionParts {
   }
 
   /** Every group takes part, with all of its keys. */
-  void needAllKeys() {
+  public void needAllKeys() {
     needsAllKeys = true;
     for (int group : groups) {
       part(group);
@@ -320,12 +319,12 @@ public final class TransactionParts {
   }
 
   /** Whether all groups take part, each with all of its keys. */
-  boolean needsAllKeys() {
+  public boolean needsAllKeys() {
     return needsAllKeys;
   }
 
   /** Whether a slot may have moved since it was found out which group has what. */
-  boolean isOutdated(RouteTable newest) {
+  public boolean isOutdated(RouteTable newest) {
     return newest.slotsEpoch() != table.slotsEpoch();
   }
 
@@ -352,12 +351,12 @@ public final class TransactionParts {
   }
 
   /** A command needs this key too, which its arguments do not name. */
-  void needs(byte[] key) {
+  public void needs(byte[] key) {
     partOf(key).keys.add(ByteBuffer.wrap(key));
   }
 
   /** What each group is to hold, and to return the values of, before anything can be done. */
-  void fetch(CommandSpec fetch) {
+  public void fetch(CommandSpec fetch) {
     boolean swaps = ofAllKeys.stream().anyMatch(each -> each.spec().name().equals("swapdb"));
     for (Part part : parts.values()) {
       part.clear();
@@ -405,7 +404,7 @@ public final class TransactionParts {
   }
 
   /** The command with all keys and their values. */
-  Args withValues(byte[] command) {
+  public Args withValues(byte[] command) {
     List<ByteBuffer> words = new ArrayList<>();
     words.add(ByteBuffer.wrap(command));
     values()
@@ -424,7 +423,7 @@ public final class TransactionParts {
    * Reads what the command has done to the values, so that the parts are that now. Returns the
    * reply to the command.
    */
-  byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
+  public byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
     int reply = ReplyScan.afterLine(evaluated, 0);
     int end = ReplyScan.after(evaluated, reply);
     SortedMap<ByteBuffer, ByteBuffer> changed = new TreeMap<>();
@@ -466,12 +465,12 @@ public final class TransactionParts {
   }
 
   /** Null while keyspace events are off. */
-  EventOrder eventOrder() {
+  public EventOrder eventOrder() {
     return eventOrder;
   }
 
   /** The strings of the array that begins at {@code at}. */
-  static List<ByteBuffer> strings(byte[] from, int at) {
+  public static List<ByteBuffer> strings(byte[] from, int at) {
     List<ByteBuffer> strings = new ArrayList<>();
     int next = ReplyScan.afterLine(from, at);
     for (long left = ReplyScan.number(from, at); left > 0; left--) {
@@ -497,24 +496,24 @@ public final class TransactionParts {
   }
 
   /** The part that has this key. */
-  Part partOf(byte[] key) {
+  public Part partOf(byte[] key) {
     return part(table.groupOf(key));
   }
 
   /** Before the first {@link Part#next}. */
-  void beginReplies() {
+  public void beginReplies() {
     for (Part part : parts.values()) {
       part.at = part.replies == null ? 0 : ReplyScan.afterLine(part.replies, 0);
     }
   }
 
-  void clearCommands() {
+  public void clearCommands() {
     parts.values().forEach(Part::clear);
     commands.clear();
   }
 
   /** Adds something that a part is to do. */
-  void add(CommandSpec spec, Args args, Part part) {
+  public void add(CommandSpec spec, Args args, Part part) {
     fits &= part.commands.add(spec, args);
     changes = true;
   }
@@ -523,7 +522,7 @@ public final class TransactionParts {
    * Has the client's session keep the reply to a numbered write, which is the last thing to do in
    * its group. Returns that part.
    */
-  Part remember(CommandSpec remember, Args args) {
+  public Part remember(CommandSpec remember, Args args) {
     Part part = partOf(args.bytes(0));
     if (part.remembers) {
       part.commands.removeLast();
@@ -534,36 +533,36 @@ public final class TransactionParts {
   }
 
   /** One part does all there is to do, and its reply is that to the whole. */
-  void only(CommandSpec spec, Args args, Part part) {
+  public void only(CommandSpec spec, Args args, Part part) {
     add(spec, args, part);
     commands.add(new Shared(spec, List.of(part), null, List.of()));
   }
 
   /** Several parts carry out a command each; the reply of the first is that to the whole. */
-  void addShares(CommandSpec spec, SequencedMap<Part, Args> shares) {
+  public void addShares(CommandSpec spec, SequencedMap<Part, Args> shares) {
     shares.forEach((part, args) -> add(spec, args, part));
     commands.add(new Shared(spec, List.copyOf(shares.keySet()), null, List.of()));
   }
 
   /** Adds a command of a transaction that carries no data to the parts of its keys. */
-  void addByKeys(CommandSpec spec, Args args) {
+  public void addByKeys(CommandSpec spec, Args args) {
     add(spec, 0, args, false);
   }
 
   /** Whether this command of a transaction needs in one group what another one holds. */
-  boolean wouldCarryData(CommandSpec spec, Args args) {
+  public boolean wouldCarryData(CommandSpec spec, Args args) {
     TransactionParts alone = none(table, groups);
     alone.addByKeys(spec, args);
     return alone.carriesData;
   }
 
   /** Whether there is anything to be done. */
-  boolean changes() {
+  public boolean changes() {
     return changes;
   }
 
   /** All keys, and whether they may be changed. */
-  Map<ByteBuffer, Boolean> keys() {
+  public Map<ByteBuffer, Boolean> keys() {
     return allKeys;
   }
 
@@ -573,7 +572,7 @@ public final class TransactionParts {
   }
 
   /** Whether the groups have to be heard before there is a reply. */
-  boolean areAnswered() {
+  public boolean areAnswered() {
     return !commands.isEmpty();
   }
 
@@ -622,7 +621,7 @@ public final class TransactionParts {
    * Writes the replies of a transaction that was carried out on values: to what concerns all keys
    * the groups have answered for all others.
    */
-  void write(byte[] onValues, Randomness randomness, RespWriter to) {
+  public void write(byte[] onValues, Randomness randomness, RespWriter to) {
     beginReplies();
     Map<Integer, List<byte[]>> ofOthers = new TreeMap<>();
     for (Shared each : commands) {
@@ -658,7 +657,7 @@ public final class TransactionParts {
    * @param transaction which one, from 0
    * @param reply when it is known already; else null
    */
-  byte[] recipe(int transaction, boolean inArray, byte[] reply) {
+  public byte[] recipe(int transaction, boolean inArray, byte[] reply) {
     ByteWriter to = new ByteWriter(64);
     to.putByte(reply != null ? KNOWN : inArray ? IN_ARRAY : ALONE);
     if (!ofAllKeys.isEmpty() || reply != null && reply.length > RECIPE_MAX) {

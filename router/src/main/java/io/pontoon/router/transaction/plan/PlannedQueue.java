@@ -1,5 +1,8 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
+import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.TransactionLoop;
+import io.pontoon.router.transaction.TransactionQueue;
 import io.pontoon.router.transaction.TransactionQueue.Batch;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,8 +1,10 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.transaction.TransactionContext;
+import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -6,7 +6,8 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.transaction.TransactionParts.Part;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +26,7 @@ public final class ElementPlan {
   private final CommandTable table;
   private final KeyCursor keys = new KeyCursor();
 
-  ElementPlan(CommandTable table) {
+  public ElementPlan(CommandTable table) {
     this.table = table;
   }
 
@@ -39,7 +40,7 @@ public final class ElementPlan {
   }
 
   /** Whether the command is one of these, and written so that it can be carried out. */
-  boolean takes(CommandSpec spec, Args args) {
+  public boolean takes(CommandSpec spec, Args args) {
     return isPop(spec)
         || spec.name().equals("smove")
         || from(spec, args) != null && isWellFormed(spec, args);
@@ -80,7 +81,7 @@ public final class ElementPlan {
   }
 
   /** The questions. */
-  void ask(CommandSpec spec, Args args, TransactionParts parts) {
+  public void ask(CommandSpec spec, Args args, TransactionParts parts) {
     if (isPop(spec)) {
       for (keys.reset(spec, args); keys.next(); ) {
         byte[] key = args.bytes(keys.index());
@@ -105,7 +106,7 @@ public final class ElementPlan {
    * Reads the answers and says what is to be done. Returns the reply to the command, or null when
    * that will be the one of what is done.
    */
-  byte[] decide(CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
+  public byte[] decide(CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
     parts.beginReplies();
     return isPop(spec)
         ? pop(spec, args, parts, writer)

@@ -1,4 +1,4 @@
-package io.pontoon.router.command;
+package io.pontoon.router.scatter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

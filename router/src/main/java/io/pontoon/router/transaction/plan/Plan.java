@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -9,6 +9,7 @@ import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.router.scatter.CommandList;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

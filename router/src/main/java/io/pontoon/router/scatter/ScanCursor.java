@@ -1,10 +1,11 @@
-package io.pontoon.router.command;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.GroupCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.read.WholeNumber;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,7 +83,8 @@ public final class ScanCursor {
     long count = COUNT_DEFAULT;
     for (int i = 1; i + 1 < args.count(); i += 2) {
       if (args.is(i, "COUNT")) {
-        count = Math.max(1, AdminCommands.number(args, i + 1).orElse(COUNT_DEFAULT));
+        long given = WholeNumber.of(args, i + 1);
+        count = given == WholeNumber.NONE ? COUNT_DEFAULT : Math.max(1, given);
       }
     }
     return count;

@@ -1,4 +1,4 @@
-package io.pontoon.router.command;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
@@ -13,10 +13,10 @@ import java.util.Arrays;
  * part had one, or else what {@link Finish} makes of the replies. INDETERMINATE comes before all
  * other errors, and is also the result when one write was executed and another was not.
  */
-final class PartialReplies {
+public final class PartialReplies {
   /** Combines the replies to the parts, which are in the order of sending. */
   @FunctionalInterface
-  interface Finish {
+  public interface Finish {
     void done(byte[][] replies);
   }
 
@@ -34,12 +34,13 @@ final class PartialReplies {
   /** A part that writes was executed. */
   private boolean wrote;
 
-  PartialReplies(Submitter submitter, ReplySink sink, int parts, Finish finish) {
+  public PartialReplies(Submitter submitter, ReplySink sink, int parts, Finish finish) {
     this(submitter, sink, parts, finish, null);
   }
 
   /** {@code again} starts the whole command again. */
-  PartialReplies(Submitter submitter, ReplySink sink, int parts, Finish finish, Runnable again) {
+  public PartialReplies(
+      Submitter submitter, ReplySink sink, int parts, Finish finish, Runnable again) {
     this.again = again;
     this.submitter = submitter;
     this.sink = sink;
@@ -48,11 +49,11 @@ final class PartialReplies {
     this.missing = parts;
   }
 
-  void send(int part, int group, CommandSpec spec, Args args) {
+  public void send(int part, int group, CommandSpec spec, Args args) {
     send(part, group, spec, args, 0);
   }
 
-  void send(int part, int group, CommandSpec spec, Args args, int flags) {
+  public void send(int part, int group, CommandSpec spec, Args args, int flags) {
     String refused =
         submitter.submit(group, spec, args, new Part(part, spec.isWrite() ? group : -1), flags);
     if (refused != null) {

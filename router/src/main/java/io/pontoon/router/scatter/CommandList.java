@@ -1,4 +1,4 @@
-package io.pontoon.router.transaction;
+package io.pontoon.router.scatter;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandCodec;
@@ -32,12 +32,12 @@ public final class CommandList {
   }
 
   /** See {@link CommandSpec#changesReadKeys}. */
-  boolean changesReadKeys() {
+  public boolean changesReadKeys() {
     return changesReadKeys;
   }
 
   /** Adds a command; returns false when there is no room. */
-  boolean add(CommandSpec spec, Args args) {
+  public boolean add(CommandSpec spec, Args args) {
     return add(spec, 0, args);
   }
 

@@ -16,6 +16,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Rerouter;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.SlotBarrier;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.PrivateKeyspace;
@@ -23,6 +24,7 @@ import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.scatter.SnapshotReads;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.charset.StandardCharsets;
@@ -115,7 +117,7 @@ final class Dispatcher {
     this.backups = new BackupCommands(table, loop, coordinator.endings());
     this.messages = new PubSubCommands(bus);
     this.tracking = new TrackingCommands(bus);
-    this.snapshotReads = new SnapshotReads(table, loop, this);
+    this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
     this.late = new LateCommands(table, loop, randomness);
     this.putBacks = new PutBacks(table, loop);
     this.outcomes = new Outcomes(table, loop);
@@ -434,16 +436,13 @@ final class Dispatcher {
       client.answer(pendingReply, Transactions.PARTED, 0, Transactions.PARTED.length);
     } else if (isTransaction(spec)) {
       runAcross(client, session, spec, args, pendingReply);
-    } else if (snapshotReads.takes(spec, session, clusterClient.table())) {
-      snapshotReads.run(client, session, spec, args.copy(), pendingReply);
-    } else if (snapshotReads.takesGathered(spec, session, clusterClient.table())) {
-      Args own = args.copy();
-      fanOut.gather(
-          spec,
-          own,
-          session,
-          snapshotReads.orStaged(session, spec, own, pendingReply),
-          (keys, values) -> snapshotReads.gather(client, session, keys, pendingReply, values));
+    } else if (snapshotReads.takes(spec, session.consistency().level(), clusterClient.table())) {
+      if (!snapshotReads.tryRun(session, spec, args.copy(), pendingReply)) {
+        runAcross(client, session, spec, args, pendingReply);
+      }
+    } else if (snapshotReads.takesGathered(
+        spec, session.consistency().level(), clusterClient.table())) {
+      snapshotReads.runGathered(session, spec, args.copy(), pendingReply);
     } else if (fanOut.splits(spec, clusterClient.table())) {
       fanOut.split(spec, args, session, pendingReply);
     } else {
@@ -480,7 +479,7 @@ final class Dispatcher {
   }
 
   /** Carries out a command as a transaction at once: the client has nothing else under way. */
-  void lock(ClientSession session, CommandSpec spec, Args own, ReplySink sink) {
+  void lock(Submitter session, CommandSpec spec, Args own, ReplySink sink) {
     coordinator.run(session, spec, own, loop.now(), sink);
   }
 

@@ -9,7 +9,7 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.scatter.PartialReplies;
+import io.pontoon.router.scatter.ScatterGather;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -93,39 +93,22 @@ final class SettingsChange {
 
   private void awaitGroups(long revision) {
     Runnable again = () -> again(() -> awaitGroups(revision));
-    ReplySink failed =
-        new ReplySink() {
-          @Override
-          public void onReply(byte[] from, int offset, int length) {
-            again.run();
-          }
-
-          @Override
-          public void onError(Failure failure) {
-            again.run();
-          }
-        };
-    int[] groups = cluster.table().groups();
-    PartialReplies revisions =
-        new PartialReplies(
-            submitter,
-            failed,
-            groups.length,
-            replies -> {
-              if (Arrays.stream(replies)
-                  .allMatch(reply -> ReplyScan.number(reply, 0) >= revision)) {
-                inForce();
-              } else {
-                again.run();
-              }
-            },
-            again);
+    ScatterGather revisions = new ScatterGather().restartWhenMoved(again);
     CommandSpec question = facts.table().internal("settings_revision");
     Args none = new Args();
     none.reset(new byte[0]);
-    for (int i = 0; i < groups.length; i++) {
-      revisions.send(i, groups[i], question, none, CommandCodec.ROUGHLY);
+    for (int group : cluster.table().groups()) {
+      revisions.send(submitter, group, question, none, CommandCodec.ROUGHLY);
     }
+    revisions.gather(
+        replies -> {
+          if (Arrays.stream(replies).allMatch(reply -> ReplyScan.number(reply, 0) >= revision)) {
+            inForce();
+          } else {
+            again.run();
+          }
+        },
+        failure -> again.run());
   }
 
   private void again(Runnable step) {

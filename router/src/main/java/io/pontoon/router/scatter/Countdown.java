@@ -11,6 +11,11 @@ public final class Countdown implements Runnable {
     this.action = action;
   }
 
+  /** It must be run once more. */
+  void add() {
+    left++;
+  }
+
   @Override
   public void run() {
     if (--left == 0) {

@@ -67,38 +67,17 @@ public final class FanOut {
       gather(spec, args.copy(), submitter, sink);
       return;
     }
-    RouteTable table = submitter.clusterClient().table();
-    int[] groupOfKey = new int[args.count()];
-    int[] groups = new int[8];
-    int count = 0;
-    int keys = 0;
-    for (cursor.reset(spec, args); cursor.next(); keys++) {
-      int group = table.groupOf(cursor);
-      groupOfKey[keys] = indexOf(groups, count, group);
-      if (groupOfKey[keys] == count) {
-        groups = count == groups.length ? Arrays.copyOf(groups, count * 2) : groups;
-        groups[count++] = group;
-      }
+    KeySplit split = new KeySplit(spec, args, submitter.clusterClient().table());
+    ScatterGather parts = new ScatterGather();
+    for (int i = 0; i < split.parts(); i++) {
+      parts.send(submitter, split.group(i), spec, split.argsOf(i), 0);
     }
-    int[] order = Arrays.copyOf(groupOfKey, keys);
-    PartialReplies partialReplies =
-        new PartialReplies(submitter, sink, count, replies -> finish(spec, replies, order, sink));
-    for (int g = 0; g < count; g++) {
-      part.reset(args.array());
-      cursor.reset(spec, args);
-      for (int key = 0; cursor.next(); key++) {
-        for (int word = 0; order[key] == g && word < spec.keyStep(); word++) {
-          int at = cursor.index() + word;
-          part.add(args.offset(at), args.length(at));
-        }
-      }
-      partialReplies.send(g, groups[g], spec, part);
-    }
+    parts.gather(replies -> finish(spec, replies, split.partOfKey(), sink), sink::onError);
   }
 
   /** Fetches what keys hold: their names, then who gets the values in an array. */
   @FunctionalInterface
-  public interface Gatherer {
+  interface Gatherer {
     void gather(Args keys, ReplySink values);
   }
 
@@ -107,8 +86,7 @@ public final class FanOut {
   }
 
   /** Has one group compute a read whose keys lie in several; {@code args} are kept. */
-  public void gather(
-      CommandSpec spec, Args args, Submitter submitter, ReplySink sink, Gatherer gatherer) {
+  void gather(CommandSpec spec, Args args, Submitter submitter, ReplySink sink, Gatherer gatherer) {
     ClusterClient client = submitter.clusterClient();
     int flags = submitter.resp3() ? CommandCodec.RESP3 : 0;
     int group = 0;
@@ -159,12 +137,15 @@ public final class FanOut {
     return all;
   }
 
-  private static int indexOf(int[] groups, int count, int group) {
-    int i = 0;
-    while (i < count && groups[i] != group) {
-      i++;
+  /** Sends the same command to these groups; {@code again} runs if slots have moved. */
+  private static ScatterGather toEach(
+      int[] groups, CommandSpec spec, Args args, int flags, Submitter submitter, Runnable again) {
+    ScatterGather parts =
+        new ScatterGather().restartWhenMoved(() -> submitter.clusterClient().later(again));
+    for (int group : groups) {
+      parts.send(submitter, group, spec, args, flags);
     }
-    return i;
+    return parts;
   }
 
   /**
@@ -189,20 +170,15 @@ public final class FanOut {
       nowhere(spec, sink);
       return;
     }
-    PartialReplies partialReplies =
-        new PartialReplies(
-            submitter,
-            sink,
-            groups.length,
-            replies -> finish(spec, replies, null, sink),
-            () ->
-                submitter
-                    .clusterClient()
-                    .later(() -> every(spec, args, submitter, sink, tries + 1)));
     int flags = !spec.isWrite() && tries > EXACT_TRIES ? CommandCodec.ROUGHLY : 0;
-    for (int i = 0; i < groups.length; i++) {
-      partialReplies.send(i, groups[i], spec, args, flags);
-    }
+    toEach(
+            groups,
+            spec,
+            args,
+            flags,
+            submitter,
+            () -> every(spec, args, submitter, sink, tries + 1))
+        .gather(replies -> finish(spec, replies, null, sink), sink::onError);
   }
 
   /** Replies to a command for which there is no group. */
@@ -242,18 +218,14 @@ public final class FanOut {
       return;
     }
     Args given = args.copy();
-    int[] asked = cursor.groups();
-    PartialReplies partialReplies =
-        new PartialReplies(
+    toEach(
+            cursor.groups(),
+            spec,
+            cursor.argsForGroups(),
+            0,
             submitter,
-            sink,
-            asked.length,
-            replies -> scanned(replies, cursor, sink),
-            () -> submitter.clusterClient().later(() -> scan(spec, given, submitter, sink)));
-    Args its = cursor.argsForGroups();
-    for (int i = 0; i < asked.length; i++) {
-      partialReplies.send(i, asked[i], spec, its);
-    }
+            () -> scan(spec, given, submitter, sink))
+        .gather(replies -> scanned(replies, cursor, sink), sink::onError);
   }
 
   private void scanned(byte[][] replies, ScanCursor cursor, ReplySink sink) {
@@ -274,20 +246,14 @@ public final class FanOut {
       return;
     }
     part.reset(new byte[0]);
-    PartialReplies sizes =
-        new PartialReplies(
+    toEach(
+            groups,
+            dbsize,
+            part,
+            CommandCodec.ROUGHLY,
             submitter,
-            sink,
-            groups.length,
-            replies -> drawn(spec, submitter, sink, tries, groups, replies),
-            drawAgain(spec, submitter, sink, tries));
-    for (int i = 0; i < groups.length; i++) {
-      sizes.send(i, groups[i], dbsize, part, CommandCodec.ROUGHLY);
-    }
-  }
-
-  private Runnable drawAgain(CommandSpec spec, Submitter submitter, ReplySink sink, int tries) {
-    return () -> submitter.clusterClient().later(() -> randomKey(spec, submitter, sink, tries));
+            () -> randomKey(spec, submitter, sink, tries))
+        .gather(sizes -> drawn(spec, submitter, sink, tries, groups, sizes), sink::onError);
   }
 
   private void drawn(
@@ -310,23 +276,24 @@ public final class FanOut {
       index++;
     }
     boolean again = keys > 0 && tries > 1;
-    PartialReplies key =
-        new PartialReplies(
+    part.reset(new byte[0]);
+    toEach(
+            new int[] {groups[index]},
+            spec,
+            part,
+            0,
             submitter,
-            sink,
-            1,
+            () -> randomKey(spec, submitter, sink, tries))
+        .gather(
             replies -> {
-              boolean none = ReplyScan.isNil(replies[0], 0);
-              if (none && again) {
-                randomKey(
-                    spec, submitter, sink, tries - 1); // its keys expired or were deleted meanwhile
+              if (again && ReplyScan.isNil(replies[0], 0)) {
+                // Its keys have expired or were deleted meanwhile.
+                randomKey(spec, submitter, sink, tries - 1);
               } else {
                 sink.onReply(replies[0], 0, replies[0].length);
               }
             },
-            drawAgain(spec, submitter, sink, tries));
-    part.reset(new byte[0]);
-    key.send(0, groups[index], spec, part);
+            sink::onError);
   }
 
   /**

@@ -56,10 +56,10 @@ public final class StreamParts {
 
   /** The same command for each group, with its own streams alone. */
   public static List<Args> byGroup(CommandSpec spec, Args args, RouteTable table) {
-    int[] groups = new int[count(spec, args)];
-    int first = args.count() - 2 * groups.length;
-    Arrays.setAll(groups, i -> table.groupOf(args.bytes(first + i)));
-    return IntStream.of(groups).distinct().mapToObj(group -> only(args, groups, group)).toList();
+    KeySplit split = new KeySplit(spec, args, table);
+    return IntStream.range(0, split.parts())
+        .mapToObj(part -> only(args, split.partOfKey(), part))
+        .toList();
   }
 
   /** The command with those of its streams for which {@code owners} has this number. */

@@ -232,18 +232,19 @@ public final class TransactionParts {
       addOfAllKeys(command);
       return 0;
     }
+    KeySplit split = new KeySplit(spec, args, table);
     List<Part> of = new ArrayList<>();
-    int[] partOfKey = new int[args.count()];
+    for (int i = 0; i < split.parts(); i++) {
+      of.add(part(split.group(i)));
+    }
+    int[] order = split.partOfKey();
     int count = 0;
     for (keys.reset(spec, args); keys.next(); count++) {
-      Part part = part(table.groupOf(keys));
+      Part part = of.get(order[count]);
       ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
       part.keys.add(key);
       allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
-      if (!of.contains(part)) {
-        of.add(part);
-      }
-      partOfKey[count] = of.indexOf(part);
+
       if (spec.name().equals("move")) {
         part.keys.add(ByteBuffer.wrap(moved(args)));
       }
@@ -257,12 +258,12 @@ public final class TransactionParts {
       fits &= of.getFirst().commands.add(spec, args);
       commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.name().equals("xread") || spec.name().equals("xreadgroup")) {
-      int[] order = Arrays.copyOf(partOfKey, count);
       commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && isOfNewKeys(spec)) {
-      int[] order = Arrays.copyOf(partOfKey, count);
-      split(spec, args, of, order);
+      for (int i = 0; i < of.size(); i++) {
+        fits &= of.get(i).commands.add(spec, split.argsOf(i));
+      }
       commands.add(new Shared(spec, of, order, List.of()));
     } else {
       carriesData = true;
@@ -285,20 +286,6 @@ public final class TransactionParts {
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
   public static boolean isOfNewKeys(CommandSpec spec) {
     return spec.name().equals("msetnx");
-  }
-
-  private void split(CommandSpec spec, Args args, List<Part> of, int[] order) {
-    Args some = new Args();
-    for (int i = 0; i < of.size(); i++) {
-      some.reset(args.array());
-      keys.reset(spec, args);
-      for (int key = 0; keys.next(); key++) {
-        for (int word = 0; order[key] == i && word < spec.keyStep(); word++) {
-          some.add(args.offset(keys.index() + word), args.length(keys.index() + word));
-        }
-      }
-      fits &= of.get(i).commands.add(spec, some);
-    }
   }
 
   /** The name that MOVE gives its key, which is of the same slot. */

@@ -1,14 +1,10 @@
 package io.pontoon.router.transaction;
 
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.scatter.LoopClock;
 
 /** What transactions need of the event loop on which they run. */
-public interface TransactionLoop {
-  /** The time of this turn, monotonic nanoseconds. */
-  long now();
-
-  /** The time read from the clock, monotonic nanoseconds; not before {@link #now}. */
-  long clockNow();
+public interface TransactionLoop extends LoopClock {
 
   ClusterClient clusterClient();
 

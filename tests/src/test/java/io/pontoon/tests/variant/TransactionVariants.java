@@ -61,9 +61,9 @@ final class TransactionVariants {
               .under("none", 3),
           Variant.of(
                   "snapshot reads skip the test of rest",
-                  ROUTER + "client/SnapshotReads.java",
-                  "!moved && rest >= took + took / DRIFT_PART",
-                  "!moved",
+                  ROUTER + "scatter/ScatterGather.java",
+                  "unchangedNanos >= took + took / DRIFT_PART",
+                  "true",
                   30,
                   TORN)
               .under("clog,slow-node", 3),

@@ -12,11 +12,12 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a command over several groups is answered when its parts fare differently. */
-class PartialRepliesTest {
+class ScatterGatherTest {
   private static final String DOWN =
       "CLUSTERDOWN The cluster is down: no leader for group 2 within the deadline; not executed";
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
@@ -55,11 +56,14 @@ class PartialRepliesTest {
       };
 
   private void ask(String command) {
+    ask(command, new ScatterGather());
+  }
+
+  private void ask(String command, ScatterGather all) {
     CommandSpec spec = CommandTable.standard().find(command);
-    PartialReplies partialReplies =
-        new PartialReplies(submitter, client, 2, replies -> client.onReply(OK, 0, OK.length));
-    partialReplies.send(0, 1, spec, new Args());
-    partialReplies.send(1, 2, spec, new Args());
+    all.send(submitter, 1, spec, new Args(), 0);
+    all.send(submitter, 2, spec, new Args(), 0);
+    all.gather(replies -> client.onReply(OK, 0, OK.length), client::onError);
   }
 
   @Test
@@ -99,12 +103,23 @@ class PartialRepliesTest {
   private int begun;
 
   private void askAll(String command) {
-    CommandSpec spec = CommandTable.standard().find(command);
-    PartialReplies partialReplies =
-        new PartialReplies(
-            submitter, client, 2, replies -> client.onReply(OK, 0, OK.length), () -> begun++);
-    partialReplies.send(0, 1, spec, new Args());
-    partialReplies.send(1, 2, spec, new Args());
+    ask(command, new ScatterGather().restartWhenMoved(() -> begun++));
+  }
+
+  @Test
+  void partsThatAnswerAtOnceDoNotEndItEarly() {
+    ScatterGather all = new ScatterGather();
+    all.nextPart().onReply(OK, 0, OK.length);
+    all.nextPart().onError(Failure.of(DOWN));
+    ReplySink last = all.nextPart();
+    all.gatherAll(
+        replies ->
+            Arrays.stream(replies)
+                .forEach(reply -> said.add(new String(reply, StandardCharsets.ISO_8859_1))));
+    assertEquals(List.of(), said);
+    byte[] error = Failure.of("ERR no").reply();
+    last.onReply(error, 0, error.length);
+    assertEquals(List.of("+OK\r\n", "", "-ERR no\r\n"), said);
   }
 
   @Test

@@ -1,0 +1,79 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.RouteTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of one command, by group. The parts are numbered in the order of their first keys. */
+@NullMarked
+public final class KeySplit {
+  private final CommandSpec spec;
+  private final Args args;
+  private final KeyCursor cursor = new KeyCursor();
+  private final int[] groups;
+  private final int[] partOfKey;
+
+  /** {@code args} must not change while this is in use. */
+  public KeySplit(CommandSpec spec, Args args, RouteTable table) {
+    this.spec = spec;
+    this.args = args;
+    int[] found = new int[args.count()];
+    int[] parts = new int[args.count()];
+    int count = 0;
+    int keys = 0;
+    for (cursor.reset(spec, args); cursor.next(); keys++) {
+      int group = table.groupOf(cursor);
+      int part = 0;
+      while (part < count && found[part] != group) {
+        part++;
+      }
+      if (part == count) {
+        found[count++] = group;
+      }
+      parts[keys] = part;
+    }
+    this.groups = Arrays.copyOf(found, count);
+    this.partOfKey = Arrays.copyOf(parts, keys);
+  }
+
+  /** These keys by group, ascending; each group's keys keep their order. */
+  public static TreeMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
+    TreeMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
+    for (byte[] key : keys) {
+      byGroup.computeIfAbsent(table.groupOf(key), none -> new ArrayList<>()).add(key);
+    }
+    return byGroup;
+  }
+
+  int parts() {
+    return groups.length;
+  }
+
+  int group(int part) {
+    return groups[part];
+  }
+
+  /** The part of the first key, of the second, and so on. Must not be modified. */
+  int[] partOfKey() {
+    return partOfKey;
+  }
+
+  /** The arguments of one part: its keys, each with the values that follow it. */
+  Args argsOf(int part) {
+    Args some = new Args();
+    some.reset(args.array());
+    cursor.reset(spec, args);
+    for (int key = 0; cursor.next(); key++) {
+      for (int word = 0; partOfKey[key] == part && word < spec.keyStep(); word++) {
+        some.add(args.offset(cursor.index() + word), args.length(cursor.index() + word));
+      }
+    }
+    return some;
+  }
+}

@@ -1,0 +1,212 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the parts of one request to groups and collects the replies. Set the options, send the
+ * parts, then call {@link #gather} or {@link #gatherAll} once. Owned by one loop.
+ */
+@NullMarked
+public final class ScatterGather {
+  /** Two clocks may differ by this part in their rates: well above the default of leases. */
+  private static final int DRIFT_PART = 4;
+
+  private final List<Part> parts = new ArrayList<>();
+  private Runnable finish = () -> {};
+
+  /** One for each part without a reply, and one until {@link #finish} is set. */
+  private final Countdown missing = new Countdown(1, () -> finish.run());
+
+  private Consumer<byte[]> observer = reply -> {};
+  private boolean forClient = true;
+  private @Nullable Runnable restart;
+  private @Nullable Failure failure;
+  private boolean moved;
+  private boolean wrote;
+
+  /** Null without the snapshot check. */
+  private @Nullable LoopClock clock;
+
+  private long began;
+
+  /** The shortest time for which the keys of a part had not changed. */
+  private long unchangedNanos = Long.MAX_VALUE;
+
+  /** If a part is not executed because slots have moved, {@code again} runs instead of an error. */
+  public ScatterGather restartWhenMoved(Runnable again) {
+    restart = again;
+    return this;
+  }
+
+  /**
+   * The replies must show one moment. Each part is a {@code snapshot_read}, whose reply begins with
+   * the time for which its keys have not changed. If every such time reaches back to before the
+   * first part was sent, all values existed together. If not, or if slots have moved, {@code again}
+   * runs.
+   */
+  ScatterGather asSnapshot(LoopClock loop, Runnable again) {
+    clock = loop;
+    began = loop.now();
+    return restartWhenMoved(again);
+  }
+
+  /** {@code each} sees every reply when it arrives, and a failure as an error reply. */
+  public ScatterGather observe(Consumer<byte[]> each) {
+    observer = each;
+    return this;
+  }
+
+  /** No client asks for the outcome of a part; see {@link ReplySink#isForClient}. */
+  public ScatterGather internal() {
+    forClient = false;
+    return this;
+  }
+
+  /** Sends the next part. {@code flags}: of {@code CommandCodec}. */
+  public void send(Submitter submitter, int group, CommandSpec spec, Args args, int flags) {
+    Part part = new Part(submitter, spec.isWrite() ? group : Part.NO_WRITE);
+    String refused = submitter.submit(group, spec, args, add(part), flags);
+    if (refused != null) {
+      part.failed(Failure.of(refused));
+    }
+  }
+
+  /** The sink of the next part, which the caller sends itself. */
+  public ReplySink nextPart() {
+    return add(new Part(null, Part.NO_WRITE));
+  }
+
+  private Part add(Part part) {
+    parts.add(part);
+    missing.add();
+    return part;
+  }
+
+  /**
+   * When all parts have ended, passes on their replies in the order of sending, or else a failure.
+   * INDETERMINATE comes before all other failures, and is also the result when one write was
+   * executed and another was not.
+   */
+  public void gather(Consumer<byte[][]> done, Consumer<Failure> failed) {
+    gatherAll(
+        replies -> {
+          if (failure != null) {
+            failed.accept(wrote && !failure.isIndeterminate() ? inPart(failure) : failure);
+          } else if (restart != null && (moved || !isOfOneMoment())) {
+            restart.run();
+          } else {
+            done.accept(replies);
+          }
+        });
+  }
+
+  /**
+   * When all parts have ended, passes on their replies in the order of sending, error replies
+   * included. The reply is empty where none has come.
+   */
+  public void gatherAll(Consumer<byte[][]> done) {
+    finish =
+        () -> {
+          byte[][] replies = new byte[parts.size()][];
+          Arrays.setAll(replies, i -> parts.get(i).reply);
+          done.accept(replies);
+        };
+    missing.run();
+  }
+
+  /** The part's own error would promise that nothing was executed. */
+  private static Failure inPart(Failure cause) {
+    return new Failure(
+        Failure.Kind.INDETERMINATE,
+        "INDETERMINATE a part of the command was executed and a part was not: " + cause.text());
+  }
+
+  private boolean isOfOneMoment() {
+    long took = clock == null ? 0 : clock.clockNow() - began;
+    return unchangedNanos >= took + took / DRIFT_PART;
+  }
+
+  private final class Part implements ReplySink {
+    static final int NO_WRITE = -1;
+    private static final byte[] NO_REPLY = {};
+
+    private final @Nullable Submitter submitter;
+    private final int writtenGroup;
+    private byte[] reply = NO_REPLY;
+
+    Part(@Nullable Submitter submitter, int writtenGroup) {
+      this.submitter = submitter;
+      this.writtenGroup = writtenGroup;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (submitter != null) {
+        submitter.answered();
+      }
+      settle();
+      Failure error = length == 0 ? null : Failure.in(from, offset);
+      int begin = offset;
+      if (error == null && clock != null) {
+        int time = ReplyScan.afterLine(from, offset);
+        unchangedNanos = Math.min(unchangedNanos, ReplyScan.number(from, time));
+        begin = ReplyScan.afterLine(from, time);
+      }
+      reply = Arrays.copyOfRange(from, begin, offset + length);
+      if (error != null) {
+        failed(error);
+      } else {
+        wrote |= writtenGroup != NO_WRITE;
+        observer.accept(reply);
+        missing.run();
+      }
+    }
+
+    @Override
+    public void onError(Failure cause) {
+      settle();
+      failed(cause);
+    }
+
+    @Override
+    public void onMoved() {
+      if (restart == null) {
+        ReplySink.super.onMoved();
+      } else {
+        settle();
+        moved = true;
+        missing.run();
+      }
+    }
+
+    @Override
+    public boolean isForClient() {
+      return forClient;
+    }
+
+    private void failed(Failure cause) {
+      if (failure == null || cause.isIndeterminate()) {
+        failure = cause;
+      }
+      observer.accept(cause.reply());
+      missing.run();
+    }
+
+    private void settle() {
+      if (submitter != null && writtenGroup != NO_WRITE) {
+        submitter.settled(writtenGroup);
+      }
+    }
+  }
+}

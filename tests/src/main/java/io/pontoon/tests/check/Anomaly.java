@@ -33,7 +33,9 @@ public record Anomaly(Kind kind, String why) {
     /** A cycle in which one transaction alone read too early: a stale read, or a lost update. */
     G_SINGLE("G-single"),
     /** A cycle in which several did. */
-    G2("G2");
+    G2("G2"),
+    /** A cycle that needs the order in which one connection sent its commands. */
+    CONNECTION_ORDER;
 
     private final String word;
 

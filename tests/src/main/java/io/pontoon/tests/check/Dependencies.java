@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Which transaction must come before which other one, and why. */
 final class Dependencies {
@@ -18,7 +22,9 @@ final class Dependencies {
     /** It read a list to which the other appended later: rw. */
     READS_BEFORE,
     /** The other was called when it had its answer. */
-    TIME
+    TIME,
+    /** The other was sent after it on the same connection. */
+    CONNECTION
   }
 
   /** The cycles of each name: one link is of the first kind, the others are of any of these. */
@@ -26,7 +32,8 @@ final class Dependencies {
     G0(Kind.G0, Link.APPENDS_BEHIND, EnumSet.of(Link.APPENDS_BEHIND, Link.TIME)),
     G1C(Kind.G1C, Link.READS, EnumSet.of(Link.APPENDS_BEHIND, Link.READS, Link.TIME)),
     G_SINGLE(Kind.G_SINGLE, Link.READS_BEFORE, G1C.others),
-    G2(Kind.G2, Link.READS_BEFORE, EnumSet.allOf(Link.class));
+    G2(Kind.G2, Link.READS_BEFORE, EnumSet.complementOf(EnumSet.of(Link.CONNECTION))),
+    CONNECTION_ORDER(Kind.CONNECTION_ORDER, Link.CONNECTION, EnumSet.allOf(Link.class));
 
     private final Kind kind;
     private final Link first;
@@ -103,6 +110,42 @@ final class Dependencies {
     }
   }
 
+  /** Links each transaction to the one before it on its connection, unless time does already. */
+  void addConnections(List<Integer> happened, ConnectionOrder order, OrderExemption exemption) {
+    if (order == ConnectionOrder.NONE) {
+      return;
+    }
+    record Sequence(int client, String scope) {}
+    Map<Sequence, Integer> last = new HashMap<>();
+    for (int next :
+        happened.stream().sorted(Comparator.comparing(i -> history.get(i).invoked())).toList()) {
+      Transaction transaction = history.get(next);
+      if (!transaction.answered() && order != ConnectionOrder.EXECUTED) {
+        continue;
+      }
+      for (String scope : scopes(transaction, order, exemption)) {
+        Integer before = last.put(new Sequence(transaction.client(), scope), next);
+        if (before != null && history.get(before).returned() >= transaction.invoked()) {
+          add(before, next, Link.CONNECTION, null, null);
+        }
+      }
+    }
+  }
+
+  /** Transactions of one connection are ordered when they have a scope in common. */
+  private static Set<String> scopes(
+      Transaction transaction, ConnectionOrder order, OrderExemption exemption) {
+    boolean perKey = order == ConnectionOrder.PER_KEY;
+    Set<String> scopes = new LinkedHashSet<>();
+    if (!perKey && !exemption.applies().test(transaction)) {
+      scopes.add("all");
+    }
+    for (Transaction.Step step : transaction.steps()) {
+      scopes.add("of " + (perKey ? step.key() : exemption.partitionOf().apply(step.key())));
+    }
+    return scopes;
+  }
+
   /** The shortest cycle of each knot, under its gravest name; so many at most. */
   List<Anomaly> cycles(int most) {
     List<Anomaly> found = new ArrayList<>();
@@ -116,7 +159,9 @@ final class Dependencies {
       if (knots == null) {
         continue;
       }
-      for (int[] cycle : graph.shortest(knots, shape.first.ordinal(), shape.othersMask(), told)) {
+      List<int[]> cycles = graph.shortest(knots, shape.first.ordinal(), shape.othersMask(), told);
+      cycles.sort(Comparator.comparingInt(cycle -> cycle.length));
+      for (int[] cycle : cycles) {
         if (found.size() < most) {
           found.add(new Anomaly(shape.kind, told(cycle)));
         }
@@ -144,6 +189,12 @@ final class Dependencies {
         i = 0;
       }
     }
+    for (int i = arcs.size() - 1; i >= 0; i--) {
+      Link into = arcs.get((i + arcs.size() - 1) % arcs.size()).link();
+      if (into == Link.CONNECTION && arcs.get(i).link() == Link.CONNECTION) {
+        arcs.remove(i);
+      }
+    }
     return arcs;
   }
 
@@ -168,6 +219,7 @@ final class Dependencies {
             case READS_BEFORE ->
                 "it read " + arc.key() + " without " + arc.element() + " of " + after;
             case TIME -> after + " was called when it had been answered";
+            case CONNECTION -> after + " was sent after it on the same connection";
           });
     }
     return text.toString();

@@ -50,10 +50,24 @@ public final class Serializability {
    * @throws IllegalArgumentException when an element was appended twice
    */
   public static List<Anomaly> check(List<Transaction> history) {
-    return new Serializability(history).judged();
+    return check(history, ConnectionOrder.NONE);
   }
 
-  private List<Anomaly> judged() {
+  /**
+   * The same, and the transactions of each client must take effect in the order in which they were
+   * invoked, though they overlap. A client is one connection here.
+   */
+  public static List<Anomaly> check(List<Transaction> history, ConnectionOrder order) {
+    return check(history, order, OrderExemption.NONE);
+  }
+
+  /** The same, with transactions that keep their order only within a group. */
+  public static List<Anomaly> check(
+      List<Transaction> history, ConnectionOrder order, OrderExemption exemption) {
+    return new Serializability(history).judged(order, exemption);
+  }
+
+  private List<Anomaly> judged(ConnectionOrder order, OrderExemption exemption) {
     appends();
     reads();
     places();
@@ -62,6 +76,7 @@ public final class Serializability {
     lists.values().stream().filter(list -> !list.isBroken()).forEach(this::inOneList);
     happened.forEach(this::neverRead);
     dependencies.addTime(happened);
+    dependencies.addConnections(happened, order, exemption);
     found.addAll(dependencies.cycles(TOLD_MAX));
     return found.stream().sorted((a, b) -> a.kind().compareTo(b.kind())).limit(TOLD_MAX).toList();
   }

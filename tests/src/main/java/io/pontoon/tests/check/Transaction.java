@@ -14,8 +14,15 @@ import java.util.stream.Collectors;
  * @param returned position at which its answer was read; {@link Operation#NEVER} when its fate is
  *     unknown
  * @param fate what the client knows of it
+ * @param description its connection, times and commands, for reports; may be empty
  */
-public record Transaction(int client, List<Step> steps, long invoked, long returned, Fate fate) {
+public record Transaction(
+    int client, List<Step> steps, long invoked, long returned, Fate fate, String description) {
+  /** Without a description. */
+  public Transaction(int client, List<Step> steps, long invoked, long returned, Fate fate) {
+    this(client, steps, invoked, returned, fate, "");
+  }
+
   public Transaction {
     steps = List.copyOf(steps);
     if (steps.isEmpty()) {
@@ -69,6 +76,10 @@ public record Transaction(int client, List<Step> steps, long invoked, long retur
 
   @Override
   public String toString() {
+    String all = steps.stream().map(Step::toString).collect(Collectors.joining("; "));
+    if (!description.isEmpty()) {
+      return description + "\n        " + all;
+    }
     return "client "
         + client
         + ", "
@@ -76,6 +87,6 @@ public record Transaction(int client, List<Step> steps, long invoked, long retur
         + " to "
         + (returned == Operation.NEVER ? "?" : returned)
         + (refused() ? ", refused: " : ": ")
-        + steps.stream().map(Step::toString).collect(Collectors.joining("; "));
+        + all;
   }
 }

@@ -85,6 +85,7 @@ final class Nemesis {
       return;
     }
     struck++;
+    world.disruptions().struck(fault, fault.at() + fault.lasts());
     world.say(() -> "fault: " + fault);
     SimRandom chance = new SimRandom(fault.seed());
     switch (fault.kind()) {
@@ -290,6 +291,7 @@ final class Nemesis {
     long deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
     long end = Math.min(world.time() + deadline + fault.lasts(), world.plan().safetyNanos());
     nextStall = end + 1_000 * MILLI;
+    world.disruptions().struck(fault, end);
     List<SimNode> stalled = new ArrayList<>(world.nodes());
     for (int spared = random.chance(0.5) ? 0 : (stalled.size() - 1) / 2; spared > 0; spared--) {
       stalled.remove(random.below(stalled.size()));

@@ -4,9 +4,13 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.tests.check.ConnectionOrder;
 import io.pontoon.tests.together.Spread;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a seed has drawn before its world begins: the cluster, its settings, its speeds.
@@ -23,6 +27,7 @@ import java.util.List;
  *     collections
  * @param spread whether there are clients more, that work on several keys at once, and where
  * @param workers the number of queue workers
+ * @param pipelines the order that clients with pipelines must see; {@code NONE}: there are none
  */
 record Plan(
     long seed,
@@ -47,7 +52,8 @@ record Plan(
     boolean nodesServe,
     boolean expiring,
     Spread spread,
-    int workers) {
+    int workers,
+    ConnectionOrder pipelines) {
   /** Machines that stand by, for nodes that join. */
   static final int SPARES = 3;
 
@@ -72,10 +78,17 @@ record Plan(
         .with(PlacementConfig.SLOT_MOVES_PER_GROUP, (int) chance.magnitude(1, 32));
   }
 
-  private static RouterConfig router(List<NodeAddress> nodes, SimRandom chance) {
-    return RouterConfig.defaults()
-        .with(RouterConfig.CLUSTER_NODES, nodes)
-        .with(RouterConfig.DEADLINE, (int) chance.magnitude(200, 5_000));
+  private static RouterConfig router(List<NodeAddress> nodes, SimRandom chance, Settings settings) {
+    RouterConfig router = RouterConfig.defaults().with(RouterConfig.CLUSTER_NODES, nodes);
+    int deadline = (int) chance.magnitude(200, 5_000);
+    boolean faultless = settings.faults().isEmpty() && settings.pipelines() != ConnectionOrder.NONE;
+    return faultless ? router : router.with(RouterConfig.DEADLINE, deadline);
+  }
+
+  /** Whether no command may fail: there are no faults, and routers have the default deadline. */
+  boolean isFaultless() {
+    int standard = RouterConfig.defaults().get(RouterConfig.DEADLINE);
+    return faults.isEmpty() && routerConfig.get(RouterConfig.DEADLINE) >= standard;
   }
 
   private static long safety(Settings settings, SimRandom chance) {
@@ -85,9 +98,30 @@ record Plan(
   }
 
   private static List<Fault> faults(Settings settings, SimRandom random, long safety) {
+    if (settings.pipelines() != ConnectionOrder.NONE) {
+      return pipelineFaults(settings.faults(), random, safety);
+    }
     return Fault.draw(random, settings.faults(), 500 * MILLI, safety).stream()
         .filter(fault -> fault.kind() != FaultKind.STALL || settings.workers() > 0)
         .toList();
+  }
+
+  /**
+   * Order across groups is not checked during a disruption, so two worlds in three have few of
+   * those or none. All have more slot moves and handovers.
+   */
+  private static List<Fault> pipelineFaults(Set<FaultKind> kinds, SimRandom random, long safety) {
+    SimRandom own = random.stream("pipelines");
+    double kept = own.pick(List.of(0.0, 0.1, 1.0));
+    List<Fault> faults = new ArrayList<>(Fault.draw(random, kinds, 500 * MILLI, safety));
+    if (kinds.stream().anyMatch(Disruptions.HARMLESS::contains)) {
+      faults.removeIf(fault -> !Disruptions.HARMLESS.contains(fault.kind()) && !own.chance(kept));
+    }
+    Set<FaultKind> more = EnumSet.of(FaultKind.SLOTS, FaultKind.HAND_OVER);
+    more.retainAll(kinds);
+    faults.addAll(Fault.draw(own, more, 500 * MILLI, safety));
+    faults.sort(Comparator.comparingLong(Fault::at));
+    return List.copyOf(faults);
   }
 
   static Plan draw(long seed, Settings settings) {
@@ -122,7 +156,7 @@ record Plan(
             .with(NodeConfig.SNAPSHOT_AFTER_BYTES, chance.magnitude(4 << 10, 128 << 10))
             .with(NodeConfig.SESSION_MAX, (int) chance.magnitude(16, 1_000))
             .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
-    RouterConfig router = router(addresses, chance);
+    RouterConfig router = router(addresses, chance, settings);
     return new Plan(
         seed,
         nodes,
@@ -146,7 +180,8 @@ record Plan(
         settings.nodesServe(),
         settings.expiring(),
         settings.spread(),
-        settings.workers());
+        settings.workers(),
+        settings.pipelines());
   }
 
   /** What the machine of this number, from 1 on, is set to; one that joins needs seeds too. */
@@ -200,7 +235,8 @@ record Plan(
         nodesServe,
         expiring,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same world with nodes that are set otherwise. */
@@ -228,7 +264,8 @@ record Plan(
         nodesServe,
         expiring,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same world with other faults. */
@@ -256,6 +293,7 @@ record Plan(
         nodesServe,
         expiring,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 }

@@ -4,6 +4,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.tests.check.ConnectionOrder;
 import io.pontoon.tests.together.Spread;
 import java.util.Arrays;
 
@@ -160,7 +161,7 @@ final class ReplicaWatch {
 
   void checkState() {
     String digest = Watch.digest(replica);
-    if (world.plan().spread() != Spread.NONE
+    if ((world.plan().spread() != Spread.NONE || world.plan().pipelines() != ConnectionOrder.NONE)
         && replica.machine() instanceof KeyspaceStateMachine machine) {
       digest += " " + machine.bookkeepingDigest();
     }

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.check.ConnectionOrder;
 import io.pontoon.tests.together.Spread;
 import java.util.Set;
 
@@ -16,6 +17,8 @@ import java.util.Set;
  * @param spread whether there are clients more, that work on several keys at once; likewise
  * @param workers the number of additional clients that send blocking commands; likewise, and only
  *     worlds with some have {@linkplain FaultKind#STALL stalls}
+ * @param pipelines the order that additional clients, which send pipelines, must see; with {@code
+ *     NONE} there are no such clients. Worlds with them have stalls too
  */
 public record Settings(
     int nodes,
@@ -28,7 +31,8 @@ public record Settings(
     boolean nodesServe,
     boolean expiring,
     Spread spread,
-    int workers) {
+    int workers,
+    ConnectionOrder pipelines) {
   /** Five nodes, two routers, a dozen clients, four groups; short worlds. */
   public static final Settings STANDARD = new Settings(5, 2, 12, 4, 0, FaultKind.borne());
 
@@ -42,7 +46,19 @@ public record Settings(
   /** Of clients that say nothing of levels. */
   public Settings(
       int nodes, int routers, int clients, int groups, long safetyNanos, Set<FaultKind> faults) {
-    this(nodes, routers, clients, groups, safetyNanos, faults, false, false, false, Spread.NONE, 0);
+    this(
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        false,
+        false,
+        false,
+        Spread.NONE,
+        0,
+        ConnectionOrder.NONE);
   }
 
   /**
@@ -74,7 +90,8 @@ public record Settings(
         nodesServe,
         expiring,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same, with clients at the nodes, too. */
@@ -90,7 +107,8 @@ public record Settings(
         true,
         expiring,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same, and some clients more that use keys which expire, and elements of collections. */
@@ -106,7 +124,8 @@ public record Settings(
         nodesServe,
         true,
         spread,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same, and some clients more that work on several keys at once, which lie there. */
@@ -122,7 +141,8 @@ public record Settings(
         nodesServe,
         expiring,
         keys,
-        workers);
+        workers,
+        pipelines);
   }
 
   /** The same with this many queue workers, and producers for them. */
@@ -138,6 +158,24 @@ public record Settings(
         nodesServe,
         expiring,
         spread,
-        count);
+        count,
+        pipelines);
+  }
+
+  /** The same with clients that send pipelines, which must keep this order. */
+  public Settings withPipelines(ConnectionOrder order) {
+    return new Settings(
+        nodes,
+        routers,
+        clients,
+        groups,
+        safetyNanos,
+        faults,
+        levels,
+        nodesServe,
+        expiring,
+        spread,
+        workers,
+        order);
   }
 }

@@ -118,7 +118,8 @@ final class SimClient {
     }
   }
 
-  private void send(List<PendingCommand> commands) {
+  /** Sends these in one piece, whether or not earlier commands are in flight. */
+  void send(List<PendingCommand> commands) {
     if (socket == null && !connect()) {
       commands.reversed().forEach(next::addFirst);
       world.after(chance.between(5, 100) * MILLI, this::retry);

@@ -130,6 +130,7 @@ abstract class SimProcess {
     }
     ProcessRun ended = processRun;
     world.say(() -> ended + " ends: " + how);
+    world.disruptions().processEnded(world.now());
     processRun = null;
     dark = how == End.POWER_CUT;
     ended.end();

@@ -4,6 +4,8 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.tests.together.Pipelines;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +45,14 @@ final class SimWorld {
   private final List<SimProcess> processes = new ArrayList<>();
   private final Nemesis nemesis;
   private final Losses losses = new Losses();
+  private final Disruptions disruptions = new Disruptions();
   private final List<String> undecided = new ArrayList<>();
 
   /** Null in most worlds. */
   private MessageWork messages;
+
+  /** Null in worlds without clients that send pipelines. */
+  private final PipelineWork pipelines;
 
   private long time;
   private long turned;
@@ -91,6 +97,7 @@ final class SimWorld {
     this.severalKeys = new SeveralKeysWork(this, plan.spread());
     clients.addAll(severalKeys.clients());
     this.queues = new QueueClients(this, plan.workers());
+    this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(this);
   }
 
   /** Adds clients that publish, subscribe and cache; before it runs. */
@@ -195,6 +202,10 @@ final class SimWorld {
 
   Nemesis nemesis() {
     return nemesis;
+  }
+
+  Disruptions disruptions() {
+    return disruptions;
   }
 
   Losses losses() {
@@ -354,6 +365,10 @@ final class SimWorld {
       after(chance.between(0, 200) * MILLI, router::start);
     }
     after(500 * MILLI, () -> everyClient().forEach(SimClient::begin));
+    if (pipelines != null) {
+      after(500 * MILLI, pipelines::start);
+      at(plan.safetyNanos(), pipelines::stop);
+    }
     nemesis.begin(plan.faults());
     until(plan.safetyNanos());
     nemesis.heal();
@@ -361,6 +376,9 @@ final class SimWorld {
     Aftermath aftermath = new Aftermath(this, clients);
     aftermath.groupsAnswer();
     aftermath.judge(severalKeys);
+    if (pipelines != null) {
+      pipelines.check();
+    }
     if (messages != null) {
       messages.judge();
     }
@@ -425,6 +443,9 @@ final class SimWorld {
   /** Keys that clients use together; none in most worlds. */
   List<String> keysUsedTogether() {
     List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    if (pipelines != null) {
+      keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
+    }
     return plan.workers() == 0
         ? keys
         : Stream.concat(keys.stream(), QueueKeys.ALL.stream()).toList();
@@ -432,6 +453,7 @@ final class SimWorld {
 
   long commands() {
     long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
+    asked += pipelines == null ? 0 : pipelines.history().answered();
     return messages == null ? asked : messages.judged();
   }
 }

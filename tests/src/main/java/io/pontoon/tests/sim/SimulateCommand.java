@@ -3,12 +3,14 @@ package io.pontoon.tests.sim;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.ops.cli.Verb;
+import io.pontoon.tests.check.ConnectionOrder;
 import io.pontoon.tests.together.Spread;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -34,6 +36,7 @@ import picocli.CommandLine.ParameterException;
     mixinStandardHelpOptions = true)
 public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SHRINKING_RUNS = 300;
+  private static final int STACK_FRAMES = 12;
   private static final long PROGRESS_MILLIS = 2_000;
 
   @Option(names = "--seeds", defaultValue = "100", description = "worlds to run; default 100")
@@ -92,6 +95,29 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       description = "additional clients that send blocking commands and give up; default 8")
   private int workers;
 
+  @Option(
+      names = "--pipelines",
+      description = "additional clients send pipelines of commands, scripts and transactions")
+  private boolean pipelines;
+
+  @Option(
+      names = "--pipeline-order",
+      paramLabel = "ORDER",
+      arity = "0..1",
+      fallbackValue = "acknowledged",
+      description =
+          "the same, and which commands of a connection must keep their order: per-key,"
+              + " acknowledged or executed")
+  private String pipelineOrder;
+
+  @Option(
+      names = "--keep-going",
+      description = "run all worlds and print every failure; do not shrink, and write no trace")
+  private boolean keepGoing;
+
+  @Option(names = "--no-shrink", description = "write a failed world's trace with all its faults")
+  private boolean noShrink;
+
   @Option(names = "--threads", defaultValue = "0", description = "default: one for each processor")
   private int threads;
 
@@ -110,6 +136,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private long commands;
   private long struck;
   private long undecided;
+  private long failures;
 
   @Override
   public Integer call() throws Exception {
@@ -124,9 +151,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     Simulation.Outcome failed = runAll(first, settings, began);
     progress(began);
     if (failed == null) {
-      out.println("every promise held");
+      out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
       out.flush();
-      return CommandLine.ExitCode.OK;
+      return failures == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
     tell(failed, settings);
     return CommandLine.ExitCode.SOFTWARE;
@@ -154,10 +181,18 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
           clientsOfNodes,
           true,
           Spread.parse(severalKeys),
-          workers);
+          workers,
+          order());
     } catch (IllegalArgumentException unknown) {
       throw new ParameterException(spec.commandLine(), unknown.getMessage());
     }
+  }
+
+  private ConnectionOrder order() {
+    if (pipelineOrder != null) {
+      return ConnectionOrder.parse(pipelineOrder);
+    }
+    return pipelines ? ConnectionOrder.PER_KEY : ConnectionOrder.NONE;
   }
 
   /** What nodes and routers log speaks of simulated machines; the trace holds what matters. */
@@ -186,7 +221,10 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
           Simulation.Outcome outcome = ended.get();
           count(outcome);
           if (outcome.failed()) {
-            return outcome;
+            report(outcome);
+            if (!keepGoing) {
+              return outcome;
+            }
           }
           if (next < last) {
             submit(worlds, next++, settings);
@@ -231,9 +269,25 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     out.flush();
   }
 
-  private void tell(Simulation.Outcome failed, Settings settings) throws StartupException {
-    out.println("seed " + failed.seed() + " failed: " + failed.failure());
+  private void report(Simulation.Outcome failed) {
+    failures++;
+    out.println("seed " + failed.seed() + " failed: " + failed.cause().getMessage());
+    if (failed.cause().kind().equals("broken")) {
+      Arrays.stream(failed.cause().getCause().getStackTrace())
+          .limit(STACK_FRAMES)
+          .forEach(frame -> out.println("    at " + frame));
+    }
     out.println("again: " + again(failed.seed()));
+    out.flush();
+  }
+
+  private void tell(Simulation.Outcome failed, Settings settings) throws StartupException {
+    if (noShrink) {
+      Simulation.Outcome shown = Simulation.run(failed.seed(), settings, failed.faults(), true);
+      out.println("what happened, line by line: " + write(failed, failed.faults(), shown));
+      out.flush();
+      return;
+    }
     out.println("shrinking its " + failed.faults().size() + " faults");
     out.flush();
     Shrinker<Fault> shrinker = Shrinker.of(failed, settings, SHRINKING_RUNS);
@@ -260,7 +314,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
         groups,
         workers,
         severalKeys,
-        (levels ? " --levels" : "") + (clientsOfNodes ? " --clients-of-nodes" : ""));
+        (levels ? " --levels" : "")
+            + (clientsOfNodes ? " --clients-of-nodes" : "")
+            + (order() == ConnectionOrder.NONE ? "" : " --pipeline-order " + order().word()));
   }
 
   private Path write(Simulation.Outcome failed, List<Fault> minimal, Simulation.Outcome shown)

@@ -1,0 +1,95 @@
+package io.pontoon.tests.together;
+
+import io.pontoon.ops.client.Reply;
+import io.pontoon.tests.check.Transaction.Append;
+import io.pontoon.tests.check.Transaction.Read;
+import io.pontoon.tests.check.Transaction.Step;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One read or write of a pipelining client. The checker knows only lists that grow, so a string is
+ * a list of elements of a fixed width, and a queue item or a message is a list of its own, which is
+ * read by receiving it.
+ *
+ * @param element what is written, unique in the history; empty for a read
+ */
+@NullMarked
+record Access(Verb verb, String key, String element) {
+  static final int ELEMENT_WIDTH = 7;
+
+  /** The kinds of access, each with its command. */
+  enum Verb {
+    RPUSH("RPUSH"),
+    LRANGE("LRANGE"),
+    APPEND("APPEND"),
+    /** Of a key that is written only once. */
+    SET("SET"),
+    GET("GET"),
+    ENQUEUE("RPUSH"),
+    PUBLISH("PUBLISH");
+
+    final String command;
+
+    Verb(String command) {
+      this.command = command;
+    }
+  }
+
+  boolean writes() {
+    return !element.isEmpty();
+  }
+
+  /** Whether it writes a key that can be read back. */
+  boolean stores() {
+    return verb == Verb.RPUSH || verb == Verb.APPEND || verb == Verb.SET;
+  }
+
+  /** The read that shows what it {@link #stores}. */
+  Access readBack() {
+    return new Access(verb == Verb.RPUSH ? Verb.LRANGE : Verb.GET, key, "");
+  }
+
+  List<String> words() {
+    if (writes()) {
+      return List.of(verb.command, key, element);
+    }
+    return verb == Verb.LRANGE ? List.of(verb.command, key, "0", "-1") : List.of(verb.command, key);
+  }
+
+  /** The step of whoever receives this queue item or message. */
+  static Step received(String key, String element) {
+    return new Read(key + "/" + element, List.of(element));
+  }
+
+  /** The step when there is no reply. */
+  Step unanswered() {
+    return writes() ? appended(0) : new Read(key, null);
+  }
+
+  Step answered(Reply reply) {
+    if (reply.isError() && verb != Verb.PUBLISH) {
+      throw new BrokenPromise("half a transaction", words() + " was answered by " + reply);
+    }
+    return switch (verb) {
+      case RPUSH -> appended((int) reply.number());
+      case APPEND -> appended((int) reply.number() / ELEMENT_WIDTH);
+      case SET, ENQUEUE, PUBLISH -> appended(1);
+      case LRANGE -> new Read(key, reply.texts());
+      case GET -> new Read(key, reply.isNil() ? List.of() : elements(reply.text()));
+    };
+  }
+
+  private Step appended(int place) {
+    return new Append(stores() ? key : key + "/" + element, element, place);
+  }
+
+  private static List<String> elements(String value) {
+    List<String> elements = new ArrayList<>();
+    for (int at = 0; at < value.length(); at += ELEMENT_WIDTH) {
+      elements.add(value.substring(at, Math.min(value.length(), at + ELEMENT_WIDTH)));
+    }
+    return elements;
+  }
+}

@@ -1,0 +1,136 @@
+package io.pontoon.tests.together;
+
+import io.pontoon.tests.together.Access.Verb;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Turns accesses into scripts of all the kinds that a router treats differently. */
+@NullMarked
+final class PipelineScripts {
+  /** Executes triples of command, key and element; a number in place of a key indexes KEYS. */
+  private static final String INTERPRETER =
+      "local r = {} for i = 1, #ARGV - 1, 3 do"
+          + " local c, k, e = ARGV[i], KEYS[tonumber(ARGV[i + 1]) or 0] or ARGV[i + 1], ARGV[i + 2]"
+          + " if c == 'LRANGE' then r[#r + 1] = redis.call(c, k, 0, -1)"
+          + " elseif c == 'GET' then r[#r + 1] = redis.call(c, k)"
+          + " else r[#r + 1] = redis.call(c, k, e) end end";
+
+  /** Loops over its keys, as Redlock's scripts do. */
+  private static final String EACH_KEY =
+      "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('RPUSH', key, ARGV[i]) end";
+
+  /** Ends every script: spins after the writes, so a group that gives up has to undo them. */
+  private static final String ENDING = " for i = 1, tonumber(ARGV[#ARGV]) do end return r";
+
+  /** More steps than a group allows. */
+  private static final String OVER_BUDGET = "2200000";
+
+  /** In the summary of a script that declares all its keys and exceeds a group's budget. */
+  static final String DECLARED_AND_OVER_BUDGET = ", all declared, over budget";
+
+  /** Makes a source so long that groups store it. */
+  private static final String PADDING = " ".repeat(4200);
+
+  /** Each such script costs as much processor time as hundreds of commands. */
+  private static final int OVER_BUDGET_EVERY = 150;
+
+  private int scripts;
+
+  /**
+   * A script that makes these accesses and returns their replies.
+   *
+   * @param loaded the sources that the connection has sent, which it may call by SHA1; updated
+   */
+  Call script(Asker client, List<Access> accesses, Set<String> loaded) {
+    List<String> keys = new ArrayList<>();
+    List<String> argv = new ArrayList<>();
+    String kind;
+    String source;
+    if (accesses.stream().allMatch(access -> access.verb() == Verb.RPUSH) && client.percent(50)) {
+      kind = "ipairs";
+      source = EACH_KEY;
+      accesses.forEach(access -> keys.add(access.key()));
+      accesses.forEach(access -> argv.add(access.element()));
+    } else if (client.percent(50)) {
+      kind = "literal";
+      source = literal(accesses, keys, argv);
+    } else {
+      kind = "interpreter";
+      source = INTERPRETER;
+      interpreted(client, accesses, keys, argv);
+    }
+    if (++scripts % OVER_BUDGET_EVERY == 0) {
+      kind += source.equals(INTERPRETER) ? ", over budget" : DECLARED_AND_OVER_BUDGET;
+      argv.add(OVER_BUDGET);
+    } else {
+      argv.add("0");
+    }
+    source += ENDING;
+    if (client.percent(4)) {
+      kind += ", long";
+      source += PADDING;
+    }
+    if (client.percent(5)) {
+      kind += ", new";
+      source += " -- " + scripts;
+    }
+    boolean bySha = !loaded.add(source) && client.percent(60);
+    boolean readOnly = accesses.stream().noneMatch(Access::writes) && client.percent(50);
+    String name = (bySha ? "EVALSHA" : "EVAL") + (readOnly ? "_RO" : "");
+    List<String> words =
+        new ArrayList<>(List.of(name, bySha ? sha1(source) : source, "" + keys.size()));
+    words.addAll(keys);
+    words.addAll(argv);
+    String body =
+        accesses.stream()
+            .map(access -> String.join(" ", access.words()))
+            .collect(Collectors.joining(", "));
+    return new Call(
+        words, name + " (" + kind + ") KEYS=" + keys + " <" + body + ">", accesses, true);
+  }
+
+  /** A source that shows that it uses declared keys only. */
+  private static String literal(List<Access> accesses, List<String> keys, List<String> argv) {
+    StringBuilder source = new StringBuilder("local r = {}");
+    for (Access access : accesses) {
+      List<String> words = access.words();
+      source.append(" r[#r + 1] = redis.call('").append(words.getFirst()).append("'");
+      for (int i = 1; i < words.size(); i++) {
+        boolean isKey = i == 1 && access.verb() != Verb.PUBLISH;
+        (isKey ? keys : argv).add(words.get(i));
+        source.append(isKey ? ", KEYS[" + keys.size() : ", ARGV[" + argv.size()).append(']');
+      }
+      source.append(')');
+    }
+    return source.toString();
+  }
+
+  /** Mostly declares the first key, and few of the others. */
+  private static void interpreted(
+      Asker client, List<Access> accesses, List<String> keys, List<String> argv) {
+    for (Access access : accesses) {
+      boolean declared = access.verb() != Verb.PUBLISH && client.percent(keys.isEmpty() ? 85 : 20);
+      if (declared) {
+        keys.add(access.key());
+      }
+      String key = declared ? "" + keys.size() : access.key();
+      argv.addAll(List.of(access.verb().command, key, access.element()));
+    }
+  }
+
+  private static String sha1(String source) {
+    try {
+      byte[] bytes = source.getBytes(StandardCharsets.ISO_8859_1);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.pontoon.tests.together;
+
+import io.pontoon.ops.client.Reply;
+import io.pontoon.tests.together.Access.Verb;
+import io.pontoon.tests.together.PipelineHistory.Connection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Generates pipelines of plain commands, scripts and transactions on shared keys, and the reads
+ * that would show their writes out of order. One thread at a time.
+ */
+@NullMarked
+public final class Pipelines {
+  /** Every key begins with one of these. */
+  public static final List<String> TAGS = List.of("{p0}", "{p1}", "{p2}", "{p3}", "{p4}", "{p5}");
+
+  public static final String CHANNEL = "pipelines";
+
+  private static final List<String> QUEUE_TAGS = TAGS.subList(0, 3);
+  private static final int DEPTH_MAX = 30;
+
+  /** Then new lists and strings replace the old ones, so that none grows long. */
+  private static final int ELEMENTS_A_GENERATION = 300;
+
+  private final PipelineHistory history;
+  private final ToIntFunction<String> groupOfKey;
+  private final PipelineScripts scripts = new PipelineScripts();
+  private final Map<Connection, Set<String>> loaded = new HashMap<>();
+
+  /** By queue item or message, the writes that its pipeline made before it. */
+  private final Map<String, List<Access>> preceding = new HashMap<>();
+
+  /** The writes of the newest pipeline, in order. */
+  private List<Access> newest = new ArrayList<>();
+
+  private int elements;
+
+  public Pipelines(PipelineHistory history, ToIntFunction<String> groupOfKey) {
+    this.history = history;
+    this.groupOfKey = groupOfKey;
+  }
+
+  /** A writer's next pipeline: the requests of each command or transaction. */
+  public List<List<Request>> pipeline(Asker client, Connection by) {
+    newest = new ArrayList<>();
+    List<String> tags = narrow(client, TAGS, 15, 15);
+    // Each pipeline has its own mix, so that long stretches of one kind occur too.
+    int plain = client.pick(List.of(100, 90, 60, 30, 0));
+    List<List<Request>> pipeline = new ArrayList<>();
+    for (int i = client.below(client.percent(50) ? 6 : DEPTH_MAX); i >= 0; i--) {
+      pipeline.add(client.percent(plain) ? plain(client, by, tags) : compound(client, by, tags));
+    }
+    return pipeline;
+  }
+
+  /** With these percentages one tag or the tags of one group; otherwise all. */
+  private List<String> narrow(Asker client, List<String> tags, int oneSlot, int oneGroup) {
+    String one = client.pick(tags);
+    int drawn = client.below(100);
+    if (drawn < oneSlot) {
+      return List.of(one);
+    }
+    int group = groupOfKey.applyAsInt(one);
+    return drawn < oneSlot + oneGroup
+        ? tags.stream().filter(tag -> groupOfKey.applyAsInt(tag) == group).toList()
+        : tags;
+  }
+
+  private List<Request> plain(Asker client, Connection by, List<String> tags) {
+    return client.percent(3)
+        ? history.dequeue(by, item -> {}, "LPOP", queue(client.pick(QUEUE_TAGS)))
+        : history.command(by, Call.plain(access(client, tags)));
+  }
+
+  private List<Request> compound(Asker client, Connection by, List<String> all) {
+    List<String> tags = narrow(client, all, 35, 25);
+    int kind = client.below(100);
+    if (kind < 50) {
+      Set<String> sources = loaded.computeIfAbsent(by, connection -> new HashSet<>());
+      return history.command(by, scripts.script(client, accesses(client, tags), sources));
+    }
+    if (kind < 65) {
+      return history.command(by, multiKey(client, tags));
+    }
+    boolean withScripts = client.percent(35);
+    List<Call> calls = new ArrayList<>();
+    for (int i = client.below(4); i >= 0; i--) {
+      if (withScripts && client.percent(50)) {
+        calls.add(scripts.script(client, accesses(client, tags), new HashSet<>()));
+      } else {
+        calls.add(client.percent(10) ? multiKey(client, tags) : Call.plain(access(client, tags)));
+      }
+    }
+    boolean watched = client.percent(8);
+    List<Request> requests = new ArrayList<>();
+    if (watched) {
+      requests.addAll(watch(list(client, client.pick(tags))));
+    }
+    requests.addAll(history.transaction(by, calls, watched));
+    return requests;
+  }
+
+  private static List<Request> watch(String key) {
+    return new Deed() {
+      @Override
+      void done(List<Reply> replies) {
+        // the transaction is recorded whether or not it was aborted
+      }
+    }.alone("WATCH", key);
+  }
+
+  private Call multiKey(Asker client, List<String> tags) {
+    boolean reads = client.percent(50);
+    List<Access> accesses = new ArrayList<>();
+    for (int i = 1 + client.below(3); i >= 0; i--) {
+      String tag = client.pick(tags);
+      accesses.add(reads ? get(client, tag) : set(tag));
+    }
+    return reads ? Call.mget(accesses) : Call.mset(accesses);
+  }
+
+  private List<Access> accesses(Asker client, List<String> tags) {
+    List<Access> accesses = new ArrayList<>();
+    for (int i = client.below(3); i >= 0; i--) {
+      accesses.add(access(client, tags));
+    }
+    return accesses;
+  }
+
+  private Access access(Asker client, List<String> tags) {
+    String tag = client.pick(tags);
+    int kind = client.below(100);
+    if (kind < 15) {
+      return new Access(Verb.LRANGE, list(client, tag), "");
+    } else if (kind < 28) {
+      return get(client, tag);
+    } else if (kind < 42) {
+      return write(Verb.APPEND, string(tag));
+    } else if (kind < 50) {
+      return set(tag);
+    } else if (kind < 58) {
+      return write(Verb.PUBLISH, CHANNEL);
+    } else if (kind < 70 && QUEUE_TAGS.contains(tag)) {
+      return write(Verb.ENQUEUE, queue(tag));
+    }
+    return write(Verb.RPUSH, list(client, tag));
+  }
+
+  /** Reads the tag's string, or a key that has been set lately or is about to be. */
+  private Access get(Asker client, String tag) {
+    int near = Math.max(0, elements + 5 - client.below(20));
+    return new Access(Verb.GET, client.percent(70) ? string(tag) : once(tag, near), "");
+  }
+
+  private Access set(String tag) {
+    return write(Verb.SET, once(tag, elements));
+  }
+
+  private Access write(Verb verb, String key) {
+    String element =
+        String.format(Locale.ROOT, "e%0" + (Access.ELEMENT_WIDTH - 1) + "d", elements++);
+    Access write = new Access(verb, key, element);
+    if (write.stores()) {
+      newest.add(write);
+    } else {
+      preceding.put(element, List.copyOf(newest));
+    }
+    return write;
+  }
+
+  private String list(Asker client, String tag) {
+    return tag + "list" + elements / ELEMENTS_A_GENERATION + ":" + client.below(2);
+  }
+
+  private String string(String tag) {
+    return tag + "string" + elements / ELEMENTS_A_GENERATION;
+  }
+
+  private static String once(String tag, int number) {
+    return tag + "once" + number;
+  }
+
+  private static String queue(String tag) {
+    return tag + "queue";
+  }
+
+  /** Reads of some keys of the newest pipeline. */
+  public List<List<Request>> observe(Asker client, Connection by) {
+    return readBackwards(client, by, newest);
+  }
+
+  /** Reads of some keys that were written before this queue item or message. */
+  public List<List<Request>> observe(Asker client, Connection by, String element) {
+    return readBackwards(client, by, preceding.getOrDefault(element, List.of()));
+  }
+
+  /** Later writes are read first: once one is seen, every following read must find its write. */
+  private List<List<Request>> readBackwards(Asker client, Connection by, List<Access> writes) {
+    List<List<Request>> reads = new ArrayList<>();
+    for (int i = writes.size() - 1; i >= 0 && reads.size() < 6; i -= 1 + client.below(3)) {
+      Access read = writes.get(i).readBack();
+      Call call =
+          client.percent(10)
+              ? scripts.script(client, List.of(read), new HashSet<>())
+              : Call.plain(read);
+      reads.add(history.command(by, call));
+    }
+    return reads;
+  }
+
+  /** A blocking pop of one queue or of all. */
+  public List<Request> blockingPop(Asker client, Connection by, Consumer<String> onItem) {
+    List<String> words = new ArrayList<>(List.of("BLPOP"));
+    List<String> tags = client.percent(50) ? List.of(client.pick(QUEUE_TAGS)) : QUEUE_TAGS;
+    tags.forEach(tag -> words.add(queue(tag)));
+    words.add("0.3");
+    return history.dequeue(by, onItem, words.toArray(String[]::new));
+  }
+
+  /** One read of each key that was written and of each queue. A read that fails is sent again. */
+  public List<Request> finalReads(Connection by) {
+    return Stream.concat(
+            history.readBacks().stream().map(read -> history.command(by, Call.plain(read))),
+            QUEUE_TAGS.stream()
+                .map(tag -> history.dequeue(by, item -> {}, "LRANGE", queue(tag), "0", "-1")))
+        .map(List::getFirst)
+        .toList();
+  }
+}

@@ -4,6 +4,7 @@ import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.env.Randomness;
@@ -68,7 +69,7 @@ final class Dispatcher {
   private final ReadingForms readingForms;
   private final KeyNames keyNames = new KeyNames();
   private final CommandSpec get;
-  private final CommandSpec block;
+  private final CompoundCommand compound;
   private final CommandSpec consistency;
   private final ConsistencyCommand levels;
   private final Transactions transactions;
@@ -108,7 +109,7 @@ final class Dispatcher {
     this.logins = new Logins(loop, access, authorization);
     this.readingForms = new ReadingForms(table);
     this.get = table.find("get");
-    this.block = table.internal("block");
+    this.compound = new CompoundCommand(table);
     this.consistency = table.find("consistency");
     this.levels = new ConsistencyCommand(loop);
     this.transactions = new Transactions(table, this, randomness);
@@ -430,7 +431,8 @@ final class Dispatcher {
       hold(client, session, spec, args.copy(), pendingReply);
     } else if (group != KeyGroups.SEVERAL) {
       send(client, session, group, spec, args, pendingReply);
-    } else if (spec == block && knowsTransactions()) { // its keys have parted while it was held
+    } else if (compound.isWait(spec)
+        && knowsTransactions()) { // its keys have parted while it was held
       client.answer(pendingReply, Blocked.AGAIN, 0, Blocked.AGAIN.length);
     } else if (Transactions.isOfWatch(spec)) { // likewise
       client.answer(pendingReply, Transactions.PARTED, 0, Transactions.PARTED.length);

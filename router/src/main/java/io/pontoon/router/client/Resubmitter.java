@@ -68,7 +68,7 @@ final class Resubmitter implements Rerouter, Submitter {
     } else if (ScriptRequest.is(spec)) {
       byte[] refusal = ScriptRefusal.NOT_LOCAL.reply();
       command.sink().onReply(refusal, 0, refusal.length);
-    } else if (spec == compound.block()
+    } else if (compound.isWait(spec)
         && isTransaction(spec)) { // it has to wait in each of the groups now
       command.sink().onReply(Blocked.AGAIN, 0, Blocked.AGAIN.length);
     } else if (current.mode() == null && isTransaction(spec)) {

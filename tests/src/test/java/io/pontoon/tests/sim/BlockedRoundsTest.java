@@ -60,6 +60,28 @@ final class BlockedRoundsTest extends Scenario {
     judge();
   }
 
+  /** The router probes each group for elements first. The keys of one probe part, then reunite. */
+  @Test
+  void aProbeWhoseKeysHavePartedIsNoTransaction() {
+    start(1);
+    String follows = key(1);
+    String leaves = key(1);
+    ask(router(1), "GET " + follows, "$null");
+    judge();
+    delay(router(1), leader(1), 3 * SECOND / 2);
+    String keys = follows + " " + leaves + " " + key(2);
+    ask(router(1), "BLPOP " + keys + " 0", "[$" + leaves + ", $x]");
+    pass(100 * MILLI);
+    move(leaves);
+    await("the move", () -> groupOf(leaves) == 2);
+    delay(router(1), leader(1), 3 * SECOND); // what the router sends next meets the second move
+    pass(2 * SECOND);
+    move(follows);
+    pass(3 * SECOND);
+    check("RPUSH " + leaves + " x", ":1");
+    judge();
+  }
+
   @Test
   void whoWaitsKeepsItsPlaceWhenTheSlotMoves() {
     start(1);

@@ -42,6 +42,20 @@ public final class CommandCodec {
    */
   public static final int NO_TOUCH = 0x80;
 
+  /**
+   * The command neither waits for a lock nor is redirected: it gets {@link RunReply#NOT_TRIED}
+   * instead. This flag and the next are stored in the two highest bits of the id, and {@link
+   * #flags} leaves them out.
+   */
+  public static final int NO_WAIT = 0x200;
+
+  /** The command is executed only if the one before it in the batch was. */
+  public static final int FOLLOWS = 0x100;
+
+  private static final int RUN_FLAGS = NO_WAIT | FOLLOWS;
+  private static final int RUN_SHIFT = 2;
+  private static final int ID_HIGH = 0x3f;
+
   private CommandCodec() {}
 
   /** Bytes that {@link #write} will use at the most. */
@@ -58,7 +72,7 @@ public final class CommandCodec {
    * behind.
    */
   public static int write(byte[] to, int at, int id, int flags, Args args) {
-    to[at] = (byte) (id >>> 8);
+    to[at] = (byte) (id >>> 8 | (flags & RUN_FLAGS) >>> RUN_SHIFT);
     to[at + 1] = (byte) id;
     to[at + 2] = (byte) flags;
     at = Varint.write(to, at + 3, args.count());
@@ -72,7 +86,12 @@ public final class CommandCodec {
   }
 
   public static int id(byte[] from, int at) {
-    return (from[at] & 0xff) << 8 | from[at + 1] & 0xff;
+    return (from[at] & ID_HIGH) << 8 | from[at + 1] & 0xff;
+  }
+
+  /** Returns the command's {@link #NO_WAIT} and {@link #FOLLOWS} flags. */
+  public static int runFlags(byte[] from, int at) {
+    return from[at] << RUN_SHIFT & RUN_FLAGS;
   }
 
   public static int flags(byte[] from, int at) {

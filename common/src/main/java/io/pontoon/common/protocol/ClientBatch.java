@@ -27,6 +27,15 @@ public final class ClientBatch {
    */
   public static final int COMMAND_MAX = (16 << 20) + (128 << 10);
 
+  /** In place of the terms of reads: the payload is a {@link ReserveRequest}. */
+  public static final long RESERVE = 0x40;
+
+  /**
+   * In place of the terms of reads: as {@link ReadTerms#LEADER}, and the leader marks the replies
+   * whose keys have changed after the log index in {@code acked}.
+   */
+  public static final long MARK_CHANGES = 0x41;
+
   private int group;
   private long requestId;
   private long epoch;
@@ -100,6 +109,20 @@ public final class ClientBatch {
     return true;
   }
 
+  /** A cursor that stays at the current batch. */
+  public ClientBatch copy() {
+    ClientBatch copy = new ClientBatch();
+    copy.group = group;
+    copy.requestId = requestId;
+    copy.epoch = epoch;
+    copy.session = session;
+    copy.seq = seq;
+    copy.acked = acked;
+    copy.count = count;
+    copy.length = length;
+    return copy;
+  }
+
   public int group() {
     return group;
   }
@@ -127,7 +150,7 @@ public final class ClientBatch {
    * @throws IllegalArgumentException when the bytes cannot be terms
    */
   public ReadTerms terms() {
-    return ReadTerms.of(session, acked);
+    return session == MARK_CHANGES ? ReadTerms.LEADER : ReadTerms.of(session, acked);
   }
 
   public long seq() {

@@ -70,6 +70,9 @@ public final class ReplyBatch {
     private static final Status[] ALL = values();
   }
 
+  /** The hint of an OK reply in which changes are marked; see {@link ClientBatch#MARK_CHANGES}. */
+  public static final int CHANGES_MARKED = 1;
+
   private int group;
   private long requestId;
   private Status status;

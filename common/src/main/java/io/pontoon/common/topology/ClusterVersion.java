@@ -60,6 +60,9 @@ public final class ClusterVersion {
   /** From here on the map and the groups' logs may hold prefix rules. */
   public static final int PREFIX_RULES = 6;
 
+  /** From here on pipelines travel as runs, and leaders reserve keys for runs over groups. */
+  public static final int RUNS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -254,6 +254,10 @@ final class LeaderRole {
     return progressTracker.heardMajority();
   }
 
+  boolean isTransferring() {
+    return successor != HardState.NOBODY || configChanges.leaving();
+  }
+
   void transferLeadership(int to) {
     Progress follower = progressTracker.find(to);
     if (follower == null || !follower.voter || successor == to) {

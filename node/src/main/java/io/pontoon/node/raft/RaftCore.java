@@ -394,6 +394,11 @@ public final class RaftCore {
     return raftState.isLeader() || isLeaderKnown() && peerReachability.isHeard(raftState.leader);
   }
 
+  /** Whether it leads, and is handing leadership over. */
+  public boolean isTransferring() {
+    return raftState.isLeader() && leaderRole.isTransferring();
+  }
+
   public boolean isLeaderKnown() {
     return raftState.leader != HardState.NOBODY;
   }

@@ -9,8 +9,14 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
  *
  * @param position of the replica that replies
  * @param epoch of the map by which the batch was sent
+ * @param since for reads at level STRONG, the index after which changes are marked, or {@link
+ *     #UNMARKED}; {@link #NOT_STRONG} for all other batches
  */
-record BatchOrigin(BatchReply.Sink sink, Position position, int group, long requestId, long epoch) {
+record BatchOrigin(
+    BatchReply.Sink sink, Position position, int group, long requestId, long epoch, long since) {
+  static final long UNMARKED = -1;
+  static final long NOT_STRONG = -2;
+
   private static final byte[] NOTHING = {};
 
   /** A replica's position at the time of a reply; see {@link BatchReply}. */
@@ -24,11 +30,22 @@ record BatchOrigin(BatchReply.Sink sink, Position position, int group, long requ
 
   /** The same batch, with another sink for its reply. */
   BatchOrigin to(BatchReply.Sink other) {
-    return new BatchOrigin(other, position, group, requestId, epoch);
+    return new BatchOrigin(other, position, group, requestId, epoch, since);
   }
 
   void reply(Replies replies) {
     reply(Status.OK, 0, replies.count(), replies.array(), replies.length());
+  }
+
+  /** Answers a reservation with the accesses that it has left out. */
+  void reply(ByteWriter refused) {
+    reply(Status.OK, 0, 0, refused.array(), refused.length());
+  }
+
+  /** Sends the replies to plain reads. */
+  void replyToReads(Replies replies) {
+    int hint = since >= 0 ? ReplyBatch.CHANGES_MARKED : 0;
+    reply(Status.OK, hint, replies.count(), replies.array(), replies.length());
   }
 
   /** Sends the status of a batch that has no replies. */

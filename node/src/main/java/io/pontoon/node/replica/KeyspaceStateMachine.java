@@ -7,8 +7,11 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Outcome;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.RunReply;
+import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.protocol.Moved;
@@ -92,6 +95,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final ScriptSources scripts = new ScriptSources();
   private final ScriptClock scriptClock = new ScriptClock();
   private final LockedKeys lockedKeys;
+  private final RunState runs;
   private final Mailboxes mailboxes;
   private final EventBuffer events;
   private final NoticeSender notices;
@@ -123,6 +127,12 @@ public final class KeyspaceStateMachine implements StateMachine {
    */
   private long readSeed;
 
+  /** {@link BatchOrigin#since} of the current batch. */
+  private long since = BatchOrigin.NOT_STRONG;
+
+  /** The replica's applied index when the current plain reads are served. */
+  private long applied;
+
   /** The index of the current entry. */
   private long entry;
 
@@ -137,7 +147,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
     @Override
     public boolean isTurnedAway(byte[] reply) {
-      return Moved.is(reply, 0, reply.length);
+      return Moved.is(reply, 0, reply.length) || RunReply.isNotTried(reply, 0, reply.length);
     }
 
     @Override
@@ -172,6 +182,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.sweep = new ExpirySweep(keyspace, slot -> slots.table().holds(slot));
     keyspace.sparePages(transactions::hasStaged);
     this.evictor = new Evictor(keyspace, slot -> slots.table().holds(slot));
+    this.runs = new RunState(table, transactions);
     freshReply();
   }
 
@@ -265,6 +276,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     reader.reset(payload);
     stamp = Math.max(stamp, reader.stamp());
     transactions.at(index);
+    transactions.rest().recent().entry(index);
+    since = BatchOrigin.NOT_STRONG;
     entry = index;
     boolean asksDigest = false;
     for (int section = 0; reader.next(); section++) {
@@ -342,6 +355,15 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void begin(long now) {
     transactions.rest().begin(now);
+  }
+
+  /** What the leader knows about runs over several groups. */
+  RunState runs() {
+    return runs;
+  }
+
+  boolean hasSession(long id) {
+    return sessions.contains(id);
   }
 
   /** Transactions over several groups, as far as they concern this one. */
@@ -476,6 +498,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     boolean looks = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
+    boolean stopped = false;
     for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       // Replies to reads may differ between replicas: the order of a scan, when a key was last
@@ -483,16 +506,22 @@ public final class KeyspaceStateMachine implements StateMachine {
       alike &= spec.isWrite();
       events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
+      int runFlags = CommandCodec.runFlags(bytes, at);
       keyspace.noTouch(CommandCodec.isNoTouch(bytes, at));
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
-      if ((redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
-          || locks && waits(spec, flags, now, i)) {
+      stopped =
+          runFlags != 0
+              ? isNotTried(spec, flags, runFlags, stopped, now)
+              : (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
+                  || locks && (waits(spec, flags, now, i) || isHidden(spec, flags));
+      if (stopped) {
         events.endCommand();
         replies.add(reply);
         continue;
       }
+      boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
       if (overMemory && grows(spec, execution.args()) && !ScriptRequest.is(spec)) {
         reply.error(outOfMemory(spec));
       } else if (!spec.isWrite() && replies.length() > ORDERED_REPLIES_MAX) {
@@ -508,7 +537,9 @@ public final class KeyspaceStateMachine implements StateMachine {
         noteAllChanged();
       }
       events.endCommand();
-      addReply(spec, room);
+      addReply(spec, room, changed);
+      // The reply to a read may differ between replicas, so it must not decide what follows.
+      stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
       if (blocked.hasChanged()) {
         commands.wake(execution);
       }
@@ -530,8 +561,33 @@ public final class KeyspaceStateMachine implements StateMachine {
         || spec == compound.trial();
   }
 
-  private void addReply(CommandSpec spec, int room) {
-    if (spec.isWrite()) {
+  /** Whether the current command of a run cannot be executed at once; its reply then says so. */
+  private boolean isNotTried(CommandSpec spec, int flags, int runFlags, boolean stopped, long now) {
+    boolean notTried =
+        (stopped && (runFlags & CommandCodec.FOLLOWS) != 0)
+            || redirected
+            || (slots.table().mustCheck(epoch)
+                && slots.firstRedirected(spec, execution.args(), flags, epoch) >= 0)
+            || (!transactions.locks().isIdle() && lockedKeys.mustWait(execution, spec, now));
+    if (notTried) {
+      reply.raw(RunReply.notTried());
+    }
+    return notTried;
+  }
+
+  /** Whether the current plain read must follow a reserved write; its reply then says so. */
+  private boolean isHidden(CommandSpec spec, int flags) {
+    if (since == BatchOrigin.NOT_STRONG || !runs.hides(spec, flags, execution.args(), applied)) {
+      return false;
+    }
+    reply.raw(LockWait.ORDER);
+    return true;
+  }
+
+  private void addReply(CommandSpec spec, int room, boolean changed) {
+    if (changed) {
+      replies.addChanged(reply);
+    } else if (spec.isWrite()) {
       alike &= execution.result.isAlike();
       replies.add(reply, execution.result.ownBytes());
     } else {
@@ -616,6 +672,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     keyspace.forgetExpirySeen();
     redirected = false;
     epoch = batchOrigin.epoch();
+    since = batchOrigin.since();
+    applied = batchOrigin.position().appliedIndex();
     execution.unixAhead(unixAhead);
     session = 0;
     readSeed = mix(readSeed + now);
@@ -630,7 +688,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     }
     notices.send(batchOrigin);
     lateReplies.heard(batchOrigin, now);
-    batchOrigin.reply(replies);
+    batchOrigin.replyToReads(replies);
     return true;
   }
 
@@ -766,6 +824,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void reset() {
     keyspace.clear();
+    transactions.rest().recent().reset();
     transactions.rest().allChanged();
     loader = new KeyspaceSnapshot.Loader();
   }

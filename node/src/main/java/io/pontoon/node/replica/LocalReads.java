@@ -194,8 +194,11 @@ final class LocalReads implements BatchOrigin.Position {
         long ticket = queue.seal(replica.now());
         if (kind == ReadKind.LOCAL) {
           serve(kind, queue, queue.take(ticket));
-        } else {
+        } else if (kind == ReadKind.LEASE) {
           raft.step(replica.now(), new Input.Read(ticket, kind.mode(), queue.atLeast()));
+        } else {
+          Input read = new Input.Read(ticket, kind.mode(), queue.atLeast());
+          replica.runs().afterReserved(() -> raft.step(replica.now(), read));
         }
       }
     }

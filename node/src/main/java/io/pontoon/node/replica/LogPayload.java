@@ -287,6 +287,13 @@ final class LogPayload {
       this.last = (payload[1] & UNIX_AHEAD) == 0 ? payload.length : payload.length - 8;
     }
 
+    /** Iterates over the sections gathered so far. Only the sections can be read. */
+    void reset(Builder gathered) {
+      payload = gathered.buffer;
+      at = HEADER;
+      last = gathered.length;
+    }
+
     boolean overMemory() {
       return (payload[1] & OVER_MEMORY) != 0;
     }

@@ -102,15 +102,16 @@ final class Proposals {
    * Takes a batch of writes, to be proposed with the others of this cycle, or refuses it; reads or
    * skips exactly its bytes.
    *
+   * @return whether it was taken
    * @throws IllegalArgumentException when it does not pass the state machine's check
    */
-  void add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+  boolean add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
     BatchOrigin batchOrigin = replica.origin(batch, sink);
     Status refusal = refusal(batch);
     if (refusal != Status.OK) {
       body.skipBytes(batch.length());
       batchOrigin.reply(refusal, replica.leaderNode());
-      return;
+      return false;
     }
     if (!isEmpty() && length() + batch.length() > config.entryBytes() && mayPropose()) {
       propose();
@@ -119,6 +120,7 @@ final class Proposals {
     if (gathered != Status.OK) {
       batchOrigin.reply(gathered, replica.leaderNode());
     }
+    return gathered == Status.OK;
   }
 
   private Status refusal(ClientBatch batch) {
@@ -261,6 +263,7 @@ final class Proposals {
     byte[] payload = all.take(host.overMemory(), replica.stampNow(), seeds.getAsLong());
     long last = raft.lastIndex();
     raft.step(replica.now(), new Input.Propose(0, payload));
+    replica.runs().proposed();
     if (raft.lastIndex() == last + 1) {
       underWay.add(new UnderWay(last + 1, replica.softState().term(), replica.now(), taken));
       host.meters().proposals().increment();

@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.Entry;
@@ -42,6 +43,7 @@ public final class Replica {
   private final ReplicaChecksums checksums;
   private final LocalReads reads;
   private final Proposals proposals;
+  private final RunOrder runs;
   private final SlotMigrations slots;
   private final TransactionResolver transactions;
   private GroupInfo info;
@@ -72,6 +74,7 @@ public final class Replica {
     this.raft = raft;
     this.machine = restored.machine();
     this.proposals = new Proposals(this, config, host, raft, seeds);
+    this.runs = new RunOrder(this, config, raft, proposals);
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
@@ -238,16 +241,29 @@ public final class Replica {
    * later {@link #doWork}.
    */
   public void onClientBatch(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
-    if (batch.seq() == 0) {
-      reads.add(batch, body, sink);
+    if (batch.seq() != 0) {
+      runs.add(batch, body, sink);
+    } else if (batch.session() == ClientBatch.RESERVE) {
+      runs.reserve(batch, body, sink);
     } else {
-      proposals.add(batch, body, sink);
+      reads.add(batch, body, sink);
     }
+  }
+
+  /** The order of runs over several groups. */
+  RunOrder runs() {
+    return runs;
   }
 
   /** Where the reply to a batch goes, with this replica's position. */
   BatchOrigin origin(ClientBatch batch, BatchReply.Sink sink) {
-    return new BatchOrigin(sink, reads, batch.group(), batch.requestId(), batch.epoch());
+    long since = BatchOrigin.NOT_STRONG;
+    if (batch.seq() == 0 && batch.session() == ClientBatch.MARK_CHANGES) {
+      since = batch.acked();
+    } else if (batch.seq() == 0 && batch.session() == ReadTerms.LEADER.word()) {
+      since = BatchOrigin.UNMARKED;
+    }
+    return new BatchOrigin(sink, reads, batch.group(), batch.requestId(), batch.epoch(), since);
   }
 
   /**
@@ -260,7 +276,11 @@ public final class Replica {
         && !host.logSpace().takesEntries(append.bytes())) {
       return;
     }
-    raft.step(now, new Input.Received(message));
+    if (message instanceof Message.ReadIndex) {
+      runs.afterReserved(() -> raft.step(now, new Input.Received(message)));
+    } else {
+      raft.step(now, new Input.Received(message));
+    }
   }
 
   /** A leader's snapshot has arrived, is durable, and is loaded into a state machine of its own. */
@@ -276,7 +296,7 @@ public final class Replica {
     machine.evict(leads() ? host.eviction() : Eviction.NONE);
     boolean due = !raft.isAsleep() || snapshots.areDue() || machine.isDue(stamp);
     due |= leads() && (checksums.isDue(stamp) || slots.isBusy() || transactions.isBusy());
-    due |= proposals.hasSettings();
+    due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
       raft.step(now, new Input.Tick());
       housekeeping();
@@ -322,7 +342,7 @@ public final class Replica {
    * once.
    */
   public void transferLeadership(int toReplica) {
-    raft.step(now, new Input.TransferLeadership(toReplica));
+    runs.beforeTransfer(() -> raft.step(now, new Input.TransferLeadership(toReplica)));
   }
 
   /** The snapshots of this replica's state. */
@@ -347,6 +367,7 @@ public final class Replica {
 
   /** Proposes the gathered commands and handles all that the core has ready. */
   public void doWork() {
+    runs.advance();
     reads.step();
     slots.advance();
     if (proposals.isDue() && proposals.mayPropose()) {
@@ -354,6 +375,7 @@ public final class Replica {
     }
     while (raft.hasReady()) {
       carryOut(raft.takeReady());
+      runs.advance();
       reads.step();
       slots.advance();
       if (machine.isUrgent()) {
@@ -465,6 +487,7 @@ public final class Replica {
   /** The replica stops: waiting clients are told that the outcome is unknown. */
   public void close() {
     closed = true;
+    runs.close();
     proposals.leadershipLost(0);
     proposals.refuse(Status.NOT_LEADER, 0);
     reads.close();

@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.command.RunReply;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -77,6 +78,15 @@ final class Replies {
       gaps[gapCount++] = before;
       gaps[gapCount++] = buffer.length();
     }
+  }
+
+  /** Adds the reply to a plain read behind {@link RunReply#CHANGED}. */
+  void addChanged(RespWriter reply) {
+    buffer.putVarint(reply.length() + 1);
+    int at = buffer.extend(reply.length() + 1);
+    buffer.array()[at] = RunReply.CHANGED;
+    System.arraycopy(reply.array(), 0, buffer.array(), at + 1, reply.length());
+    count++;
   }
 
   /** Adds the reply of a command that has waited. */

@@ -156,6 +156,10 @@ final class Sessions {
     return seq <= session.lastSeq + 1 ? Status.OK : Status.GAP;
   }
 
+  boolean contains(long id) {
+    return sessions.containsKey(id);
+  }
+
   /** Whether a command of this session was redirected; then all that follow are, too. */
   boolean isRedirected(long id) {
     Session session = sessions.get(id);

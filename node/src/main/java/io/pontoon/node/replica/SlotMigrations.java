@@ -110,6 +110,11 @@ public final class SlotMigrations implements KeyChangeListener {
             && !(slots().table().outgoing().isEmpty() && slots().table().incoming().isEmpty());
   }
 
+  /** Whether this leader is copying the slot to another group. */
+  boolean isLeaving(int slot) {
+    return !giving.isEmpty() && giving.containsKey(slot);
+  }
+
   /** Keys still to be copied, over all slots that are being given away; for status reports. */
   public long left() {
     long left = 0;
@@ -131,7 +136,9 @@ public final class SlotMigrations implements KeyChangeListener {
     }
     begin(slots);
     for (Giving each : giving.values()) {
-      goOn(each);
+      if (!replica.runs().pins(each.copy.move().slot())) {
+        goOn(each);
+      }
     }
     forget(slots);
   }

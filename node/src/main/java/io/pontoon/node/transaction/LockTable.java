@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Who holds the keys of one group, and who waits for them. A key is held by one that changes it or
@@ -94,6 +95,11 @@ public final class LockTable {
   public boolean isOnlyRead(byte[] key, int offset, int length) {
     Lock lock = locks.get(LockRequest.name(key, offset, length));
     return lock != null && lock.readers > 0 && lock.queue.isEmpty();
+  }
+
+  /** Visits the keys that are locked or awaited. */
+  public void forEachKey(Consumer<ByteBuffer> visitor) {
+    locks.keySet().forEach(visitor);
   }
 
   /** Whether anybody has asked for all keys of the group. */

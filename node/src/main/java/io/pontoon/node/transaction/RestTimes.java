@@ -1,5 +1,6 @@
 package io.pontoon.node.transaction;
 
+import io.pontoon.node.run.RecentChanges;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -23,7 +24,13 @@ public final class RestTimes {
   private final long[] began = new long[CYCLES];
 
   private final CRC32C hash = new CRC32C();
+  private final RecentChanges recent = new RecentChanges();
   private long cycle;
+
+  /** The same changes by log index, and for single keys. */
+  public RecentChanges recent() {
+    return recent;
+  }
 
   /** A duty cycle begins. */
   public void begin(long now) {
@@ -49,11 +56,13 @@ public final class RestTimes {
 
   public void changed(byte[] key, int offset, int length) {
     changed[stripe(key, offset, length)] = cycle;
+    recent.changed(key, offset, length);
   }
 
   /** All keys may have changed. */
   public void allChanged() {
     Arrays.fill(changed, cycle);
+    recent.allChanged();
   }
 
   /** For how long the key has surely not changed, as of this cycle's beginning, nanoseconds. */

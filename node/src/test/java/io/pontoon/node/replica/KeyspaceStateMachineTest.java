@@ -76,7 +76,8 @@ class KeyspaceStateMachineTest {
         new Somewhere(),
         1,
         1,
-        1);
+        1,
+        BatchOrigin.NOT_STRONG);
   }
 
   /** One entry with one batch, applied to the machine. */

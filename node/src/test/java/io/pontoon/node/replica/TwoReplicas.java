@@ -156,7 +156,7 @@ final class TwoReplicas implements AutoCloseable {
   }
 
   private BatchOrigin origin() {
-    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, 1);
+    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, 1, BatchOrigin.NOT_STRONG);
   }
 
   private void answered(BatchReply reply) {

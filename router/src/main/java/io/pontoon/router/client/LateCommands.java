@@ -391,10 +391,7 @@ final class LateCommands implements LateReplies {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      GroupLink link = loop.clusterClient().link(group);
-      if (link != null) {
-        link.kept(session, batches);
-      }
+      loop.clusterClient().kept(group, session, batches);
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.pontoon.router.cluster;
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.LockWait;
+import io.pontoon.common.command.RunReply;
 import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
@@ -37,6 +39,9 @@ final class Batch {
 
   /** Epoch of the cluster map when its first command was added. */
   long epoch;
+
+  /** For plain reads: the log index after which the leader marks changes; -1 for none. */
+  long since;
 
   /** Sequence number in the session; 0 until first sent. */
   long seq;
@@ -103,6 +108,7 @@ final class Batch {
     length = 0;
     count = 0;
     seq = 0;
+    since = -1;
     afterReads = 0;
     newest = null;
     transmission = 0;
@@ -346,6 +352,7 @@ final class Batch {
     int offset = reply.offset();
     int end = offset + reply.length();
     Copier copier = null;
+    boolean marked = since >= 0 && reply.leaderHint() == ReplyBatch.CHANGES_MARKED;
     for (int i = 0; i < reply.count(); i++) {
       int size = Varint.readLength(replies, offset, end);
       int at = offset + Varint.size(size);
@@ -353,9 +360,17 @@ final class Batch {
       if (sinks[i] == null) {
         continue; // expired, and nobody follows it
       }
+      if (marked && size > 0 && replies[at] == RunReply.CHANGED) {
+        sinks[i].onReply(replies, at + 1, size - 1);
+        continue;
+      }
       boolean moved = Moved.is(replies, at, size);
       if (!moved && !LockWait.is(replies, at, size) && !LockWait.isOrder(replies, at, size)) {
-        sinks[i].onReply(replies, at, size);
+        if (marked) {
+          sinks[i].onUnchanged(replies, at, size);
+        } else {
+          sinks[i].onReply(replies, at, size);
+        }
         continue;
       }
       copier = copier == null ? new Copier() : copier;

@@ -26,6 +26,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.read.ReadMeters;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -59,6 +60,7 @@ public final class ClusterClient implements NodeSender {
   private final NodeFinder finder;
   private final NodeLinks nodes;
   private final GroupLinks groups;
+  private final ReserveRound reserveRound;
   private RouteTable table;
 
   /** Leader info that came before the first map. */
@@ -105,6 +107,7 @@ public final class ClusterClient implements NodeSender {
         new GroupLinks(
             (group, replicas) ->
                 new GroupLink(group, replicas, settings, this, randomness, meters));
+    this.reserveRound = new ReserveRound(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.mapAskedAt = clock.monotonicNanos();
     this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX));
@@ -165,6 +168,20 @@ public final class ClusterClient implements NodeSender {
   /** The link to a group; null when the map does not know the group. */
   public GroupLink link(int group) {
     return groups.find(group);
+  }
+
+  /** Reserves keys for runs over several groups. */
+  public ReserveRound reserveRound() {
+    return reserveRound;
+  }
+
+  /** A group keeps the replies to these batches for clients. */
+  public void kept(int group, long session, Collection<Long> batches) {
+    for (GroupLink link : groups.all()) {
+      if (link.group() == group) {
+        link.kept(session, batches);
+      }
+    }
   }
 
   /** Bytes of commands without a reply, over all groups. */
@@ -300,6 +317,10 @@ public final class ClusterClient implements NodeSender {
   public boolean onTimer(long now) {
     boolean waits = statusCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
     waits |= backups.onTimer(now);
+    if (reserveRound.isOpen()) {
+      waits = true;
+      wake.run();
+    }
     for (GroupLink link : groups.all()) {
       if (!link.idle()) {
         link.onTimer(now);
@@ -398,11 +419,16 @@ public final class ClusterClient implements NodeSender {
     long now = clock.monotonicNanos();
     replySource.begin(node, batch);
     GroupReply reply = GroupReply.of(batch, bytes, offset, length);
-    GroupLink link = link(batch.group());
+    GroupLink link =
+        GroupLink.isOfReservedRuns(batch.requestId())
+            ? groups.findReserved(batch.group())
+            : link(batch.group());
     if (batch.requestId() == ReplyBatch.LATE) {
       onLate(batch.group(), reply);
     } else if (batch.requestId() < 0) {
       reads.onReply(node, batch.group(), batch.load(), reply, now);
+    } else if (ReserveRound.isOwn(batch.requestId())) {
+      reserveRound.onReply(node, batch.group(), reply, now);
     } else if (link != null) {
       link.onReply(node, reply, now);
     }
@@ -427,6 +453,11 @@ public final class ClusterClient implements NodeSender {
       changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
     } else if (link != null) {
       link.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
+      GroupLink reserved = groups.findReserved(leaderInfo.group());
+      if (reserved != null) {
+        reserveRound.onLeader(leaderInfo.group(), link.leader());
+        reserved.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
+      }
     } else if (table == null && early.size() < EARLY_MAX) {
       early.add(leaderInfo);
     }
@@ -460,6 +491,7 @@ public final class ClusterClient implements NodeSender {
   void onNodeDown(NodeLink node) {
     wake.run();
     statusCollector.onDown(node.node());
+    reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());
     changes.onNodeDown(node.node(), clock.monotonicNanos());
     backups.onNodeDown(node.node());

@@ -1,8 +1,10 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.resp.Args;
 import java.util.Collection;
 
@@ -20,10 +22,14 @@ import java.util.Collection;
 public final class GroupLink {
   private static final int TRANSMISSION_BITS = 16;
 
+  /** The serial numbers of a link for reserved runs begin here. */
+  private static final long RESERVED_SERIALS = 1L << 44;
+
   private final int group;
   private final ClientSettings settings;
   private final NodeSender nodeSender;
   private final RouteMeters meters;
+  private final Randomness randomness;
   private final LeaderCache leaderCache;
 
   private final GroupQueue groupQueue;
@@ -47,12 +53,24 @@ public final class GroupLink {
       NodeSender nodeSender,
       Randomness randomness,
       RouteMeters meters) {
+    this(group, replicas, 0, settings, nodeSender, randomness, meters);
+  }
+
+  private GroupLink(
+      int group,
+      int[] replicas,
+      long firstSerial,
+      ClientSettings settings,
+      NodeSender nodeSender,
+      Randomness randomness,
+      RouteMeters meters) {
     this.group = group;
+    this.randomness = randomness;
     this.settings = settings;
     this.nodeSender = nodeSender;
     this.meters = meters;
     this.leaderCache = new LeaderCache(replicas, settings.backoffFirst(), settings.backoffMax());
-    this.groupQueue = new GroupQueue(group, settings, meters);
+    this.groupQueue = new GroupQueue(group, firstSerial, settings, meters);
     this.reads = groupQueue.reads;
     this.ordered = groupQueue.ordered;
     this.requestErrors = new RequestErrors(group, leaderCache, groupQueue, meters);
@@ -64,6 +82,75 @@ public final class GroupLink {
             randomness,
             (session, batch) -> nodeSender.keepReplies(group, session, batch));
     this.movedCommands = new MovedCommands(groupQueue, groupSession, requestErrors, nodeSender);
+  }
+
+  /**
+   * Creates the group's second link, for runs whose keys are reserved. It has its own session, so
+   * its batches never queue behind one that waits for another router's reservation.
+   */
+  GroupLink forReservedRuns(int[] replicas) {
+    GroupLink link =
+        new GroupLink(group, replicas, RESERVED_SERIALS, settings, nodeSender, randomness, meters);
+    link.mapChanged(replicas, groupQueue.epoch());
+    return link;
+  }
+
+  /** Whether a request id is from a link made by {@link #forReservedRuns}. */
+  static boolean isOfReservedRuns(long requestId) {
+    return requestId >>> TRANSMISSION_BITS > RESERVED_SERIALS;
+  }
+
+  /**
+   * Names the next batch in the request, if that batch could be sent to {@code leader} at once.
+   * Returns whether it could.
+   */
+  boolean prepare(ReserveRequest request, int leader) {
+    if (groupQueue.waits()
+        || ordered.open != null
+        || ordered.inFlight >= settings.inFlight()
+        || groupSession.isForgotten()
+        || (ordered.size() > 0 && leaderCache.leader() != leader)) {
+      return false;
+    }
+    long seq = groupSession.nextSeq();
+    request.batch(groupSession.id(), seq, seq > 1 && ordered.size() == 0);
+    return true;
+  }
+
+  /** {@code node} has reserved keys for the next batch, at this applied index. */
+  void reserved(int node, long index, long now) {
+    groupSession.beforeNext(index);
+    if (ordered.size() == 0) {
+      leaderCache.lost();
+      ledBy(node, now);
+      notBefore = now;
+    }
+  }
+
+  /** The group does not know the session, in which nothing is in flight. */
+  void sessionExpired() {
+    if (ordered.isEmpty()) {
+      groupSession.begin();
+    }
+  }
+
+  boolean hasOpenBatch() {
+    return ordered.open != null;
+  }
+
+  /** The next ordered commands, of at most so many bytes, go into the same batch. */
+  public void keepTogether(int bytes) {
+    groupQueue.makeRoom(bytes);
+  }
+
+  /**
+   * Asks the leader whether the keys of the plain read just added have changed since before it is
+   * sent. If not, its sink gets {@link ReplySink#onUnchanged}.
+   */
+  public void markChanges() {
+    if (reads.open != null && reads.open.since < 0) {
+      reads.open.since = groupSession.known();
+    }
   }
 
   public int group() {
@@ -214,11 +301,12 @@ public final class GroupLink {
 
   private NodeSender.Sent send(Batch batch, int node, long seq, long now) {
     long requestId = batch.serial << TRANSMISSION_BITS | batch.transmission + 1 & 0xffff;
+    long terms = batch.since < 0 ? ReadTerms.LEADER.word() : ClientBatch.MARK_CHANGES;
     NodeSender.Sent sent =
         batch.ordered
             ? nodeSender.send(
                 node, group, requestId, groupSession.id(), seq, groupSession.acked(batch), batch)
-            : nodeSender.send(node, group, requestId, ReadTerms.LEADER.word(), 0, 0, batch);
+            : nodeSender.send(node, group, requestId, terms, 0, Math.max(0, batch.since), batch);
     if (sent == NodeSender.Sent.YES) {
       groupSession.sent(batch, seq);
       if (batch.transmission > batch.outdated) {

@@ -4,6 +4,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The links of one loop to all groups except the meta group. */
 final class GroupLinks {
@@ -15,6 +16,10 @@ final class GroupLinks {
 
   private final Maker maker;
   private GroupLink[] byId = {};
+
+  /** The second link of each group that has had a reserved run. */
+  private GroupLink[] reservedById = {};
+
   private GroupLink[] all = {};
   private int[][] replicas = {};
   private List<GroupInfo> followed = List.of();
@@ -31,6 +36,20 @@ final class GroupLinks {
     return group >= 0 && group < byId.length ? byId[group] : null;
   }
 
+  /** The group's link for reserved runs; null when it has none yet. */
+  GroupLink findReserved(int group) {
+    return group >= 0 && group < reservedById.length ? reservedById[group] : null;
+  }
+
+  /** The same, created if needed, for a group of the current map. */
+  GroupLink reserved(int group) {
+    if (reservedById[group] == null) {
+      reservedById[group] = byId[group].forReservedRuns(replicas[group]);
+      collect();
+    }
+    return reservedById[group];
+  }
+
   /** Must not be modified; replaced by {@link #follow}. */
   GroupLink[] all() {
     return all;
@@ -44,6 +63,9 @@ final class GroupLinks {
     for (GroupInfo group : map.groups()) {
       if (group.id() != GroupInfo.META) {
         byId[group.id()].mapChanged(replicas[group.id()], map.slotsEpoch());
+        if (reservedById[group.id()] != null) {
+          reservedById[group.id()].mapChanged(replicas[group.id()], map.slotsEpoch());
+        }
       }
     }
   }
@@ -53,9 +75,13 @@ final class GroupLinks {
     anyGone = false;
     replicas = new int[map.groups().getLast().id() + 1][];
     byId = Arrays.copyOf(byId, Math.max(byId.length, map.groups().getLast().id() + 1));
+    reservedById = Arrays.copyOf(reservedById, byId.length);
     for (int id = 0; id < byId.length; id++) {
       if (byId[id] != null && map.group(id) == null) {
-        byId[id] = byId[id].idle() ? null : byId[id];
+        if (byId[id].idle() && (reservedById[id] == null || reservedById[id].idle())) {
+          byId[id] = null;
+          reservedById[id] = null;
+        }
         anyGone |= byId[id] != null;
       }
     }
@@ -68,6 +94,13 @@ final class GroupLinks {
         byId[group.id()] = maker.make(group.id(), replicas[group.id()]);
       }
     }
-    all = Arrays.stream(byId).filter(link -> link != null).toArray(GroupLink[]::new);
+    collect();
+  }
+
+  private void collect() {
+    all =
+        Stream.concat(Arrays.stream(byId), Arrays.stream(reservedById))
+            .filter(link -> link != null)
+            .toArray(GroupLink[]::new);
   }
 }

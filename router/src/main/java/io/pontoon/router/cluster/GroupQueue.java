@@ -32,7 +32,8 @@ final class GroupQueue {
   private long waitingBytes;
   private long epoch;
 
-  GroupQueue(int group, ClientSettings settings, RouteMeters meters) {
+  GroupQueue(int group, long firstSerial, ClientSettings settings, RouteMeters meters) {
+    this.serials = firstSerial;
     this.settings = settings;
     this.meters = meters;
     this.forwarded = meters.forwardedTo(group);
@@ -253,6 +254,13 @@ final class GroupQueue {
       forwarded.accept(queue.open.count());
       queue.add(queue.open);
       queue.open = null;
+    }
+  }
+
+  /** Starts a new ordered batch unless the open one has room for so many bytes. */
+  void makeRoom(int bytes) {
+    if (ordered.open != null && ordered.open.length() + bytes > settings.batchBytes()) {
+      seal(ordered);
     }
   }
 

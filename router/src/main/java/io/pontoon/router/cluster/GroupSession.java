@@ -72,6 +72,19 @@ final class GroupSession {
     return forgotten;
   }
 
+  /** The sequence number of the next batch that is sent for the first time. */
+  long nextSeq() {
+    return lastSeq + 1;
+  }
+
+  /** The group's leader has applied its log up to this index, and has not seen the next batch. */
+  void beforeNext(long index) {
+    heard(index);
+    if (lastSeq == 0) {
+      knownAtFirst = known;
+    }
+  }
+
   /** A replica of the group has applied its log up to this index. */
   void heard(long index) {
     known = Math.max(known, index);

@@ -19,6 +19,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.topology.ClusterMap;
 
 /** One loop's connection to one node. All requests of a tick are sent in one frame. */
@@ -73,30 +74,49 @@ final class NodeLink implements PeerHandler {
 
   NodeSender.Sent add(
       int group, long requestId, long epoch, long session, long seq, long acked, Batch batch) {
+    NodeSender.Sent room = makeRoom(batch.length());
+    if (room == NodeSender.Sent.YES) {
+      int count = batch.count();
+      ClientBatch.write(
+          frame,
+          group,
+          requestId,
+          epoch,
+          session,
+          seq,
+          acked,
+          count,
+          batch.bytes(),
+          batch.length());
+    }
+    return room;
+  }
+
+  /** Returns false when the node cannot be reached now. */
+  boolean add(int group, long requestId, long epoch, ReserveRequest request) {
+    if (makeRoom(request.length()) != NodeSender.Sent.YES) {
+      return false;
+    }
+    long terms = ClientBatch.RESERVE;
+    ClientBatch.write(
+        frame, group, requestId, epoch, terms, 0, 0, 0, request.array(), request.length());
+    return true;
+  }
+
+  private NodeSender.Sent makeRoom(int length) {
     if (!peer.isUp()) {
       return NodeSender.Sent.DOWN;
     }
     if (!peer.isWritable()) {
       return NodeSender.Sent.FULL;
     }
-    if (frame != null && frame.readableBytes() + batch.length() > FRAME_FULL) {
+    if (frame != null && frame.readableBytes() + length > FRAME_FULL) {
       flush();
     }
     if (frame == null) {
-      int room = Math.max(frameBytes, ClientBatch.HEADER + batch.length());
+      int room = Math.max(frameBytes, ClientBatch.HEADER + length);
       frame = Frame.begin(allocator, Frame.CLIENT, room);
     }
-    ClientBatch.write(
-        frame,
-        group,
-        requestId,
-        epoch,
-        session,
-        seq,
-        acked,
-        batch.count(),
-        batch.bytes(),
-        batch.length());
     return NodeSender.Sent.YES;
   }
 

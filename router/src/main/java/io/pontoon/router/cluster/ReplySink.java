@@ -24,6 +24,14 @@ public interface ReplySink {
     return null;
   }
 
+  /**
+   * Called instead of {@link #onReply} for a read whose keys have not changed since before it was
+   * sent; see {@link GroupLink#markChanges}.
+   */
+  default void onUnchanged(byte[] from, int offset, int length) {
+    onReply(from, offset, length);
+  }
+
   /** Whether a client hears of it. */
   default boolean isForClient() {
     return true;

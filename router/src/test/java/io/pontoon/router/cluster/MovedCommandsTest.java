@@ -25,7 +25,7 @@ class MovedCommandsTest {
     RouteMeters meters = RouteMeters.of(new Metrics(MetricName.Of.ROUTER, "test"));
     LeaderCache leaderCache = new LeaderCache(new int[] {1}, MILLI, MILLI);
     long[] sessions = {0};
-    groupQueue = new GroupQueue(1, settings, meters);
+    groupQueue = new GroupQueue(1, 0, settings, meters);
     groupQueue.epoch(1);
     RequestErrors requestErrors = new RequestErrors(3, leaderCache, groupQueue, meters);
     groupSession =

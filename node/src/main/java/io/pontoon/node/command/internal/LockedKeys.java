@@ -120,7 +120,8 @@ public final class LockedKeys {
     x.reply.raw(LockWait.reply(id));
   }
 
-  private boolean mustWait(Execution x, CommandSpec spec, long now) {
+  /** Whether {@link #waits} would return true; changes nothing. */
+  public boolean mustWait(Execution x, CommandSpec spec, long now) {
     LockTable locks = x.transactions.locks();
     Args args = x.args;
     if (spec.isInternal() && !compound.is(spec) && !looks(spec)) {

@@ -1,0 +1,263 @@
+package io.pontoon.node.replica;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.protocol.ReserveRequest;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.migration.SlotOwnership;
+import io.pontoon.node.raft.RaftCore;
+import io.pontoon.node.run.Reservations;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's part in the order of runs over several groups: it grants {@link Reservations}, and
+ * delays the batches, quorum reads and leadership transfers that must not overtake them.
+ */
+@NullMarked
+final class RunOrder {
+  private final Replica replica;
+  private final ReplicaConfig config;
+  private final RaftCore raft;
+  private final Proposals proposals;
+  private final ArrayDeque<Parked> parked = new ArrayDeque<>();
+  private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
+  private final ByteWriter refused = new ByteWriter(0);
+  private long parkedBytes;
+  private int transfers;
+
+  /** A batch that waits for the reservations up to {@code serial}, or behind one of its session. */
+  private record Parked(
+      ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial) {}
+
+  private record Deferred(long serial, Runnable action) {}
+
+  RunOrder(Replica replica, ReplicaConfig config, RaftCore raft, Proposals proposals) {
+    this.replica = replica;
+    this.config = config;
+    this.raft = raft;
+    this.proposals = proposals;
+  }
+
+  private @Nullable KeyspaceStateMachine machine() {
+    return replica.machine() instanceof KeyspaceStateMachine keyspace ? keyspace : null;
+  }
+
+  /**
+   * Answers a {@link ReserveRequest}; reads exactly its bytes.
+   *
+   * @throws IllegalArgumentException when it is damaged
+   */
+  void reserve(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+    ReserveRequest request = ReserveRequest.read(body, batch.length(), Slots.COUNT);
+    BatchOrigin origin = replica.origin(batch, sink);
+    KeyspaceStateMachine machine = machine();
+    if (machine == null || !replica.leads() || !raft.leads()) {
+      origin.reply(Status.NOT_LEADER, replica.leaderNode());
+      return;
+    }
+    Reservations reservations = machine.runs().reservations();
+    reservations.cancel(request.session());
+    if (request.keys() == 0) {
+      return;
+    }
+    KeyHashes locked = mayReserve(request) ? lockedKeys(machine) : null;
+    if (locked == null) {
+      origin.reply(Status.BUSY, 0);
+    } else if (request.sessionIsOpen() && !machine.hasSession(request.session())) {
+      origin.reply(Status.NO_SESSION, 0);
+    } else {
+      SlotOwnership slots = machine.slots().table();
+      long epoch = batch.epoch();
+      refused.clear();
+      reservations.reserve(
+          request,
+          locked,
+          slot -> !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
+          replica.now(),
+          this::refuse);
+      origin.reply(refused);
+    }
+  }
+
+  private void refuse(int access) {
+    int at = refused.extend(Integer.BYTES);
+    ByteBuffer.wrap(refused.array()).putInt(at, access);
+  }
+
+  /** A new leader first applies the entries of earlier terms, which may freeze a slot. */
+  private boolean mayReserve(ReserveRequest request) {
+    return transfers == 0
+        && !raft.isTransferring()
+        && replica.appliedTerm() == replica.softState().term()
+        && !isParked(request.session());
+  }
+
+  /** The keys that may be locked when the next batch is applied; null when that may be any. */
+  private @Nullable KeyHashes lockedKeys(KeyspaceStateMachine machine) {
+    RunState runs = machine.runs();
+    runs.beginLocks();
+    for (long index = replica.appliedIndex() + 1; index <= raft.lastIndex(); index++) {
+      runs.addLocks(raft.entry(index));
+    }
+    runs.addLocks(proposals.builder());
+    for (Parked each : parked) {
+      runs.addLocks(each.commands());
+    }
+    return runs.locks();
+  }
+
+  /**
+   * Passes a batch for the log to the proposals, now or when the reservations that it conflicts
+   * with have got their own batches. Reads or skips exactly its bytes.
+   *
+   * @throws IllegalArgumentException when it does not pass the state machine's check
+   */
+  void add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+    KeyspaceStateMachine machine = machine();
+    if (machine == null) {
+      proposals.add(batch, body, sink);
+      return;
+    }
+    Reservations reservations = machine.runs().reservations();
+    boolean behind = isParked(batch.session());
+    if (!behind && (!reservations.hasOpen() || isAwaited(reservations, batch))) {
+      propose(reservations, batch, body, sink);
+      return;
+    }
+    byte[] bytes = new byte[batch.length()];
+    body.getBytes(body.readerIndex(), bytes);
+    EncodedCommands commands = new EncodedCommands(bytes, 0, bytes.length, batch.count());
+    machine.check(commands);
+    if (!behind && !machine.runs().isBlocked(commands, reservations.newest())) {
+      proposals.add(batch, body, sink);
+      return;
+    }
+    body.skipBytes(bytes.length);
+    if (parkedBytes > config.waitingBytesMax()) {
+      replica.origin(batch, sink).reply(Status.BUSY, replica.leaderNode());
+      return;
+    }
+    parkedBytes += bytes.length + ClientBatch.HEADER;
+    parked.add(new Parked(batch.copy(), commands, sink, reservations.newest()));
+  }
+
+  private static boolean isAwaited(Reservations reservations, ClientBatch batch) {
+    return batch.count() > 0 && reservations.awaits(batch.session(), batch.seq());
+  }
+
+  private void propose(
+      Reservations reservations, ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+    boolean awaited = isAwaited(reservations, batch);
+    if (proposals.add(batch, body, sink) && awaited) {
+      reservations.gathered(batch.session());
+    }
+  }
+
+  private boolean isParked(long session) {
+    for (Parked each : parked) {
+      if (each.batch().session() == session) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Runs the action once the batches of all present reservations have been applied. */
+  void afterReserved(Runnable action) {
+    KeyspaceStateMachine machine = machine();
+    if (machine == null || (deferred.isEmpty() && machine.runs().reservations().isEmpty())) {
+      action.run();
+    } else {
+      deferred.add(new Deferred(machine.runs().reservations().newest(), action));
+    }
+  }
+
+  /** The same for a transfer of leadership; no reservation is granted meanwhile. */
+  void beforeTransfer(Runnable transfer) {
+    transfers++;
+    afterReserved(
+        () -> {
+          transfers--;
+          transfer.run();
+        });
+  }
+
+  /** Whether a slot must not be frozen yet. */
+  boolean pins(int slot) {
+    KeyspaceStateMachine machine = machine();
+    return machine != null && machine.runs().reservations().pins(slot);
+  }
+
+  /** The gathered batches were proposed or refused. */
+  void proposed() {
+    KeyspaceStateMachine machine = machine();
+    if (machine != null) {
+      machine.runs().reservations().proposed(raft.lastIndex());
+    }
+  }
+
+  /** Whether there is work that hibernation must not interrupt. */
+  boolean isBusy() {
+    KeyspaceStateMachine machine = machine();
+    return !parked.isEmpty()
+        || !deferred.isEmpty()
+        || (machine != null && !machine.runs().reservations().isEmpty());
+  }
+
+  /** Ends the reservations that are done, and continues what has waited for them. */
+  void advance() {
+    KeyspaceStateMachine machine = machine();
+    if (machine == null || !isBusy()) {
+      return;
+    }
+    Reservations reservations = machine.runs().reservations();
+    if (replica.leads()) {
+      reservations.expire(replica.appliedIndex(), replica.now());
+    } else {
+      reservations.clear();
+    }
+    if (!parked.isEmpty()) {
+      unpark(machine.runs());
+    }
+    while (!deferred.isEmpty() && reservations.haveEnded(deferred.getFirst().serial())) {
+      deferred.removeFirst().action().run();
+    }
+  }
+
+  private void unpark(RunState runs) {
+    Set<Long> waiting = new HashSet<>();
+    for (Iterator<Parked> all = parked.iterator(); all.hasNext(); ) {
+      Parked each = all.next();
+      ClientBatch batch = each.batch();
+      if (waiting.contains(batch.session())
+          || (!isAwaited(runs.reservations(), batch)
+              && runs.isBlocked(each.commands(), each.serial()))) {
+        waiting.add(batch.session());
+      } else {
+        all.remove();
+        parkedBytes -= batch.length() + ClientBatch.HEADER;
+        ByteBuf body = Unpooled.wrappedBuffer(each.commands().bytes());
+        propose(runs.reservations(), batch, body, each.sink());
+      }
+    }
+  }
+
+  /** The replica stops. */
+  void close() {
+    for (Parked each : parked) {
+      replica.origin(each.batch(), each.sink()).reply(Status.NOT_LEADER, 0);
+    }
+    parked.clear();
+    deferred.clear();
+  }
+}

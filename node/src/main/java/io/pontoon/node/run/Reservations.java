@@ -1,0 +1,184 @@
+package io.pontoon.node.run;
+
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.protocol.ReserveRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The keys that a leader has reserved for runs over several groups. A reservation is <i>open</i>
+ * until its batch arrives: conflicting commands for the log wait, and no other session can reserve
+ * the same keys. It ends when the batch has been applied: until then reads of its keys go through
+ * the log. Nothing ever waits for a reservation while it holds one, so there are no deadlocks.
+ *
+ * <p>Owned by the group's lane. Times are monotonic nanoseconds.
+ */
+@NullMarked
+public final class Reservations {
+  /** How long an open reservation outlives a router that has died or stalls. */
+  public static final long OPEN_NANOS = 1_000_000_000;
+
+  private static final long OPEN = -1;
+  private static final long GATHERED = Long.MAX_VALUE;
+
+  private final List<Reservation> all = new ArrayList<>();
+  private long serials;
+  private int open;
+
+  private static final class Reservation {
+    final ReserveRequest request;
+    final KeyHashes keys;
+    final long serial;
+    final long since;
+
+    /** The log index of its batch; {@link #OPEN} or {@link #GATHERED} while there is none. */
+    long index = OPEN;
+
+    Reservation(ReserveRequest request, long serial, long since) {
+      this.request = request;
+      this.keys = new KeyHashes(request.keys());
+      this.serial = serial;
+      this.since = since;
+    }
+  }
+
+  /**
+   * Replaces the session's open reservation. Keys that another session has reserved, that are
+   * locked, or whose slot is not available are left out and passed to {@code refused}.
+   */
+  public void reserve(
+      ReserveRequest request, KeyHashes locked, IntPredicate slots, long now, IntConsumer refused) {
+    cancel(request.session());
+    Reservation added = new Reservation(request, ++serials, now);
+    for (int i = 0; i < request.keys(); i++) {
+      int access = request.access(i);
+      if (locked.conflicts(access) || isTaken(access) || !slots.test(request.slot(i))) {
+        refused.accept(access);
+      } else {
+        added.keys.add(access);
+      }
+    }
+    all.add(added);
+    open++;
+  }
+
+  private boolean isTaken(int access) {
+    for (int i = 0; open > 0 && i < all.size(); i++) {
+      if (all.get(i).index == OPEN && all.get(i).keys.conflicts(access)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Drops the session's open reservation, if it has one. */
+  public void cancel(long session) {
+    int at = findOpen(session);
+    if (at >= 0) {
+      all.remove(at);
+      open--;
+    }
+  }
+
+  private int findOpen(long session) {
+    for (int i = 0; open > 0 && i < all.size(); i++) {
+      if (all.get(i).index == OPEN && all.get(i).request.session() == session) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Whether an open reservation was made for this batch. */
+  public boolean awaits(long session, long seq) {
+    int at = findOpen(session);
+    return at >= 0 && seq >= all.get(at).request.seq();
+  }
+
+  /** The batch that the session's reservation {@link #awaits} is part of the next entry. */
+  public void gathered(long session) {
+    all.get(findOpen(session)).index = GATHERED;
+    open--;
+  }
+
+  /** All batches gathered so far are in the log up to this index, or were refused. */
+  public void proposed(long index) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).index == GATHERED) {
+        all.get(i).index = index;
+      }
+    }
+  }
+
+  /** Drops reservations whose batch has been applied, or is overdue. */
+  public void expire(long applied, long now) {
+    for (int i = all.size() - 1; i >= 0; i--) {
+      Reservation each = all.get(i);
+      if (each.index == OPEN ? now - each.since > OPEN_NANOS : each.index <= applied) {
+        open -= each.index == OPEN ? 1 : 0;
+        all.remove(i);
+      }
+    }
+  }
+
+  public void clear() {
+    all.clear();
+    open = 0;
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public boolean hasOpen() {
+    return open > 0;
+  }
+
+  /** The serial number of the newest reservation so far. */
+  public long newest() {
+    return serials;
+  }
+
+  /** Whether all reservations up to this serial number have ended. */
+  public boolean haveEnded(long serial) {
+    return all.isEmpty() || all.getFirst().serial > serial;
+  }
+
+  /** Whether a command for the log must wait for a reservation up to this serial number. */
+  public boolean blocks(Footprint command, long serial) {
+    for (int i = 0; i < all.size() && all.get(i).serial <= serial; i++) {
+      if (all.get(i).index == OPEN && command.conflicts(all.get(i).keys)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a read at the applied index could miss a write that is visible in another group. */
+  public boolean hides(Footprint read, long applied) {
+    for (int i = 0; i < all.size(); i++) {
+      Reservation each = all.get(i);
+      if ((each.index == OPEN || each.index > applied) && read.conflicts(each.keys)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether an open reservation has a key of this slot, which must not leave yet. */
+  public boolean pins(int slot) {
+    for (int i = 0; open > 0 && i < all.size(); i++) {
+      Reservation each = all.get(i);
+      for (int key = 0; each.index == OPEN && key < each.request.keys(); key++) {
+        if (each.request.slot(key) == slot
+            && each.keys.conflicts(each.request.access(key) | KeyHashes.WRITE)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}

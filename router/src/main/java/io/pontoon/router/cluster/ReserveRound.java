@@ -1,0 +1,222 @@
+package io.pontoon.router.cluster;
+
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.protocol.ReserveRequest;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reserves keys at the leaders of several groups, one round at a time for each loop. A round goes
+ * through {@link #add}, {@link #send}, {@link #isAnswered}, commands on {@link #link}, and {@link
+ * #finish}. Times are monotonic nanoseconds.
+ */
+@NullMarked
+public final class ReserveRound {
+  /** Marks the request ids of reservations; batches of links stay below it. */
+  private static final long MARK = 1L << 62;
+
+  /** A leader that has not answered by then counts as having refused. */
+  private static final long TIMEOUT_NANOS = 300_000_000;
+
+  /** After that long a grant is not used. Leaders keep it for twice as long. */
+  private static final long VALID_NANOS = 500_000_000;
+
+  /** A silent leader is not asked again for so long. */
+  private static final long SILENT_NANOS = 1_000_000_000;
+
+  private final GroupLinks groups;
+  private final NodeLinks nodes;
+  private final List<Part> parts = new ArrayList<>();
+  private @Nullable Part[] byGroup = new Part[0];
+  private long requestId = MARK;
+  private long epoch;
+  private long sentAt;
+  private int awaited;
+
+  private enum State {
+    IDLE,
+    COLLECTING,
+    AWAITED,
+    GRANTED,
+    REFUSED
+  }
+
+  /** One group's share of the round. */
+  private static final class Part {
+    final int group;
+    final GroupLink link;
+    final ReserveRequest request = new ReserveRequest();
+    final KeyHashes refused = new KeyHashes(0);
+    State state = State.IDLE;
+    int node;
+    int silentNode;
+    long silentAt;
+
+    Part(int group, GroupLink link) {
+      this.group = group;
+      this.link = link;
+    }
+  }
+
+  ReserveRound(GroupLinks groups, NodeLinks nodes) {
+    this.groups = groups;
+    this.nodes = nodes;
+  }
+
+  static boolean isOwn(long requestId) {
+    return requestId >= MARK;
+  }
+
+  /** Whether the group, which the map has, can take part in the round that is being collected. */
+  public boolean admits(int group, long now) {
+    if (group >= byGroup.length) {
+      byGroup = Arrays.copyOf(byGroup, group + 1);
+    }
+    Part part = byGroup[group];
+    if (part == null) {
+      part = new Part(group, groups.reserved(group));
+      byGroup[group] = part;
+    }
+    if (part.state == State.IDLE) {
+      part.node = groups.find(group).leader();
+      boolean silent = part.node == part.silentNode && now - part.silentAt < SILENT_NANOS;
+      boolean ready = part.node != 0 && !silent && part.link.prepare(part.request, part.node);
+      part.state = ready ? State.COLLECTING : State.REFUSED;
+      parts.add(part);
+    }
+    return part.state == State.COLLECTING;
+  }
+
+  private Part part(int group) {
+    Part part = byGroup[group];
+    if (part == null) {
+      throw new IllegalStateException("group " + group + " was not admitted");
+    }
+    return part;
+  }
+
+  /** Adds a key of a group that was admitted. */
+  public void add(int group, int slot, int access) {
+    part(group).request.add(slot, access);
+  }
+
+  /** Sends the requests; {@code slotsEpoch} is that of the map by which the keys were routed. */
+  public void send(long slotsEpoch, long now) {
+    requestId++;
+    epoch = slotsEpoch;
+    sentAt = now;
+    for (Part part : parts) {
+      boolean sent = part.state == State.COLLECTING && part.request.keys() > 0 && transmit(part);
+      part.state = sent ? State.AWAITED : State.REFUSED;
+      awaited += sent ? 1 : 0;
+    }
+  }
+
+  private boolean transmit(Part part) {
+    NodeLink node = nodes.find(part.node);
+    return node != null && node.add(part.group, requestId, epoch, part.request);
+  }
+
+  void onReply(int node, int group, GroupReply reply, long now) {
+    Part part = group >= 0 && group < byGroup.length ? byGroup[group] : null;
+    if (part == null
+        || part.state != State.AWAITED
+        || part.node != node
+        || reply.requestId() != requestId) {
+      return;
+    }
+    awaited--;
+    part.state = reply.status() == Status.OK ? State.GRANTED : State.REFUSED;
+    if (reply.status() == Status.NO_SESSION) {
+      part.link.sessionExpired();
+    } else if (reply.status() == Status.OK) {
+      part.link.reserved(node, reply.index(), now);
+      ByteBuffer refused = ByteBuffer.wrap(reply.bytes(), reply.offset(), reply.length());
+      while (refused.remaining() >= Integer.BYTES) {
+        part.refused.add(refused.getInt() | KeyHashes.WRITE);
+      }
+    }
+  }
+
+  /** The connection to a node is lost: it may be dead, and its reservations with it. */
+  void onNodeDown(int node) {
+    for (Part part : parts) {
+      if (part.node == node) {
+        refuse(part);
+      }
+    }
+  }
+
+  /** A group's leader has changed. */
+  void onLeader(int group, int node) {
+    for (Part part : parts) {
+      if (part.group == group && part.node != node) {
+        refuse(part);
+      }
+    }
+  }
+
+  private void refuse(Part part) {
+    if (part.state == State.AWAITED || part.state == State.GRANTED) {
+      awaited -= part.state == State.AWAITED ? 1 : 0;
+      cancel(part);
+    }
+  }
+
+  private void cancel(Part part) {
+    part.state = State.REFUSED;
+    part.request.removeKeys();
+    transmit(part);
+  }
+
+  /** Whether a round has been sent and not finished. */
+  boolean isOpen() {
+    return !parts.isEmpty();
+  }
+
+  /** Whether every leader has answered, or is late. */
+  public boolean isAnswered(long now) {
+    if (now - sentAt > TIMEOUT_NANOS) {
+      for (Part part : parts) {
+        if (part.state == State.AWAITED) {
+          part.silentNode = part.node;
+          part.silentAt = now;
+          refuse(part);
+        } else if (now - sentAt > VALID_NANOS) {
+          refuse(part);
+        }
+      }
+    }
+    return awaited == 0;
+  }
+
+  /** Whether the group's leader has reserved the key of an access that was added. */
+  public boolean isReserved(int group, int access) {
+    Part part = part(group);
+    return part.state == State.GRANTED && !part.refused.conflicts(access);
+  }
+
+  /** The link for the commands whose keys are reserved. They must fit one batch. */
+  public GroupLink link(int group) {
+    return part(group).link;
+  }
+
+  /** Sends the batches, and cancels the reservations that got none. */
+  public void finish(long now) {
+    for (Part part : parts) {
+      if (part.state == State.GRANTED && !part.link.hasOpenBatch()) {
+        cancel(part);
+      }
+      part.link.flush(now);
+      part.state = State.IDLE;
+      part.request.removeKeys();
+      part.refused.clear();
+    }
+    parts.clear();
+  }
+}

@@ -16,6 +16,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.ClientGateway;
 import io.pontoon.router.client.ClientLimits;
+import io.pontoon.router.client.Dispatcher;
 import io.pontoon.router.cluster.ClientSettings;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReadSettings;
@@ -108,6 +109,7 @@ public final class RouterCore {
         new ReadSettings(node, config.get(RouterConfig.ZONE), config.get(RouterConfig.HEDGE)),
         facts(ports.clock(), ports.randomness()),
         ports.randomness(),
+        Dispatcher::new,
         clusterClient -> {
           anyClusterClient = clusterClient;
           membership.mapChanged(clusterClient.table().map());

@@ -27,6 +27,8 @@ final class CommandRows {
           "keys",
           "route",
           "combine",
+          "across",
+          "traits",
           "group",
           "since",
           "deprecatedSince",
@@ -78,12 +80,12 @@ final class CommandRows {
             .fromJson(json, Object.class);
     List<CommandSpec> commands = new ArrayList<>();
     for (Object row : list(root, "the file")) {
-      commands.add(command(map(row, "a row"), null));
+      commands.add(command(map(row, "a row"), null, 0));
     }
     return commands;
   }
 
-  private static CommandSpec command(Map<?, ?> row, String container) {
+  private static CommandSpec command(Map<?, ?> row, String container, long inherited) {
     String name = text(row, "name", "a row");
     String where = "command '" + name + "'";
     onlyFields(row, FIELDS, where);
@@ -111,15 +113,8 @@ final class CommandRows {
         movable ? "it needs the flag movablekeys" : "its keys are not movable");
     Route route = word(Route.class, text(row, "route", where), where);
     Combine combine = word(Combine.class, text(row, "combine", where), where);
-    check(
-        (route == Route.SPLIT_KEYS || route == Route.EVERY_GROUP) == (combine != Combine.NONE),
-        where,
-        "route " + route + " and combine " + combine + " clash");
-    check(
-        !keys.isEmpty() || route != Route.ONE_GROUP && route != Route.SPLIT_KEYS,
-        where,
-        "route " + route + " needs keys");
-    List<CommandSpec> subcommands = subcommands(row, name, where, container);
+    checkRoute(route, combine, keys, where);
+    long traits = inherited | traitBits(row, where);
     return new CommandSpec(
         id,
         name,
@@ -130,12 +125,58 @@ final class CommandRows {
         range.isEmpty() ? 0 : range.getLast().step(),
         route,
         combine,
+        across(row, route, combine, keys, where),
+        traits,
         words(row, "acl", CATEGORIES, where),
         optionalWords(row, "tips", null, where),
         keys,
         docs(row, where, keys.size()),
         row.containsKey("clusterVersion") ? number(row, "clusterVersion", where) : 1,
-        subcommands);
+        subcommands(row, name, where, container, traits));
+  }
+
+  private static void checkRoute(Route route, Combine combine, List<KeySpec> keys, String where) {
+    check(
+        (route == Route.SPLIT_KEYS || route == Route.EVERY_GROUP) == (combine != Combine.NONE),
+        where,
+        "route " + route + " and combine " + combine + " clash");
+    check(
+        !keys.isEmpty() || route != Route.ONE_GROUP && route != Route.SPLIT_KEYS,
+        where,
+        "route " + route + " needs keys");
+  }
+
+  private static Across across(
+      Map<?, ?> row, Route route, Combine combine, List<KeySpec> keys, String where) {
+    if (row.containsKey("across")) {
+      Across across = word(Across.class, text(row, "across", where), where);
+      boolean isImplied =
+          across == Across.NONE || across == Across.SPLIT || across == Across.GATHER;
+      boolean fits =
+          across.isKeyless()
+              ? route == Route.SPECIAL || route == Route.EVERY_GROUP
+              : route == Route.ONE_GROUP;
+      check(fits && !isImplied, where, "route " + route + " and across " + across + " clash");
+      return across;
+    }
+    if (route == Route.SPLIT_KEYS) {
+      return combine == Combine.GATHER ? Across.GATHER : Across.SPLIT;
+    }
+    boolean several =
+        keys.size() > 1 || keys.stream().anyMatch(each -> each.counted() || each.last() != 0);
+    check(
+        route != Route.ONE_GROUP || !several,
+        where,
+        "it can have keys in several groups: give it a strategy in the field 'across'");
+    return Across.NONE;
+  }
+
+  private static long traitBits(Map<?, ?> row, String where) {
+    long bits = 0;
+    for (String trait : optionalWords(row, "traits", null, where)) {
+      bits |= word(Trait.class, trait.toUpperCase(Locale.ROOT), where).bit();
+    }
+    return bits;
   }
 
   /** Keys up to the last argument may be none: PFMERGE's sources. */
@@ -148,14 +189,14 @@ final class CommandRows {
   }
 
   private static List<CommandSpec> subcommands(
-      Map<?, ?> row, String name, String where, String container) {
+      Map<?, ?> row, String name, String where, String container, long traits) {
     if (!row.containsKey("subcommands")) {
       return List.of();
     }
     check(container == null, where, "a subcommand has no subcommands");
     List<CommandSpec> subcommands = new ArrayList<>();
     for (Object sub : list(row.get("subcommands"), where)) {
-      CommandSpec spec = command(map(sub, where), name);
+      CommandSpec spec = command(map(sub, where), name, traits);
       check(
           subcommands.stream().noneMatch(s -> s.name().equals(spec.name())),
           where,

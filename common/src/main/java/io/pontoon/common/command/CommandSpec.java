@@ -22,6 +22,8 @@ import java.util.Locale;
  * @param keyStep distance between its keys
  * @param route who executes it
  * @param combine how the answers of several groups become one
+ * @param across how it is executed when it concerns several groups
+ * @param traitBits bit {@code n} stands for the {@link Trait} of ordinal {@code n}
  * @param aclCategories without the {@code @}, in Redis's order
  * @param tips Redis's hints to cluster-aware clients
  * @param keySpecs where the keys stand and what is done to them
@@ -39,6 +41,8 @@ public record CommandSpec(
     int keyStep,
     Route route,
     Combine combine,
+    Across across,
+    long traitBits,
     List<String> aclCategories,
     List<String> tips,
     List<KeySpec> keySpecs,
@@ -82,7 +86,7 @@ public record CommandSpec(
   public enum Route {
     /** By the router itself. */
     ROUTER,
-    /** By the one group that owns all its keys; keys of several groups are refused. */
+    /** By the one group that owns all its keys; {@link Across} says what else happens. */
     ONE_GROUP,
     /** Split by key, one part for each group, and the answers combined. */
     SPLIT_KEYS,
@@ -196,6 +200,10 @@ public record CommandSpec(
     return (flagBits & flag.bit()) != 0;
   }
 
+  public boolean has(Trait trait) {
+    return (traitBits & trait.bit()) != 0;
+  }
+
   /** The flags in the order of {@link Flag}. Off the data path only. */
   public List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
@@ -213,7 +221,7 @@ public record CommandSpec(
 
   /** Whether it changes keys that its key specification calls read-only, as Redis's does. */
   public boolean changesReadKeys() {
-    return name.equals("xreadgroup");
+    return across == Across.STREAMS && isWrite();
   }
 
   /** Whether only routers send it to nodes: clients do not know it. */
@@ -221,9 +229,24 @@ public record CommandSpec(
     return docs.group().equals("internal");
   }
 
+  /** Its name in quotes, for messages. */
+  public String quoted() {
+    return "'" + name + "'";
+  }
+
+  /** Its name as a user types it, for messages: {@code CLIENT SESSION}. */
+  public String title() {
+    return name.toUpperCase(Locale.ROOT).replace('|', ' ');
+  }
+
   /** Whether the command may have keys. */
   public boolean hasKeys() {
     return !keySpecs.isEmpty();
+  }
+
+  /** Whether an argument gives the number of its keys, as in LMPOP. */
+  public boolean countsKeys() {
+    return hasKeys() && keySpecs.getFirst().counted();
   }
 
   /** Whether what stands in the place of keys are shard channels, by which clients route. */
@@ -233,7 +256,7 @@ public record CommandSpec(
 
   /** Whether the command concerns the keys of all groups, and names none (DBSIZE, SCAN). */
   public boolean isOfAllKeys() {
-    return route == Route.EVERY_GROUP || name.equals("scan") || name.equals("randomkey");
+    return route == Route.EVERY_GROUP || across == Across.SCAN || across == Across.RANDOM_KEY;
   }
 
   /**

@@ -86,7 +86,7 @@ public final class ScriptRequest {
 
   /** Whether the row is one of the two. */
   public static boolean is(CommandSpec spec) {
-    return spec.name().startsWith("run_script");
+    return spec.across() == Across.SCRIPT;
   }
 
   /** Whether the row is one of the two, or one by which groups keep sources. */

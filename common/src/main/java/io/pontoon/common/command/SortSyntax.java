@@ -31,7 +31,7 @@ public final class SortSyntax {
 
   /** Whether the command is a SORT that may read keys which it does not name. */
   public static boolean hasPatterns(CommandSpec spec, Args args) {
-    for (int i = 2; spec.name().startsWith("sort") && i < args.count(); i++) {
+    for (int i = 2; spec.across() == Across.PATTERNS && i < args.count(); i++) {
       if (args.text(i).indexOf('*') >= 0) {
         return true;
       }

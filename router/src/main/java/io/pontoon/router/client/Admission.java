@@ -10,68 +10,25 @@ import io.pontoon.router.limit.RateLimitReply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Admission control of one loop: what the limits of {@code router.limit} need to know of commands
  * and of all connections. Each connection has its {@link ClientAdmission}.
  */
 final class Admission {
-  /** Commands by which a connection says who it is, or leaves: its user may not be settled. */
-  private static final Set<String> GREETINGS = Set.of("auth", "hello", "signup", "quit", "reset");
-
-  /**
-   * Commands that change what the following ones mean. A client may have sent those already: if
-   * MULTI were refused they would run one by one, and after SELECT in the wrong database.
-   */
-  private static final Set<String> OF_THE_CONNECTION =
-      Set.of(
-          "multi",
-          "exec",
-          "discard",
-          "watch",
-          "unwatch",
-          "select",
-          "consistency",
-          "readonly",
-          "readwrite",
-          "asking",
-          "client|reply",
-          "client|session",
-          "client|tracking",
-          "client|caching",
-          "client|no-touch",
-          "unsubscribe",
-          "punsubscribe",
-          "sunsubscribe");
 
   private final Limiter.ForLoop limiter;
   private final boolean hasQuotas;
-  private final List<ClientConnection> connections;
+  private final List<ClientContext> connections;
 
-  /** By the row's id. */
-  private final boolean[] greets;
-
-  private final boolean[] isNeverRefused;
-  private final boolean[] mayBlock;
+  private final CommandTable table;
 
   /** {@code connections}: the loop's own list. */
-  Admission(Limiter.ForLoop limiter, CommandTable table, List<ClientConnection> connections) {
+  Admission(Limiter.ForLoop limiter, CommandTable table, List<ClientContext> connections) {
     this.limiter = limiter;
     this.hasQuotas = limiter.hasQuotas();
     this.connections = connections;
-    int rows = table.rows().getLast().id() + 1;
-    this.greets = new boolean[rows];
-    this.isNeverRefused = new boolean[rows];
-    this.mayBlock = new boolean[rows];
-    for (CommandSpec spec : table.rows()) {
-      greets[spec.id()] = GREETINGS.contains(spec.name());
-      isNeverRefused[spec.id()] =
-          greets[spec.id()]
-              || OF_THE_CONNECTION.contains(spec.name())
-              || spec.name().equals("ratelimit");
-      mayBlock[spec.id()] = spec.has(CommandSpec.Flag.BLOCKING);
-    }
+    this.table = table;
   }
 
   Limiter.ForLoop limiter() {
@@ -82,16 +39,8 @@ final class Admission {
     return hasQuotas;
   }
 
-  boolean greets(CommandSpec spec) {
-    return greets[spec.id()];
-  }
-
-  boolean isNeverRefused(CommandSpec spec) {
-    return isNeverRefused[spec.id()];
-  }
-
   boolean mayBlock(int command) {
-    return mayBlock[command];
+    return table.byId(command).has(CommandSpec.Flag.BLOCKING);
   }
 
   /** Every 100 ms. */
@@ -109,10 +58,10 @@ final class Admission {
   }
 
   /** {@code RATELIMIT}. */
-  void report(ClientConnection client, PendingReply pendingReply) {
+  void report(ClientContext client, PendingReply pendingReply) {
     long writes = 0;
     long commands = -1; // not this one
-    for (ClientConnection connection : connections) {
+    for (ClientContext connection : connections) {
       PendingReply first = connection.replies().firstUnanswered();
       for (PendingReply each = first; each != null; each = each.next) {
         commands += each.answered ? 0 : 1;

@@ -5,6 +5,7 @@ import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
@@ -38,18 +39,20 @@ final class Authorization {
   private final boolean isNodePort;
   private final CommandSpec monitor;
   private final CommandSpec tracking;
+  private final CompoundCommand compound;
   private final KeyCursor cursor = new KeyCursor();
 
   Authorization(RouterLoop loop, AccessControl access, CommandTable table, boolean isNodePort) {
     this.loop = loop;
     this.access = access;
     this.isNodePort = isNodePort;
+    this.compound = new CompoundCommand(table);
     this.monitor = table.find("monitor");
     this.tracking = table.find("client|tracking");
   }
 
   /** The error when the client may not run the command, which fits its arity; else null. */
-  String refusal(ClientConnection client, CommandSpec spec, Args args) {
+  String refusal(ClientContext client, CommandSpec spec, Args args) {
     ClientState state = client.state();
     if (spec.has(CommandSpec.Flag.BLOCKING)) {
       client.blocked().command(spec, args.copy());
@@ -74,15 +77,15 @@ final class Authorization {
     if (access.hasStartValues()) {
       return LOADING;
     }
-    return HARMLESS.check(spec, args, cursor) == null ? null : Dispatcher.NO_MAP;
+    return HARMLESS.check(spec, args, cursor) == null ? null : Routing.NO_MAP;
   }
 
-  private static String context(ClientConnection client) {
+  private static String context(ClientContext client) {
     return client.transaction().isOpen() ? "multi" : "toplevel";
   }
 
   /** As {@link #refusal}, for a call of the client's script. */
-  String refusalInScript(ClientConnection client, CommandSpec spec, Args args) {
+  String refusalInScript(ClientContext client, CommandSpec spec, Args args) {
     ClientState state = client.state();
     if (state.isUnrestricted()) {
       return null;
@@ -94,7 +97,7 @@ final class Authorization {
   }
 
   /** The error when the client's user has changed since MULTI and forbids a queued command. */
-  String refusalAtExec(ClientConnection client) {
+  String refusalAtExec(ClientContext client) {
     Transaction transaction = client.transaction();
     Permissions before = transaction.permissions();
     Permissions now = client.state().permissions();
@@ -107,16 +110,16 @@ final class Authorization {
       return RULES_CHANGED;
     }
     AtomicBoolean denied = new AtomicBoolean();
-    loop.dispatcher()
-        .transactions()
-        .forEachAsSent(
-            client,
+    transaction
+        .asSent()
+        .forEach(
+            compound,
             (spec, args) -> denied.set(denied.get() || refusal(client, spec, args) != null));
     return denied.get() ? RULES_CHANGED : null;
   }
 
   /** Why the user may not, which is logged; null when it may. */
-  private String denied(ClientConnection client, CommandSpec spec, Args args, String context) {
+  private String denied(ClientContext client, CommandSpec spec, Args args, String context) {
     ClientState state = client.state();
     Denial denial = state.permissions().check(spec, args, cursor);
     if (denial == null) {
@@ -129,17 +132,17 @@ final class Authorization {
     return denial.message(state.userName());
   }
 
-  void loginFailed(ClientConnection client, String user) {
+  void loginFailed(ClientContext client, String user) {
     loop.counters().loginsFailed().increment();
     log(client, new AclLog.Denied("auth", context(client), "AUTH", user));
   }
 
-  private void log(ClientConnection client, AclLog.Denied denied) {
+  private void log(ClientContext client, AclLog.Denied denied) {
     access.log().add(denied, client.currentState().line(loop.now()));
   }
 
   /** The client's permissions have changed: ends what it has begun and may do no more. */
-  void review(ClientConnection client) {
+  void review(ClientContext client) {
     ClientState state = client.state();
     if (state.isUnrestricted()) {
       return;

@@ -16,6 +16,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.transaction.Endings;
 import io.pontoon.router.transaction.backup.BackupCut;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * {@code BACKUP}: saves all keys in a file of this machine, or lends the groups' snapshots to a
@@ -40,10 +41,16 @@ final class BackupCommands {
     this.cut = new BackupCut(table, loop, endings);
   }
 
-  /** Carries out a command, whose arguments begin with the subcommand. */
-  void run(CommandSpec spec, Args args, ReplySink sink) {
+  void register(Handlers handlers) {
+    for (String name : List.of("backup|path", "backup|begin", "backup|read", "backup|end")) {
+      handlers.bind(name, request -> run(request.spec(), request.args(), request.reply()));
+    }
+  }
+
+  /** Executes a command, whose arguments begin with the subcommand. */
+  private void run(CommandSpec spec, Args args, ReplySink sink) {
     if (loop.clusterClient().table() == null) {
-      sink.onError(Failure.of(Dispatcher.NO_MAP));
+      sink.onError(Failure.of(Routing.NO_MAP));
       return;
     }
     ClusterMap map = loop.clusterClient().table().map();

@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
@@ -12,7 +13,6 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.scatter.StreamParts;
-import io.pontoon.router.transaction.TransactionCoordinator;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -41,12 +41,13 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   private final BlockingCommands blocking;
   private final RouterLoop loop;
-  private final Dispatcher dispatcher;
-  private final TransactionCoordinator coordinator;
+  private final Routing routing;
+
   private final CommandSpec await;
   private final CommandSpec xread;
   private final CommandSpec awaitGroup;
-  private final ClientConnection client;
+  private final Request request;
+  private final ClientContext client;
   private final ClientSession session;
   private final CommandSpec spec;
   private final Args command;
@@ -93,29 +94,23 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   BlockedAcross(
       CommandTable table,
       BlockingCommands blocking,
-      RouterLoop loop,
-      Dispatcher dispatcher,
-      TransactionCoordinator coordinator,
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      BiConsumer<Args, ReplySink> numbered,
-      PendingReply pendingReply) {
+      Routing routing,
+      Request own,
+      BiConsumer<Args, ReplySink> numbered) {
     this.await = table.internal("await");
     this.awaitGroup = table.internal("await_group");
     this.xread = table.find("xread");
     this.blocking = blocking;
-    this.loop = loop;
-    this.dispatcher = dispatcher;
-    this.coordinator = coordinator;
-    this.client = client;
-    this.session = session;
-    this.spec = spec;
-    this.command = command;
+    this.loop = own.client().loop();
+    this.routing = routing;
+    this.request = own;
+    this.client = own.client();
+    this.session = own.session();
+    this.spec = own.spec();
+    this.command = own.args();
     this.streams = List.of(command);
     this.numbered = numbered;
-    this.pendingReply = pendingReply;
+    this.pendingReply = own.reply();
     // A numbered write's reply stays in its session, where the client can ask for it again.
     this.popForm = numbered == null ? PopForm.of(spec, command, session.database()) : null;
   }
@@ -154,9 +149,8 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     Look look = new Look(questions.size());
     ClientSession strong = client.session(Consistency.STRONG);
     for (Args question : questions) {
-      PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, look);
-      dispatcher.byKeys(client, strong, await, question, part);
+      routing.byKeys(
+          new Request(client, strong, await, question, client.partOf(pendingReply, look)));
     }
   }
 
@@ -251,12 +245,12 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   }
 
   private boolean isStream() {
-    return spec.group().equals("stream");
+    return spec.across() == Across.STREAMS;
   }
 
   /** Whether it pops from one of its keys, and not from one to another. */
   private boolean pops() {
-    return !isStream() && !spec.name().equals("blmove") && !spec.name().equals("brpoplpush");
+    return spec.across() == Across.POP;
   }
 
   private void take(Turn turn) {
@@ -267,11 +261,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     if (numbered != null) {
       numbered.accept(wanted, taking);
     } else if (one || isRead()) {
-      PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, taking);
-      dispatcher.byKeys(client, session, spec, wanted, part);
+      routing.byKeys(request.part(spec, wanted, taking));
     } else {
-      coordinator.run(session, spec, command, loop.now(), taking);
+      routing.lock(session, spec, command, taking);
     }
   }
 
@@ -282,7 +274,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   /** What it has got, or that there was nothing. A pop is followed until its result is known. */
   private final class Taken implements PendingReply.Follower {
-    private final PutBacks.Pop pop = dispatcher.putBacks().track(popForm);
+    private final PutBacks.Pop pop = blocking.putBacks().track(popForm);
 
     /** The error for a client that stops waiting before the result is known; null if on time. */
     private Failure overdue;
@@ -302,7 +294,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
         foundNothing();
       } else {
         left();
-        client.blocked().answer(pendingReply, pop, from, offset, length);
+        HeldPop.answer(client, pendingReply, pop, from, offset, length);
       }
     }
 
@@ -318,7 +310,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
             case OutcomeToken.OfCommand one -> one.group();
             case OutcomeToken.OfTransaction several -> several.groups().getFirst();
           };
-      overdue = dispatcher.late().cancelledError(group, client.state().resp3);
+      overdue = blocking.late().cancelledError(group, client.state().resp3);
       if (!over && (end != null || !timed && !isInBurst())) {
         fail(overdue);
       } else if (!timed) {
@@ -339,7 +331,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
       if (pop != null
           && overdue == null
           && failure.token() instanceof OutcomeToken.OfTransaction token) {
-        dispatcher.outcomes().follow(token, onOverdue(failure));
+        blocking.followOutcome(token, onOverdue(failure));
         return;
       }
       taking = null;
@@ -466,7 +458,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   private void reply(byte[] from, int offset, int length) {
     left();
-    client.blocked().answer(pendingReply, null, from, offset, length);
+    client.blocked().answer(pendingReply, from, offset, length);
   }
 
   /**
@@ -503,10 +495,10 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   /** What each group is asked for: its keys, the type that they are to hold, and the timeout. */
   private List<Args> questions() {
-    boolean first = spec.name().endsWith("mpop");
+    boolean first = spec.countsKeys();
     byte[] timeout = command.bytes(first ? 0 : command.count() - 1);
     byte[] type =
-        (spec.name().startsWith("bz") ? "zset" : "list").getBytes(StandardCharsets.US_ASCII);
+        (spec.group().equals("list") ? "list" : "zset").getBytes(StandardCharsets.US_ASCII);
     List<Args> questions = new ArrayList<>();
     for (List<byte[]> its : sources().values()) {
       List<byte[]> words = new ArrayList<>(its);
@@ -518,9 +510,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   }
 
   private void call(CommandSpec row, Args args) {
-    PendingReply part = new PendingReply();
-    part.partOf(client, pendingReply, new Heard());
-    calls.add(blocking.call(client, session, row, args, part, this));
+    calls.add(blocking.call(request.part(row, args, new Heard()), this));
   }
 
   /** The reply of one group to what does not wait for a turn: XREAD, or an error. */

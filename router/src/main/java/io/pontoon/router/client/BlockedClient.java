@@ -4,7 +4,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,7 +29,7 @@ final class BlockedClient {
   }
 
   private final RouterLoop loop;
-  private final ClientConnection client;
+  private final ClientContext client;
   private boolean held;
 
   /** The command that waits for the replies to all before it, and the action that then runs. */
@@ -67,7 +66,7 @@ final class BlockedClient {
     }
   }
 
-  BlockedClient(RouterLoop loop, ClientConnection client) {
+  BlockedClient(RouterLoop loop, ClientContext client) {
     this.loop = loop;
     this.client = client;
   }
@@ -82,20 +81,8 @@ final class BlockedClient {
     held = true;
   }
 
-  /**
-   * Gives the waiting command its reply and unblocks the connection.
-   *
-   * @param pop the attempt that has produced the reply; null unless the command is a pop
-   */
-  void answer(PendingReply pendingReply, PutBacks.Pop pop, byte[] from, int offset, int length) {
-    if (pop != null && PopForm.hasElements(from, offset)) {
-      if (!client.isConnected()) {
-        pop.undo(from, offset);
-      } else if (!client.replies().isNext(pendingReply)) {
-        HeldPop.hold(client, pendingReply, pop, Arrays.copyOfRange(from, offset, offset + length));
-        return;
-      }
-    }
+  /** Gives the waiting command its reply and unblocks the connection. */
+  void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
     client.answer(pendingReply, from, offset, length);
     waiting = null;
     ticket = 0;
@@ -104,20 +91,20 @@ final class BlockedClient {
 
   /**
    * The client sends nothing more. As in Redis it gets what is there already and waits for nothing;
-   * but it gets a popped element only while it is likely to read it, see {@link HalfClose}.
+   * but it gets a popped element only while it is likely to read it.
    */
   void inputEnded() {
     if (waiting == null) {
       return;
     }
     if (waiting.isPop()) {
-      if (waiting.hasBlocked() || client.hasGivenUp()) {
+      if (waiting.hasBlocked() || client.transport().hasGivenUp()) {
         abandonPop();
         return;
       }
       long number = client.state().commands;
       loop.later(
-          HalfClose.PATIENCE_NANOS,
+          ClientTransport.HALF_CLOSE_PATIENCE_NANOS,
           () -> {
             if (client.state().commands == number) {
               abandonPop();
@@ -140,7 +127,7 @@ final class BlockedClient {
     if (!client.isClosed()) {
       pendingReply.silent = true;
       client.closeWhenWritten();
-      answer(pendingReply, null, NIL, 0, NIL.length);
+      answer(pendingReply, NIL, 0, NIL.length);
     }
   }
 
@@ -180,9 +167,7 @@ final class BlockedClient {
   void unblock() {
     block(false);
     client.resume();
-    if (client.isPaused()) {
-      loop.paused(client);
-    }
+    client.transport().resumeLater();
   }
 
   /**

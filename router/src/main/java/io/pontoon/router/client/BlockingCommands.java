@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
@@ -10,9 +11,9 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.scatter.StreamParts;
-import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
@@ -32,12 +33,17 @@ final class BlockingCommands {
   private static final long TIMER_MILLIS = 5_000;
 
   private final RouterLoop loop;
-  private final Dispatcher dispatcher;
+  private final Routing routing;
   private final Randomness randomness;
   private final CompoundCommand compound;
+  private final CommandSpec await;
   private final LateCommands late;
   private final CommandTable table;
-  private final TransactionCoordinator coordinator;
+  private final PutBacks putBacks;
+
+  /** Finds out how a transaction ended whose reply was INDETERMINATE. */
+  private final BiConsumer<OutcomeToken.OfTransaction, ReplySink> outcomes;
+
   private final KeyCursor keys = new KeyCursor();
   private final Args args = new Args();
   private int calls;
@@ -51,88 +57,74 @@ final class BlockingCommands {
   BlockingCommands(
       CommandTable table,
       RouterLoop loop,
-      Dispatcher dispatcher,
-      LateCommands late,
-      TransactionCoordinator coordinator,
+      Routing routing,
+      BiConsumer<OutcomeToken.OfTransaction, ReplySink> outcomes,
       Randomness randomness) {
     this.table = table;
-    this.coordinator = coordinator;
+    this.outcomes = outcomes;
     this.loop = loop;
-    this.dispatcher = dispatcher;
+    this.routing = routing;
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
-    this.late = late;
+    this.await = table.internal("await");
+    this.late = new LateCommands(table, loop, randomness);
+    this.putBacks = new PutBacks(table, loop);
     this.startQueue = new StartQueue(loop);
     this.takeQueue = new TakeQueue(loop);
+  }
+
+  void register(Handlers handlers) {
+    handlers.bindRest(row -> row.has(CommandSpec.Flag.BLOCKING) && row.hasKeys(), row -> this::run);
+  }
+
+  LateCommands late() {
+    return late;
+  }
+
+  PutBacks putBacks() {
+    return putBacks;
+  }
+
+  void followOutcome(OutcomeToken.OfTransaction token, ReplySink sink) {
+    outcomes.accept(token, sink);
   }
 
   /**
    * Sends a command; the client's next ones wait until it has its reply. One that does not want to
    * wait is sent as any other.
    */
-  void run(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      PendingReply pendingReply) {
-    if (!waits(spec, command)) {
-      dispatcher.byKeys(client, session, spec, command, pendingReply);
-      return;
-    }
-    if (dispatcher.isAcross(spec, command)) {
-      Args own = command.copy();
-      client.afterAll(
-          pendingReply,
-          () -> {
-            if (!isSkipped(client, spec, pendingReply)) {
-              runAcross(client, session, spec, own, null, pendingReply);
+  private void run(Request request) {
+    if (!waits(request.spec(), request.args())) {
+      routing.byKeys(request);
+    } else if (routing.isAcross(request.spec(), request.args())) {
+      request.afterEarlier(
+          own -> {
+            if (!isSkipped(own)) {
+              runAcross(own, null);
             }
           });
-      return;
+    } else if (!isSkipped(request)) {
+      Call call = call(request.keep(), null);
+      request.client().blocked().await(call);
+      call.send();
+      request.client().endWaitIfLeft();
     }
-    if (isSkipped(client, spec, pendingReply)) {
-      return;
-    }
-    Call call = call(client, session, spec, command.copy(), pendingReply, null);
-    client.blocked().await(call);
-    call.send();
-    client.endWaitIfLeft();
   }
 
   /** A write whose client gave up while it was queued behind other commands takes nothing. */
-  private static boolean isSkipped(
-      ClientConnection client, CommandSpec spec, PendingReply pendingReply) {
-    boolean skipped = spec.isWrite() && client.hasGivenUp();
+  private static boolean isSkipped(Request request) {
+    boolean skipped = request.spec().isWrite() && request.client().transport().hasGivenUp();
     if (skipped) {
-      client.blocked().closeWithoutReply(pendingReply);
+      request.client().blocked().closeWithoutReply(request.reply());
     }
     return skipped;
   }
 
-  private void runAcross(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args own,
-      BiConsumer<Args, ReplySink> numbered,
-      PendingReply pendingReply) {
-    BlockedAcross call =
-        new BlockedAcross(
-            table,
-            this,
-            loop,
-            dispatcher,
-            coordinator,
-            client,
-            session,
-            spec,
-            own,
-            numbered,
-            pendingReply);
-    client.blocked().await(call);
+  private void runAcross(Request own, BiConsumer<Args, ReplySink> numbered) {
+    BlockedAcross call = new BlockedAcross(table, this, routing, own, numbered);
+    own.client().blocked().await(call);
     call.begin();
-    client.endWaitIfLeft();
+    own.client().endWaitIfLeft();
   }
 
   /** Runs {@code then} when a command has waited for so long since it came, if it still does. */
@@ -159,15 +151,8 @@ final class BlockingCommands {
    *
    * @param attempt carries the command out, or one with some of its keys, as that write
    */
-  void runNumbered(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      BiConsumer<Args, ReplySink> attempt,
-      PendingReply pendingReply) {
-    client.afterAll(
-        pendingReply, () -> runAcross(client, session, spec, command, attempt, pendingReply));
+  void runNumbered(Request request, BiConsumer<Args, ReplySink> attempt) {
+    request.afterEarlier(own -> runAcross(own, attempt));
   }
 
   void countActivePops(int change) {
@@ -192,20 +177,14 @@ final class BlockingCommands {
    *
    * @param of the command of which this is what one group has to do; null when it is whole
    */
-  Call call(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      PendingReply pendingReply,
-      BlockedAcross of) {
-    return new Call(client, session, spec, command, pendingReply, of);
+  Call call(Request own, BlockedAcross of) {
+    return new Call(own, of);
   }
 
   /** Whether the command may have to wait for its keys. */
   boolean waits(CommandSpec spec, Args command) {
     return spec.has(CommandSpec.Flag.BLOCKING)
-        && (!spec.group().equals("stream") || StreamParts.block(command) >= 0);
+        && (spec.across() != Across.STREAMS || StreamParts.block(command) >= 0);
   }
 
   static byte[] errorReply(String text) {
@@ -214,8 +193,8 @@ final class BlockingCommands {
 
   /** One client's command at one group; it has one {@link GroupWait} each time it is sent. */
   final class Call implements GroupWait.Owner, BlockedClient.Waiting {
-    private final ClientConnection client;
-    private final ClientSession session;
+    private final Request request;
+    private final ClientContext client;
     private final CommandSpec spec;
     private final Args command;
     private final PendingReply pendingReply;
@@ -236,28 +215,20 @@ final class BlockingCommands {
     /** What it gets then in the place of nil; null for none. */
     private String endError;
 
-    Call(
-        ClientConnection client,
-        ClientSession session,
-        CommandSpec spec,
-        Args command,
-        PendingReply pendingReply,
-        BlockedAcross of) {
+    Call(Request own, BlockedAcross of) {
       this.of = of;
-      this.client = client;
-      this.session = session;
-      this.spec = spec;
-      this.command = command;
-      this.pendingReply = pendingReply;
-      this.popForm = PopForm.of(spec, command, session.database());
+      this.request = own;
+      this.client = own.client();
+      this.spec = own.spec();
+      this.command = own.args();
+      this.pendingReply = own.reply();
+      this.popForm = PopForm.of(spec, command, own.session().database());
     }
 
     void send() {
       long id = randomness.nextLong();
       boolean resp3 = client.state().resp3;
-      wait =
-          new GroupWait(
-              loop, late, id, resp3, effect(), dispatcher.putBacks().track(popForm), this);
+      wait = new GroupWait(loop, late, id, resp3, effect(), putBacks.track(popForm), this);
       if (ends) {
         wait.end();
       }
@@ -283,9 +254,7 @@ final class BlockingCommands {
       }
       int[] ends = {end};
       CompoundCommand.write(bytes, idAt, idLength(), found, count, ends, 1, args);
-      PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, wait);
-      dispatcher.runInstead(client, session, compound.block(), args, part);
+      routing.runInstead(request.part(compound.block(), args, wait));
     }
 
     private int idLength() {
@@ -309,7 +278,7 @@ final class BlockingCommands {
     }
 
     private boolean waitsForTurn() {
-      return spec.name().equals("await");
+      return spec == await;
     }
 
     private boolean isOpen() {
@@ -381,7 +350,7 @@ final class BlockingCommands {
 
     private void reply(byte[] from, int offset, int length) {
       if (of == null) {
-        client.blocked().answer(pendingReply, wait.pop(), from, offset, length);
+        HeldPop.answer(client, pendingReply, wait.pop(), from, offset, length);
       } else {
         client.answer(pendingReply, from, offset, length);
       }
@@ -389,10 +358,10 @@ final class BlockingCommands {
 
     /** Since it was sent, its keys may have come to lie in several groups. */
     private void sendAnew() {
-      if (!dispatcher.isAcross(spec, command)) {
+      if (!routing.isAcross(spec, command)) {
         send();
       } else if (of == null) {
-        runAcross(client, session, spec, command, null, pendingReply);
+        runAcross(request, null);
         if (ends && client.blocked().waiting() != null) {
           client.blocked().waiting().end(endError);
         }

@@ -45,7 +45,7 @@ final class CachedReads {
 
   /** Replies from the near cache if it has a reply that is new enough; returns whether it had. */
   boolean answered(
-      ClientConnection client,
+      ClientContext client,
       Consistency consistency,
       CommandSpec spec,
       Args args,
@@ -69,7 +69,7 @@ final class CachedReads {
    * too.
    */
   ReplySink sink(
-      ClientConnection client,
+      ClientContext client,
       Consistency consistency,
       CommandSpec spec,
       Args args,
@@ -81,15 +81,14 @@ final class CachedReads {
   }
 
   private final class Keeping implements ReplySink {
-    private final ClientConnection client;
+    private final ClientContext client;
     private final int command;
     private final byte[] key;
     private final PendingReply pendingReply;
     private final boolean resp3;
     private final long sentAt;
 
-    Keeping(
-        ClientConnection client, int command, byte[] key, PendingReply pendingReply, long sentAt) {
+    Keeping(ClientContext client, int command, byte[] key, PendingReply pendingReply, long sentAt) {
       this.client = client;
       this.command = command;
       this.key = key;

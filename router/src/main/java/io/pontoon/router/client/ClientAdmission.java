@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.limit.ClientQuota;
@@ -16,7 +17,7 @@ import java.util.Map;
 final class ClientAdmission {
   private final RouterLoop loop;
   private final Admission admission;
-  private final ClientConnection client;
+  private final ClientContext client;
   private final ClientQuota quota;
   private final ClientShare share;
   private final LoadShedder shedder;
@@ -31,7 +32,7 @@ final class ClientAdmission {
   private BlockedClient.Waiting ended;
 
   /** {@code quota} has counted the connection for its address. */
-  ClientAdmission(RouterLoop loop, ClientConnection client, ClientQuota quota) {
+  ClientAdmission(RouterLoop loop, ClientContext client, ClientQuota quota) {
     this.loop = loop;
     this.admission = loop.admission();
     this.client = client;
@@ -75,7 +76,7 @@ final class ClientAdmission {
 
   private String charge(CommandSpec spec, Args args) {
     // Not on connecting: who is about to log in must not need a connection of the default user.
-    String tooMany = admission.greets(spec) ? null : logIn(client.state().userName());
+    String tooMany = spec.has(Trait.HANDSHAKE) ? null : logIn(client.state().userName());
     if (tooMany != null) {
       client.closeWhenWritten();
       return tooMany;
@@ -84,7 +85,7 @@ final class ClientAdmission {
     for (int i = 0; i < args.count(); i++) {
       bytes += args.length(i);
     }
-    if (!admission.isNeverRefused(spec) && !mayRepeat()) {
+    if (!spec.has(Trait.NEVER_RATE_LIMITED) && !mayRepeat()) {
       return quota.admit(bytes, loop.now()) ? null : ClientQuota.RATE_LIMITED;
     }
     long delay = quota.admitAnyway(bytes, loop.now());
@@ -156,7 +157,7 @@ final class ClientAdmission {
 
   /** Every 100 ms: ends the connection if it has too much unread, and a wait that is too long. */
   void checkQuota(long now) {
-    String unread = quota.checkOutput(client.output().unsent());
+    String unread = quota.checkOutput(client.transport().unsentBytes());
     if (unread != null) {
       client.disconnect(unread);
       return;

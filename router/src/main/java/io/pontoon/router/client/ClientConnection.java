@@ -5,46 +5,41 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.pontoon.common.acl.UserChange;
-import io.pontoon.common.acl.Users;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
-import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.command.ClientState;
-import io.pontoon.router.command.CommandCaller;
 import io.pontoon.router.limit.ClientQuota;
-import io.pontoon.router.read.Consistency;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection: reads commands, dispatches them and writes the replies in order. Decides
- * when its commands are executed and its socket is read. Used on one loop.
+ * The socket of one client: parses its commands, hands them to the dispatcher and writes the
+ * replies in order. Decides when the socket is read. Used on one loop.
  */
-final class ClientConnection extends ChannelInboundHandlerAdapter implements CommandCaller {
+final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientTransport {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int ANONYMOUS_UNREAD_MAX = 64 << 10;
 
   private final RouterLoop loop;
   private final ClientInput input;
-  private final ReplyQueue replies = new ReplyQueue();
+  private final Connections connections;
+  private final ClientQuota quota;
   private ChannelHandlerContext context;
   private ClientOutput output;
+
+  /** Null until the channel is active, as are the three below, which belong to it. */
+  private ClientContext client;
+
   private ClientState state;
+  private ReplyQueue replies;
+  private BlockedClient blocked;
 
   /** Index in the loop's list of connections. */
   int place;
@@ -65,82 +60,80 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   private final GracefulClose gracefulClose = new GracefulClose();
   private final HalfClose halfClose = new HalfClose();
 
-  /** At the level that the client has set for its reads. */
-  private ClientSession session;
-
-  /** At the level of the last command that brought its own. */
-  private ClientSession sessionOnce;
-
-  private final PipelineLimit pipelineLimit;
-  private final ClientAdmission admission;
-  private final BlockedClient blocked;
-  private final Transaction transaction = new Transaction();
-
-  /** Null when it does not number its writes. */
-  private WriteSession numbers;
-
-  /** Null until it uses messages or tracking. */
-  private Pushes pushes;
-
   /** Null unless it came by the text port. */
   private final TextDialogue dialogue;
 
-  ClientConnection(RouterLoop loop, ClientQuota quota, boolean speaksText) {
-    this.loop = loop;
+  ClientConnection(Connections connections, ClientQuota quota, boolean speaksText) {
+    this.connections = connections;
+    this.loop = connections.loop();
+    this.quota = quota;
     this.dialogue = speaksText ? new TextDialogue(this) : null;
-    this.admission = new ClientAdmission(loop, this, quota);
-    this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
-    this.blocked = new BlockedClient(loop, this);
-    this.input = new ClientInput(loop, this);
+    this.input = new ClientInput(connections, this);
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
-    this.output = new ClientOutput(loop, context);
+    this.output = new ClientOutput(connections, context);
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    state = loop.joined(this, context.channel());
-    session = new ClientSession(loop, state, pipelineLimit);
-    sessionOnce = session.at(Consistency.STRONG);
-    loop.dispatcher().logins().admit(this);
+    client = connections.joined(this, quota);
+    state = client.state();
+    replies = client.replies();
+    blocked = client.blocked();
+    loop.logins().admit(client);
     if (dialogue != null && !closing) {
       dialogue.greet();
     }
   }
 
-  /** Whether it comes from this machine by loopback, or by no network at all. */
-  boolean isLocal() {
+  ClientContext client() {
+    return client;
+  }
+
+  @Override
+  public boolean isLocal() {
     return !(context.channel().remoteAddress() instanceof InetSocketAddress from)
         || from.getAddress().isLoopbackAddress();
   }
 
-  /** Who has yet to log in cannot make the router hold large commands. */
-  void limitInput() {
-    input.command().unauthenticated(state.standing() == ClientState.Standing.ANONYMOUS);
+  @Override
+  public void limitInput(boolean anonymous) {
+    input.command().unauthenticated(anonymous);
   }
 
-  /** Its user has lost the right to it: nothing more is executed, and nothing sent unasked. */
-  void dismiss() {
-    endPushes();
-    loop.clients().monitors().remove(this);
-    if (replies.size() == 0 || blocked.waiting() != null) {
-      closeNow();
-    } else {
-      closeWhenWritten();
+  @Override
+  public UnaryOperator<byte[]> rendering() {
+    return dialogue == null ? null : dialogue.rendering();
+  }
+
+  @Override
+  public long unsentBytes() {
+    return output.unsent();
+  }
+
+  @Override
+  public long queryBytes() {
+    return input.bytes();
+  }
+
+  @Override
+  public boolean isInputEnded() {
+    return gracefulClose.isInputEnded();
+  }
+
+  @Override
+  public void flushSoon() {
+    connections.dirty(this);
+  }
+
+  @Override
+  public void resumeLater() {
+    if (isPaused()) {
+      connections.paused(this);
     }
-  }
-
-  @Override
-  public void logIn(String user, byte[] password, Consumer<String> then) {
-    loop.dispatcher().logins().logIn(this, user, password, then);
-  }
-
-  @Override
-  public void changeUsers(Function<Users, UserChange> plan, Consumer<String> then) {
-    loop.dispatcher().logins().changeUsers(this, plan, then);
   }
 
   @Override
@@ -149,7 +142,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       // Redis would have carried out all that it had received. So that goes on, without replies.
       output.discard();
       inputEnded();
-      loop.leaving(this);
+      connections.leaving(this);
     } else {
       leave();
     }
@@ -158,16 +151,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   private void leave() {
     if (state != null && !closed) {
       closed = true;
-      loop.dispatcher().transactions().end(this);
-      loop.dispatcher().numberedWrites().left(this);
-      endPushes();
-      if (blocked.waiting() != null) {
-        blocked.waiting().left();
-      }
       input.close();
       output.count();
-      admission.quota().close();
-      loop.left(this);
+      connections.left(this);
+      client.close();
     }
   }
 
@@ -200,22 +187,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
 
   /** Executes received commands until there are no more, or too many wait for their replies. */
   private void work() {
-    Args args = loop.args();
+    Args args = connections.args();
     Outcome outcome = input.next(args);
     while (outcome == Outcome.COMMAND) {
       RespReader command = input.command();
       int name = command.nameOffset();
       if (dialogue == null) {
-        loop.dispatcher().dispatch(this, command.array(), name, command.nameLength(), args);
+        loop.dispatcher().dispatch(client, command.array(), name, command.nameLength(), args);
       } else {
         dialogue.take(Arrays.copyOfRange(command.array(), name, name + command.nameLength()), args);
       }
-      args = loop.trimmedArgs();
-      if (closing
-          || admission.mustPause(replies.size())
-          || blocked.isHeld()
-          || pipelineLimit.isReached(replies.size())
-          || loop.isFull()) {
+      args = connections.trimmedArgs();
+      if (closing || client.mustPause()) {
         if (!closing) {
           input.pause();
           pause();
@@ -233,7 +216,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
       }
       case ERROR -> {
         loop.counters().protocolErrors().increment();
-        fail(pendingReply(0), "ERR " + input.command().error());
+        client.fail(client.pendingReply(0), "ERR " + input.command().error());
         closeWhenWritten();
       }
       case OVERFLOW -> sentTooMuch();
@@ -241,21 +224,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   }
 
   private void sentTooMuch() {
-    disconnect(
+    client.disconnect(
         "what it has sent and nobody could carry out yet is more than client-query-buffer-limit, or"
             + " with that of all clients more than a quarter of the heap");
-  }
-
-  /** Closes at once, and logs why. */
-  void disconnect(String why) {
-    log.warn("client {} at {} disconnected: {}", state.id(), state.address(), why);
-    closeNow();
   }
 
   private void pause() {
     if (!paused) {
       paused = true;
-      loop.paused(this);
+      connections.paused(this);
     }
     chooseReading();
   }
@@ -300,28 +277,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return output;
   }
 
-  ReplyQueue replies() {
-    return replies;
-  }
-
-  ClientAdmission admission() {
-    return admission;
-  }
-
   /** Received commands that were not executed yet. */
   ClientInput input() {
     return input;
   }
 
-  /** At the end of a tick, if paused: continues when there is room again. */
-  void resume() {
+  @Override
+  public void resume() {
     if (!paused || closed || closing || blocked.isHeld()) {
       return;
     }
-    if (admission.mayResume(replies.size())
-        && replies.size() <= pipelineLimit.commands() / 2
-        && !loop.isFull()
-        && takesReplies()) {
+    if (client.mayResume() && takesReplies()) {
       paused = false;
       loop.wake();
       input.resume();
@@ -340,7 +306,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof TlsLayer.Opened opened && opened.certificateName() != null && !closing) {
       state.certificateName = opened.certificateName();
-      loop.dispatcher().logins().admit(this);
+      loop.logins().admit(client);
     }
     if (event != ChannelInputShutdownEvent.INSTANCE || closed || gracefulClose.isInputEnded()) {
       return;
@@ -353,8 +319,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     } else if (!paused && !closing) {
       closeWhenWritten();
     } else {
-      loop.leaving(this);
-      endWaitIfLeft();
+      connections.leaving(this);
+      client.endWaitIfLeft();
     }
   }
 
@@ -366,33 +332,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     }
   }
 
-  /** Whether it has left, or its input has ended and it probably reads no more replies. */
-  boolean hasGivenUp() {
+  @Override
+  public boolean hasGivenUp() {
     return closed || gracefulClose.isInputEnded() && halfClose.hasGivenUp(loop.now());
   }
 
-  /** Ends the wait of its blocking command if the client has left. */
-  void endWaitIfLeft() {
-    if (closed && blocked.waiting() != null) {
-      blocked.waiting().left();
-    } else if (gracefulClose.isInputEnded()) {
-      blocked.inputEnded();
-    }
-  }
-
-  /** Whether replies can still be written to its socket. */
-  boolean isConnected() {
+  @Override
+  public boolean isConnected() {
     return !closed && context.channel().isActive();
-  }
-
-  /**
-   * A wait ends with nothing; if by {@link #endWaitIfLeft}, the connection ends before this reply.
-   */
-  void waitedInVain(PendingReply pendingReply) {
-    if (!closed && gracefulClose.isInputEnded()) {
-      pendingReply.silent = true;
-      closeWhenWritten();
-    }
   }
 
   /**
@@ -408,7 +355,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return closed;
   }
 
-  boolean isClosing() {
+  @Override
+  public boolean isClosing() {
     return closing || closed;
   }
 
@@ -432,8 +380,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     return !paused
         && !blocked.isHeld()
         && !input.isWithinCommand()
-        && !transaction.isOpen()
-        && transaction.watch() == null;
+        && !client.transaction().isOpen()
+        && client.transaction().watch() == null;
   }
 
   /**
@@ -448,72 +396,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     context.writeAndFlush(context.alloc().buffer(bytes.length).writeBytes(bytes));
   }
 
-  boolean isClosed() {
-    return closed;
-  }
-
   boolean isPaused() {
     return paused && !closed;
-  }
-
-  /** Blocks its next commands. */
-  BlockedClient blocked() {
-    return blocked;
-  }
-
-  @Override
-  public void block(long millis, Runnable then) {
-    blocked.during(millis, then);
-  }
-
-  @Override
-  public void alone(ReplySink sink, Consumer<ReplySink> command) {
-    afterAll((PendingReply) sink, () -> command.accept(blocked.until(sink)));
-  }
-
-  @Override
-  public Submitter leaders() {
-    return session(Consistency.STRONG);
-  }
-
-  @Override
-  public void keyspace(Consumer<long[]> then) {
-    loop.dispatcher().keyspace(this, then);
-  }
-
-  @Override
-  public void endWait(long client, String error, Consumer<Boolean> then) {
-    loop.clients().endWait(loop, client, error, then);
-  }
-
-  @Override
-  public void clientLines(Predicate<ClientState> wanted, Consumer<String> then) {
-    loop.clients().lines(loop, wanted, then);
-  }
-
-  @Override
-  public void kill(Predicate<ClientState> wanted, IntConsumer then) {
-    AtomicInteger killed = new AtomicInteger();
-    loop.clients()
-        .onEachLoop(
-            loop,
-            each -> killed.addAndGet(each.kill(wanted, this)),
-            () -> then.accept(killed.get()));
-  }
-
-  @Override
-  public void pauseClients(long millis, boolean all, Runnable then) {
-    loop.clients().onEachLoop(loop, each -> each.pause().begin(millis, all), then);
-  }
-
-  @Override
-  public void unpauseClients(Runnable then) {
-    loop.clients().onEachLoop(loop, each -> each.pause().end(), then);
-  }
-
-  @Override
-  public long now() {
-    return loop.now();
   }
 
   @Override
@@ -521,221 +405,26 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     loop.wake();
   }
 
-  /** Adds a pending reply for a command that is about to be executed. */
-  PendingReply pendingReply(int command) {
-    PendingReply pendingReply = loop.newPendingReply();
-    pendingReply.owner = this;
-    pendingReply.command = command;
-    pendingReply.since = loop.now();
-    pendingReply.writes = -1;
-    pendingReply.level = null;
-    pendingReply.rendering = dialogue == null ? null : dialogue.rendering();
-    pendingReply.silent = state.replies != ClientState.ReplyMode.ON;
-    if (state.replies == ClientState.ReplyMode.SKIP_NEXT) {
-      state.replies = ClientState.ReplyMode.ON;
-    }
-    replies.add(pendingReply);
-    pendingReply.ahead = replies.size();
-    state.commands++;
-    return pendingReply;
-  }
-
-  /** The command, or part of one, no longer counts as in flight. */
-  void settle(PendingReply pendingReply) {
-    session.answered();
-    if (pendingReply.writes >= 0) {
-      session.settled(pendingReply.writes);
-    }
-  }
-
-  void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
-    settle(pendingReply);
-    if (pendingReply.parts() != null) {
-      pendingReply.parts().onReply(from, offset, length);
-      return;
-    }
-    if (closed) {
-      return;
-    }
-    pipelineLimit.replied(length);
-    boolean failed = length > 0 && ReplyScan.isError(from, offset);
-    long took = Math.max(0, loop.now() - pendingReply.since);
-    if (pendingReply.writes >= 0 || pendingReply.level != null) {
-      pipelineLimit.took(took, pendingReply.ahead);
-    }
-    loop.counters().count(pendingReply.command, took, failed);
-    loop.slowCommands()
-        .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
-    if (failed) {
-      loop.counters().countFailure(from, offset, length);
-      admission.failed(pendingReply, took);
-    } else {
-      admission.succeeded(pendingReply, length, took);
-    }
-    if (pendingReply.rendering != null) {
-      byte[] shown =
-          pendingReply.rendering.apply(Arrays.copyOfRange(from, offset, offset + length));
-      deliver(pendingReply, shown, 0, shown.length, failed ? -1 : took);
-    } else {
-      deliver(pendingReply, from, offset, length, failed ? -1 : took);
-    }
-  }
-
-  /** {@code took}: nanoseconds; negative for a command that has failed. */
-  private void deliver(PendingReply pendingReply, byte[] from, int offset, int length, long took) {
-    if (pendingReply.level != null && took >= 0) {
-      loop.cachedReads().note(state, pendingReply.level, loop.clusterClient().replySource(), took);
-      if (state.trace && state.resp3) {
-        byte[] traced = loop.cachedReads().traced(state, from, offset, length);
-        replies.answer(pendingReply, traced, 0, traced.length);
-      }
-    }
-    if (!pendingReply.answered) {
-      replies.answer(pendingReply, from, offset, length);
-    }
-    blocked.answered(replies);
-    if (replies.isComplete()) {
-      admission.caughtUp();
-    }
-    if (!dirty && replies.isReady()) {
-      loop.dirty(this);
-    }
-  }
-
-  void answerError(PendingReply pendingReply, String text) {
-    byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
-    answer(pendingReply, line, 0, line.length);
-  }
-
-  /**
-   * Replies with an error to a command that was not executed. Line ends become spaces, as in Redis.
-   */
-  void fail(PendingReply pendingReply, String text) {
-    loop.counters().reject(pendingReply.command);
-    answerError(pendingReply, text.replace('\r', ' ').replace('\n', ' '));
-  }
-
-  /** See {@link BlockedClient#afterAll}. */
-  void afterAll(PendingReply pendingReply, Runnable then) {
-    blocked.afterAll(pendingReply.whole(), replies, then);
-  }
-
-  @Override
-  public ClusterClient clusterClient() {
-    return loop.clusterClient();
-  }
-
-  /** Sends commands to groups at the level that the client has set for its reads. */
-  ClientSession session() {
-    Consistency level = served(state.consistency);
-    if (session.consistency() != level || session.database() != state.database) {
-      session = session.at(level);
-    }
-    return session;
-  }
-
-  /** Sends a command to groups at a level of its own. */
-  ClientSession session(Consistency asked) {
-    Consistency consistency = served(asked);
-    if (sessionOnce.consistency() != consistency || sessionOnce.database() != state.database) {
-      sessionOnce = session.at(consistency);
-    }
-    return sessionOnce;
-  }
-
-  private Consistency served(Consistency asked) {
-    return tracking() == null ? asked : ClientTracking.atLeastCurrent(asked);
-  }
-
-  @Override
-  public ClientState state() {
-    return state;
-  }
-
-  /** What the client has queued and watches. */
-  Transaction transaction() {
-    return transaction;
-  }
-
-  /** The session in which it numbers its writes; null when it does not. */
-  WriteSession numbers() {
-    return numbers;
-  }
-
-  void numbers(WriteSession session) {
-    numbers = session;
-  }
-
-  /** What it is sent unasked. */
-  Pushes pushes() {
-    if (pushes == null) {
-      pushes = new Pushes(this);
-    }
-    return pushes;
-  }
-
-  /** Null while {@code CLIENT TRACKING} is off. */
-  ClientTracking tracking() {
-    return pushes == null ? null : pushes.tracking;
-  }
-
-  /** Ends its subscriptions and its tracking. */
-  void endPushes() {
-    if (pushes != null) {
-      loop.dispatcher().messages().end(this);
-      loop.dispatcher().tracking().end(this);
-    }
-  }
-
-  boolean isSubscribed() {
-    return pushes != null && pushes.subscriber != null && pushes.subscriber.isSubscribed();
-  }
-
-  /** Whether it is a subscriber in RESP2, where replies cannot be told from messages. */
-  boolean onlyListens() {
-    return isSubscribed() && !state.resp3;
-  }
-
-  /** How many of its commands have had their replies written. */
-  long replied() {
-    return state.commands - replies.size();
-  }
-
-  RouterLoop loop() {
-    return loop;
-  }
-
-  /** The client's state with current buffer sizes, for {@code CLIENT LIST}. */
-  ClientState currentState() {
-    state.outputBytes = output.unsent();
-    state.queryBytes = input.bytes();
-    state.waiting = replies.size();
-    state.queued = transaction.queued();
-    state.blocked = blocked.waiting() != null;
-    return state;
-  }
-
-  /** Stops reading, and closes when the replies so far have been written. */
   @Override
   public void closeWhenWritten() {
     end();
-    loop.dirty(this);
+    connections.dirty(this);
   }
 
   private void end() {
     closing = true;
     context.channel().config().setAutoRead(false);
-    loop.leaving(this);
+    connections.leaving(this);
   }
 
   private void linger() {
-    endPushes();
+    client.endPushes();
     input.close();
     gracefulClose.linger(context);
   }
 
-  /** Closes at once and drops unexecuted commands. */
-  void closeNow() {
+  @Override
+  public void closeNow() {
     closing = true;
     input.close();
     if (output.isDiscarded()) {
@@ -753,8 +442,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     }
     state.lastNanos = loop.now();
     halfClose.replied(loop.now());
+    Pushes pushes = client.pushesIfAny();
     if (pushes != null && !pushes.admit()) {
-      disconnect(pushes.whyDisconnected());
+      client.disconnect(pushes.whyDisconnected());
       return;
     }
     if (output.isDiscarded()) {
@@ -765,12 +455,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Com
     }
     long ready = replies.readyBytes();
     if (ready + output.unsent() > loop.limits().outputMax()) {
-      disconnect("the replies that it has not read are more than client-output-limit");
+      client.disconnect("the replies that it has not read are more than client-output-limit");
       return;
     }
     if (state.standing() == ClientState.Standing.ANONYMOUS
         && output.unsent() > ANONYMOUS_UNREAD_MAX) {
-      disconnect("it has not logged in, and does not read its replies");
+      client.disconnect("it has not logged in, and does not read its replies");
       return;
     }
     if (!closing && mayEnd(loop.now()) && replies.isComplete() && isBetweenCommands()) {

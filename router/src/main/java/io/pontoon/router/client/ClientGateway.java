@@ -20,18 +20,14 @@ import io.pontoon.router.cluster.ClientSettings;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReadSettings;
 import io.pontoon.router.cluster.RouteMeters;
-import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.CommandCounters;
 import io.pontoon.router.command.RouterFacts;
-import io.pontoon.router.command.SlowCommands;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.Limiter;
-import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.NearCache;
 import io.pontoon.router.read.ReadMeters;
-import io.pontoon.router.scatter.FanOut;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,12 +48,11 @@ public final class ClientGateway {
                   "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII))
               .asReadOnly());
 
-  private final ClientLimits limits;
-  private final CommandTable table;
   private final Clock clock;
   private final Metrics metrics;
   private final Clients clients;
   private final List<RouterLoop> loopList = new ArrayList<>();
+  private final List<Connections> connections = new ArrayList<>();
 
   public ClientGateway(
       List<Scheduler> loops,
@@ -69,8 +64,7 @@ public final class ClientGateway {
       Limiter limiter,
       Clock clock,
       Metrics metrics) {
-    this.limits = limits;
-    this.table = table;
+
     this.clock = clock;
     this.metrics = metrics;
     this.clients =
@@ -81,8 +75,11 @@ public final class ClientGateway {
     for (Scheduler loop : loops) {
       ReadMeters meters = new ReadMeters(metrics);
       CachedReads cachedReads = new CachedReads(usual, meters, near.forLoop(meters));
-      loopList.add(
-          new RouterLoop(loop, clock, limits, table, clients, cachedReads, limiter, metrics));
+      RouterLoop made =
+          new RouterLoop(loop, clock, limits, table, clients, cachedReads, limiter, metrics);
+      loopList.add(made);
+      connections.add(new Connections(made));
+      made.add(connections.getLast());
     }
   }
 
@@ -94,6 +91,11 @@ public final class ClientGateway {
   /** Sets who saves backups for clients. */
   public void backupFiles(BackupFiles files) {
     clients.backupFiles(files);
+  }
+
+  /** The loops, for a further front. */
+  public List<RouterLoop> loops() {
+    return List.copyOf(loopList);
   }
 
   /** The newest settings that any loop has found in a map. Any thread. */
@@ -140,6 +142,7 @@ public final class ClientGateway {
       ReadSettings reading,
       RouterFacts facts,
       Randomness randomness,
+      CommandDispatcher.Factory dispatchers,
       Consumer<ClusterClient> onMap) {
     clients.numberFor(self.id());
     for (int i = 0; i < loopList.size(); i++) {
@@ -162,7 +165,7 @@ public final class ClientGateway {
                         RouteMeters.of(metrics),
                         loop.cachedReads().meters(),
                         loop::wake);
-                start(loop, lane, clusterClient, facts, randomness);
+                loop.start(clusterClient, facts.onLane(lane), randomness, dispatchers);
                 clusterClient.start(
                     bootstrap,
                     () -> {
@@ -172,35 +175,6 @@ public final class ClientGateway {
                     });
               });
     }
-  }
-
-  private void start(
-      RouterLoop loop,
-      int lane,
-      ClusterClient clusterClient,
-      RouterFacts facts,
-      Randomness randomness) {
-    loop.start(
-        clusterClient,
-        new SlowCommands(facts),
-        new Dispatcher(
-            table,
-            loop,
-            new AdminCommands(facts.onLane(lane)),
-            new FanOut(table, randomness),
-            new MessageBus(
-                table,
-                clusterClient,
-                loop,
-                randomness,
-                clients.messageMeters(),
-                limits.waitingBytes()),
-            facts.isNodePort()
-                ? new Redirects(facts.node(), lane, loopList.size(), clusterClient)
-                : null,
-            facts.access(),
-            randomness));
-    facts.access().users().onChange(() -> loop.scheduler().execute(loop::followUsers));
   }
 
   /**
@@ -221,7 +195,8 @@ public final class ClientGateway {
 
   /** {@code speaksText}: whether it has come by the text port. */
   void accept(Channel channel, Scheduler on, boolean speaksText) {
-    RouterLoop loop = loop(on);
+    Connections front = connectionsOn(on);
+    RouterLoop loop = front.loop();
     ClientQuota quota =
         loop.admission()
             .limiter()
@@ -236,7 +211,7 @@ public final class ClientGateway {
           channel,
           Unpooled.copiedBuffer("-" + ofAddress + "\r\n", StandardCharsets.US_ASCII));
     } else if (clients.enter()) {
-      channel.pipeline().addLast(new ClientConnection(loop, quota, speaksText));
+      channel.pipeline().addLast(new ClientConnection(front, quota, speaksText));
     } else {
       quota.close();
       refuse(loop, channel, TOO_MANY.duplicate());
@@ -248,10 +223,10 @@ public final class ClientGateway {
     channel.writeAndFlush(error).addListener(ChannelFutureListener.CLOSE);
   }
 
-  private RouterLoop loop(Scheduler on) {
-    for (RouterLoop loop : loopList) {
-      if (loop.scheduler() == on) {
-        return loop;
+  private Connections connectionsOn(Scheduler on) {
+    for (Connections each : connections) {
+      if (each.loop().scheduler() == on) {
+        return each;
       }
     }
     throw new IllegalArgumentException("a client on a loop of another router");
@@ -263,15 +238,15 @@ public final class ClientGateway {
    */
   public void drain(long nanos) {
     long then = clock.monotonicNanos() + nanos;
-    for (RouterLoop loop : loopList) {
-      loop.scheduler().execute(() -> loop.drain(then));
+    for (Connections each : connections) {
+      each.loop().scheduler().execute(() -> each.drain(then));
     }
   }
 
   /** Closes all client connections when their replies have been written. */
   public void close() {
-    for (RouterLoop loop : loopList) {
-      loop.scheduler().execute(loop::close);
+    for (Connections each : connections) {
+      each.loop().scheduler().execute(each::close);
     }
   }
 
@@ -288,8 +263,7 @@ public final class ClientGateway {
     for (int i = 0; i < each.length; i++) {
       RouterLoop loop = loopList.get(i);
       CompletableFuture<Void> settled = new CompletableFuture<>();
-      loop.scheduler()
-          .execute(() -> loop.dispatcher().putBacks().whenSettled(() -> settled.complete(null)));
+      loop.scheduler().execute(() -> loop.dispatcher().whenSettled(() -> settled.complete(null)));
       each[i] = settled;
     }
     return CompletableFuture.allOf(each);

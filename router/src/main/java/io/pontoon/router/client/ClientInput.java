@@ -25,16 +25,16 @@ final class ClientInput {
     }
   }
 
-  private final RouterLoop loop;
+  private final Connections connections;
   private final RespReader.Budget budget;
   private final RespReader reader;
   private final ArrayDeque<Piece> pieces = new ArrayDeque<>(0);
   private long waiting;
 
-  ClientInput(RouterLoop loop, ClientConnection client) {
-    this.loop = loop;
-    this.budget = bytes -> loop.takeQueryBytes(client, bytes);
-    this.reader = new RespReader(loop.limits().reader(), budget);
+  ClientInput(Connections connections, ClientConnection client) {
+    this.connections = connections;
+    this.budget = bytes -> connections.takeQueryBytes(client, bytes);
+    this.reader = new RespReader(connections.loop().limits().reader(), budget);
   }
 
   /**
@@ -43,14 +43,14 @@ final class ClientInput {
    */
   void feed(ByteBuf from) {
     int length = from.readableBytes();
-    byte[] scratch = loop.scratch(length);
+    byte[] scratch = connections.scratch(length);
     from.readBytes(scratch, 0, length);
     reader.feed(scratch, 0, length);
   }
 
   /** Keeps bytes that come during a pause; returns false when they exceed a limit. */
   boolean keep(ByteBuf from) {
-    if (waiting + from.readableBytes() > loop.limits().reader().bufferMax()) {
+    if (waiting + from.readableBytes() > connections.loop().limits().reader().bufferMax()) {
       return false;
     }
     Piece last = pieces.peekLast();

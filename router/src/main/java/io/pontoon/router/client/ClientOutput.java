@@ -9,14 +9,16 @@ final class ClientOutput {
   /** Bytes of replies that are made for a client that has gone; then its commands are dropped. */
   private static final int DROPPED_MAX = 4 << 20;
 
+  private final Connections connections;
   private final RouterLoop loop;
   private final ChannelHandlerContext context;
   private long counted;
   private boolean discarded;
   private long dropped;
 
-  ClientOutput(RouterLoop loop, ChannelHandlerContext context) {
-    this.loop = loop;
+  ClientOutput(Connections connections, ChannelHandlerContext context) {
+    this.connections = connections;
+    this.loop = connections.loop();
     this.context = context;
   }
 
@@ -40,7 +42,7 @@ final class ClientOutput {
    * Writes all replies that are ready, {@code ready} bytes, and the pushes, if not null, at once.
    */
   void write(ReplyQueue replies, int ready, Pushes pushes) {
-    byte[] gathered = loop.gatherRoom();
+    byte[] gathered = connections.gatherRoom();
     int size = pushes == null ? ready : Math.toIntExact(ready + pushes.bytes());
     ByteBuf out = ready > 0 || pushes != null ? context.alloc().directBuffer(size) : null;
     int used = 0;
@@ -65,7 +67,7 @@ final class ClientOutput {
     if (out != null) {
       out.writeBytes(gathered, 0, used);
       if (pushes != null) {
-        pushes.writeTo(out);
+        pushes.writeTo(out::writeBytes);
       }
       loop.counters().bytesOut().add(out.readableBytes());
       context.writeAndFlush(out, context.voidPromise());

@@ -1,24 +1,21 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * {@code CLIENT PAUSE} on one loop: each client stops before its first command that is held back.
  */
 final class ClientPause {
-  /** Held back like writes, as in Redis, though their rows do not say that they write. */
-  private static final Set<String> MAY_WRITE =
-      Set.of("eval", "evalsha", "fcall", "publish", "spublish", "pfcount");
 
   /** A timer is never further ahead, so that pauses which were ended leave none behind for long. */
   private static final long CHECK_NANOS = 10_000_000;
 
   private final RouterLoop loop;
-  private final Map<ClientConnection, Runnable> held = new LinkedHashMap<>();
+  private final Map<ClientContext, Runnable> held = new LinkedHashMap<>();
   private boolean on;
   private boolean all;
   private boolean timerArmed;
@@ -52,7 +49,7 @@ final class ClientPause {
   /** The clients go on, in the order in which they were stopped. */
   void end() {
     on = false;
-    Map<ClientConnection, Runnable> released = new LinkedHashMap<>(held);
+    Map<ClientContext, Runnable> released = new LinkedHashMap<>(held);
     held.clear();
     loop.counters().pausedClients(held.size());
     released.forEach(
@@ -66,22 +63,22 @@ final class ClientPause {
   }
 
   /** Whether this command must wait. */
-  boolean holds(ClientConnection client, CommandSpec spec) {
+  boolean holds(ClientContext client, CommandSpec spec) {
     return on
         && (all
             || spec.isWrite()
-            || MAY_WRITE.contains(spec.name())
-            || spec.name().equals("exec") && client.transaction().writes());
+            || spec.has(Trait.PAUSED_AS_WRITE)
+            || spec.has(Trait.EXECUTES_QUEUE) && client.transaction().writes());
   }
 
   /** Stops a client until the pause ends; then {@code command} runs. */
-  void hold(ClientConnection client, Runnable command) {
+  void hold(ClientContext client, Runnable command) {
     client.blocked().block(true);
     held.put(client, command);
     loop.counters().pausedClients(held.size());
   }
 
-  void left(ClientConnection client) {
+  void left(ClientContext client) {
     held.remove(client);
     loop.counters().pausedClients(held.size());
   }

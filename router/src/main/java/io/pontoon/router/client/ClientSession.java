@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
@@ -149,7 +150,7 @@ final class ClientSession implements Submitter {
     int flags =
         more | (state.resp3 ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
     if (state.noTouch
-        && !spec.name().equals("touch")
+        && !spec.has(Trait.TOUCHES)
         && clusterClient().table().map().version() >= ClusterVersion.SETTINGS) {
       flags |= CommandCodec.NO_TOUCH;
     }
@@ -157,6 +158,23 @@ final class ClientSession implements Submitter {
     return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
         ? toReplica(group, spec, args, sink, flags)
         : toLeader(group, spec, args, sink, flags, behindWrites);
+  }
+
+  /** Sends a write whose reply nobody waits for. */
+  void submitUnheard(int group, CommandSpec spec, Args args) {
+    submit(group, spec, args, new Unheard(this, group), 0);
+  }
+
+  private record Unheard(ClientSession session, int group) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      session.settled(group);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      session.settled(group);
+    }
   }
 
   /** Whether a write of this client to the group is in flight, or may have been sent on to it. */

@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
 final class ClientTracking implements TrackingTable.Tracker {
   private static final String CHANNEL = "__redis__:invalidate";
 
-  private final ClientConnection client;
+  private final ClientContext client;
   private final TrackingTable table;
   private final KeyCursor cursor = new KeyCursor();
 
@@ -41,7 +42,7 @@ final class ClientTracking implements TrackingTable.Tracker {
   TrackingOptions options;
 
   /** Who is told: the client itself, or one of any loop. */
-  ClientConnection target;
+  ClientContext target;
 
   /** Whether {@code CLIENT CACHING} has made an exception of the next command. */
   boolean exception;
@@ -49,14 +50,26 @@ final class ClientTracking implements TrackingTable.Tracker {
   /** Whether the target was found closed. */
   boolean broken;
 
-  ClientTracking(ClientConnection client, TrackingTable table) {
+  ClientTracking(ClientContext client, TrackingTable table) {
     this.client = client;
     this.table = table;
   }
 
+  /** As Redis tells it: -1 without tracking, 0 without redirection. */
+  static long redirect(ClientTracking tracking) {
+    return tracking == null ? -1 : tracking.options.redirect().orElse(0);
+  }
+
+  /** The client's write was added to a group's batch. */
+  void wrote(int group) {
+    if (options.has(TrackingOptions.Flag.NOLOOP)) {
+      client.loop().bus().writtenBy(group, client.state().id());
+    }
+  }
+
   /** Before a command is started or queued. */
   void before(CommandSpec spec, Args args) {
-    boolean queues = client.transaction().isOpen() && !Transactions.isImmediate(spec);
+    boolean queues = client.transaction().queues(spec);
     boolean tracks = options.has(TrackingOptions.Flag.OPTIN) == exception;
     if (tracks
         && (spec.has(CommandSpec.Flag.READONLY) || spec.group().equals("scripting"))
@@ -73,19 +86,15 @@ final class ClientTracking implements TrackingTable.Tracker {
         }
       }
     }
-    switch (spec.name()) {
-      case "multi" -> {
-        if (!client.transaction().isOpen()) {
-          queued.clear();
-        }
-      }
-      case "exec" -> {
-        queued.forEach(this::reads);
+    if (spec.has(Trait.EXECUTES_QUEUE)) {
+      queued.forEach(this::reads);
+      queued.clear();
+      exception = false;
+    } else if (!queues) {
+      exception &= spec.has(Trait.KEEPS_CACHING);
+      if (!client.transaction().isOpen()) {
         queued.clear();
-        exception = false;
       }
-      case "client|caching" -> exception |= queues && allowsException(args.is(1, "YES"));
-      default -> exception &= queues || spec.name().startsWith("client|");
     }
   }
 
@@ -166,7 +175,7 @@ final class ClientTracking implements TrackingTable.Tracker {
 
   /** {@code keys}: null for all. */
   private void send(List<String> keys) {
-    ClientConnection to = target;
+    ClientContext to = target;
     if (to == client) {
       push(to, keys);
     } else {
@@ -175,7 +184,7 @@ final class ClientTracking implements TrackingTable.Tracker {
   }
 
   /** On the loop of the target. */
-  private void redirect(ClientConnection to, List<String> keys) {
+  private void redirect(ClientContext to, List<String> keys) {
     if (to.isClosing()) {
       client.loop().scheduler().execute(() -> foundBroken(to));
     } else {
@@ -183,7 +192,7 @@ final class ClientTracking implements TrackingTable.Tracker {
     }
   }
 
-  private static void push(ClientConnection to, List<String> keys) {
+  private static void push(ClientContext to, List<String> keys) {
     RespWriter value = new RespWriter(128).protocol(to.state().resp3);
     if (value.resp3()) {
       value.push(2);
@@ -204,7 +213,7 @@ final class ClientTracking implements TrackingTable.Tracker {
     to.pushes().push(value.toBytes());
   }
 
-  private void foundBroken(ClientConnection closed) {
+  private void foundBroken(ClientContext closed) {
     if (closed != target || client.tracking() != this) {
       return;
     }

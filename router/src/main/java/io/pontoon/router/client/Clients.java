@@ -1,13 +1,9 @@
 package io.pontoon.router.client;
 
-import io.netty.util.NetUtil;
 import io.pontoon.common.command.ClusterSettings;
-import io.pontoon.common.config.HostPort;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.script.RunningScripts;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -83,6 +79,10 @@ final class Clients {
     if (count.get() == 0) {
       task.run();
     }
+  }
+
+  int loopCount() {
+    return loops.size();
   }
 
   int count() {
@@ -171,16 +171,10 @@ final class Clients {
    * Tells {@code then}, on the loop {@code caller}, the client with this id; null when there is
    * none.
    */
-  void find(RouterLoop caller, long client, Consumer<ClientConnection> then) {
-    AtomicReference<ClientConnection> found = new AtomicReference<>();
+  void find(RouterLoop caller, long client, Consumer<ClientContext> then) {
+    AtomicReference<ClientContext> found = new AtomicReference<>();
     onEachLoop(
         caller, loop -> loop.find(client).ifPresent(found::set), () -> then.accept(found.get()));
-  }
-
-  static String name(SocketAddress address) {
-    return address instanceof InetSocketAddress inet
-        ? new HostPort(NetUtil.toAddressString(inet.getAddress()), inet.getPort()).toString()
-        : String.valueOf(address);
   }
 
   ClusterSettings settings() {

@@ -39,10 +39,6 @@ final class ConnectionDrain {
     onTimer(connections, now);
   }
 
-  boolean isStopping() {
-    return stopping;
-  }
-
   /** Looks at some of the connections, at all when the router is about to stop. */
   void onTimer(List<ClientConnection> connections, long now) {
     if (!stopping && loop.clients().silenceMax() == 0 && loop.limits().ageNanos() == 0) {
@@ -57,10 +53,10 @@ final class ConnectionDrain {
   }
 
   private void look(ClientConnection connection, long now) {
-    if (connection.isClosing() || connection.isSubscribed() && !stopping) {
+    if (connection.isClosing() || connection.client().isSubscribed() && !stopping) {
       return;
     }
-    long silent = now - connection.state().lastNanos;
+    long silent = now - connection.client().state().lastNanos;
     long silenceMax = TimeUnit.SECONDS.toNanos(loop.clients().silenceMax());
     if (silenceMax > 0 && silent >= silenceMax && !connection.isServed()) {
       connection.closeNow();
@@ -80,8 +76,8 @@ final class ConnectionDrain {
    */
   private boolean isOld(ClientConnection connection, long now) {
     long max = loop.limits().ageNanos();
-    long spread = (connection.state().id() * 0x9E3779B97F4A7C15L >>> 48) * (max / 4 >> 16);
-    return max > 0 && now - connection.state().connectedNanos() >= max - spread;
+    long spread = (connection.client().state().id() * 0x9E3779B97F4A7C15L >>> 48) * (max / 4 >> 16);
+    return max > 0 && now - connection.client().state().connectedNanos() >= max - spread;
   }
 
   /**
@@ -91,7 +87,7 @@ final class ConnectionDrain {
    */
   private static long notice(ClientConnection connection, long now, long then) {
     long seconds = Math.round((then - now) / 1e9);
-    if (!connection.state().moveNotices || seconds <= 0) {
+    if (!connection.client().state().moveNotices || seconds <= 0) {
       return now;
     }
     // Clients with several connections heed each number once.

@@ -29,6 +29,12 @@ final class ConsistencyCommand {
     this.loop = loop;
   }
 
+  void register(Handlers handlers) {
+    handlers.bind("consistency", request -> run(request.client(), request.args(), request.reply()));
+    handlers.bind("wait", request -> await(request, false, waits.parseWait(request.args())));
+    handlers.bind("waitaof", request -> await(request, true, waits.parseWaitAof(request.args())));
+  }
+
   /** Parses the arguments; returns whether they contain a command, which begins at {@link #at}. */
   boolean bringsCommand(Args args) {
     kind = syntax.parse(args);
@@ -51,13 +57,13 @@ final class ConsistencyCommand {
     }
     return "ERR "
         + level
-        + " is for reads: '"
-        + spec.name()
-        + "' writes, and each write is committed by a majority; not executed";
+        + " is for reads: "
+        + spec.quoted()
+        + " writes, and each write is committed by a majority; not executed";
   }
 
   /** Executes what {@link #bringsCommand} has parsed. */
-  void run(ClientConnection client, Args args, PendingReply pendingReply) {
+  private void run(ClientContext client, Args args, PendingReply pendingReply) {
     boolean needsMap =
         kind == ConsistencySyntax.Kind.TOKEN || kind == ConsistencySyntax.Kind.TAKE_UP;
     if (needsMap && !knowsCluster()) {
@@ -79,7 +85,7 @@ final class ConsistencyCommand {
   }
 
   /** Waits for the id of a new cluster, which tokens contain. */
-  private void whenKnown(ClientConnection client, Args own, PendingReply pendingReply) {
+  private void whenKnown(ClientContext client, Args own, PendingReply pendingReply) {
     client.blocked().block(true);
     loop.clusterClient()
         .later(
@@ -99,7 +105,7 @@ final class ConsistencyCommand {
   }
 
   private void reply(
-      ClientConnection client, ConsistencySyntax.Kind asked, Args args, PendingReply pendingReply) {
+      ClientContext client, ConsistencySyntax.Kind asked, Args args, PendingReply pendingReply) {
     ClientState state = client.state();
     RouteTable table = loop.clusterClient().table();
     long cluster = table == null ? 0 : table.map().clusterId();
@@ -116,21 +122,12 @@ final class ConsistencyCommand {
     client.answer(pendingReply, reply, 0, reply.length);
   }
 
-  /** Executes {@code WAIT} with the right number of arguments. */
-  void await(ClientConnection client, Args args, PendingReply pendingReply) {
-    await(client, false, waits.parseWait(args), pendingReply);
-  }
-
-  /** Executes {@code WAITAOF} with the right number of arguments. */
-  void awaitAof(ClientConnection client, Args args, PendingReply pendingReply) {
-    await(client, true, waits.parseWaitAof(args), pendingReply);
-  }
-
-  private void await(
-      ClientConnection client, boolean aof, String wrong, PendingReply pendingReply) {
+  private void await(Request request, boolean aof, String wrong) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
     String refused = wrong;
     if (refused == null && loop.clusterClient().table() == null) {
-      refused = Dispatcher.NO_MAP;
+      refused = Routing.NO_MAP;
     }
     if (refused != null) {
       client.fail(pendingReply, refused);

@@ -23,7 +23,7 @@ final class DurableWait {
     NOTHING.reset(new byte[0]);
   }
 
-  private final ClientConnection client;
+  private final ClientContext client;
   private final PendingReply pendingReply;
   private final int command;
   private final boolean aof;
@@ -41,7 +41,7 @@ final class DurableWait {
    * @param millis timeout; 0 for none
    */
   DurableWait(
-      ClientConnection client,
+      ClientContext client,
       PendingReply pendingReply,
       boolean aof,
       long local,

@@ -9,8 +9,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class HalfClose {
-  /** How long a half-closed client is assumed to wait for its next reply. */
-  static final long PATIENCE_NANOS = 1_000_000_000;
 
   /** A later end of input than this after the last command is no half-close. */
   private static final long DELAY_MAX_NANOS = 100_000_000;
@@ -36,6 +34,6 @@ final class HalfClose {
 
   /** Has a meaning only once the input has ended. */
   boolean hasGivenUp(long now) {
-    return gaveUp || now - progressAt >= PATIENCE_NANOS;
+    return gaveUp || now - progressAt >= ClientTransport.HALF_CLOSE_PATIENCE_NANOS;
   }
 }

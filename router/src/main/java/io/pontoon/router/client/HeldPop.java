@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +19,40 @@ final class HeldPop implements BlockedClient.Waiting {
     this.reply = reply;
   }
 
+  /**
+   * Gives a blocked client its reply. Popped elements are put back if it has left, and held while
+   * its earlier commands have no replies.
+   *
+   * @param pop the attempt that has produced the reply; null unless the command is a pop
+   */
+  static void answer(
+      ClientContext client,
+      PendingReply pendingReply,
+      PutBacks.@Nullable Pop pop,
+      byte[] from,
+      int offset,
+      int length) {
+    if (pop != null && PopForm.hasElements(from, offset)) {
+      if (!client.transport().isConnected()) {
+        pop.undo(from, offset);
+      } else if (!client.replies().isNext(pendingReply)) {
+        hold(client, pendingReply, pop, Arrays.copyOfRange(from, offset, offset + length));
+        return;
+      }
+    }
+    client.blocked().answer(pendingReply, from, offset, length);
+  }
+
   /** Keeps the client blocked until the reply is the next one to be written. */
-  static void hold(
-      ClientConnection client, PendingReply pendingReply, PutBacks.Pop pop, byte[] reply) {
+  private static void hold(
+      ClientContext client, PendingReply pendingReply, PutBacks.Pop pop, byte[] reply) {
     HeldPop held = new HeldPop(pop, reply);
     client.blocked().await(held);
     client.afterAll(
         pendingReply,
         () -> {
           if (!held.undone) {
-            client.blocked().answer(pendingReply, pop, reply, 0, reply.length);
+            answer(client, pendingReply, pop, reply, 0, reply.length);
           }
         });
   }

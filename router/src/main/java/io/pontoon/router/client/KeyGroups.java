@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
@@ -35,7 +36,7 @@ final class KeyGroups {
   }
 
   private static int ofSlot(CommandSpec spec, Args args, RouteTable routes) {
-    if (!spec.name().endsWith("keysinslot")) {
+    if (spec.across() != Across.SLOT) {
       return NONE;
     }
     int slot = args.text(1).matches("[0-9]{1,5}") ? Integer.parseInt(args.text(1)) : Slots.COUNT;
@@ -53,8 +54,8 @@ final class KeyGroups {
   }
 
   static String crossSlot(CommandSpec spec) {
-    return "CROSSSLOT Keys in request don't hash to the same slot: '"
-        + spec.name()
-        + "' needs all its keys in one shard group, give them one hash tag, as in {tag}key";
+    return "CROSSSLOT Keys in request don't hash to the same slot: "
+        + spec.quoted()
+        + " needs all its keys in one shard group, give them one hash tag, as in {tag}key";
   }
 }

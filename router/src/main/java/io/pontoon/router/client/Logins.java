@@ -42,7 +42,7 @@ final class Logins {
    * Makes a connection that has not logged in the user of its certificate, or else the default user
    * if that needs no password.
    */
-  void admit(ClientConnection client) {
+  void admit(ClientContext client) {
     UserDirectory.Snapshot users = access.users().current();
     ClientState state = client.state();
     if (!users.isKnown()) {
@@ -52,7 +52,7 @@ final class Logins {
     Account anonymous = users.find(User.DEFAULT);
     Account certified = state.certificateName == null ? null : users.find(state.certificateName);
     Standing admitted = users.isAgreed() ? Standing.AUTHENTICATED : Standing.PROVISIONAL;
-    if (anonymous.user().isOpen() && !client.isLocal() && access.isProtected()) {
+    if (anonymous.user().isOpen() && !client.transport().isLocal() && access.isProtected()) {
       become(client, anonymous, Standing.ANONYMOUS);
       loop.counters().refused().increment();
       client.fail(client.pendingReply(0), PROTECTED_MODE);
@@ -64,13 +64,13 @@ final class Logins {
     }
   }
 
-  private void become(ClientConnection client, Account account, Standing standing) {
+  private void become(ClientContext client, Account account, Standing standing) {
     client.state().become(account, standing);
-    client.limitInput();
+    client.transport().limitInput(standing == Standing.ANONYMOUS);
   }
 
   /** {@code AUTH}: {@code then} gets null or the error. After an error the client is who it was. */
-  void logIn(ClientConnection client, String name, byte[] password, Consumer<String> then) {
+  void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
     Consumer<Account> accepted =
         account -> {
           boolean agreed = access.users().current().isAgreed() || !account.user().noPass();
@@ -93,8 +93,7 @@ final class Logins {
   }
 
   /** See {@link UsersUpdate}. */
-  void changeUsers(
-      ClientConnection client, Function<Users, UserChange> plan, Consumer<String> then) {
+  void changeUsers(ClientContext client, Function<Users, UserChange> plan, Consumer<String> then) {
     String host = client.state().host();
     whenKnown(
         new UsersUpdate(access, loop.clusterClient(), loop.waking(), host, plan, then)::begin,
@@ -110,7 +109,7 @@ final class Logins {
     if (access.users().current().isKnown() && loop.clusterClient().table() != null) {
       action.run();
     } else if (loop.now() - deadline >= 0) {
-      failed.accept(Dispatcher.NO_MAP);
+      failed.accept(Routing.NO_MAP);
     } else {
       loop.later(RETRY_NANOS, () -> whenKnown(action, failed, deadline));
     }
@@ -120,7 +119,7 @@ final class Logins {
    * The users have changed. As in Redis, a connection stays logged in when its user is turned off
    * or gets another password, and is closed when its user is deleted.
    */
-  void follow(ClientConnection client) {
+  void follow(ClientContext client) {
     ClientState state = client.state();
     if (client.isClosing() || AccessControl.isOwn(state.account())) {
       return;

@@ -29,10 +29,10 @@ final class Monitors {
   private static final String ESCAPES = "\\\"nrtab";
 
   private static final class Monitor {
-    private final ClientConnection client;
+    private final ClientContext client;
     private final AtomicLong backlog = new AtomicLong();
 
-    Monitor(ClientConnection client) {
+    Monitor(ClientContext client) {
       this.client = client;
     }
 
@@ -51,7 +51,7 @@ final class Monitors {
   }
 
   /** Carries out MONITOR, on the client's loop. */
-  void add(ClientConnection client, PendingReply reply) {
+  void add(ClientContext client, PendingReply reply) {
     if (reply.parts() != null) {
       client.fail(reply, "ERR MONITOR isn't allowed for DENY BLOCKING client");
       return;
@@ -65,7 +65,7 @@ final class Monitors {
   }
 
   /** On the client's loop. */
-  void remove(ClientConnection client) {
+  void remove(ClientContext client) {
     if (client.state().monitors) {
       client.state().monitors = false;
       all.removeIf(monitor -> monitor.client == client);
@@ -73,7 +73,7 @@ final class Monitors {
   }
 
   /** Shows a command, unless it is administrative; on its sender's loop. */
-  void show(ClientConnection sender, CommandSpec spec, boolean upperCase, Args args) {
+  void show(ClientContext sender, CommandSpec spec, boolean upperCase, Args args) {
     if (spec.has(CommandSpec.Flag.ADMIN)) {
       return;
     }
@@ -100,7 +100,7 @@ final class Monitors {
     return words;
   }
 
-  private static byte[] line(ClientConnection sender, List<String> words) {
+  private static byte[] line(ClientContext sender, List<String> words) {
     long millis = sender.loop().wallMillis();
     int database = sender.transaction().database(sender.state().database);
     StringBuilder line =

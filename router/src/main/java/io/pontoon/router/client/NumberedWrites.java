@@ -37,8 +37,9 @@ final class NumberedWrites {
   private static final String TOO_LARGE =
       "ERR the command is larger than 16 MiB, the most that one command may bring";
 
-  private final Dispatcher dispatcher;
+  private final Routing routing;
   private final BlockingCommands blocking;
+  private final boolean isNodePort;
   private final Randomness randomness;
   private final CompoundCommand compound;
   private final CommandSpec openSession;
@@ -46,11 +47,16 @@ final class NumberedWrites {
   private final Args args = new Args();
 
   /** The connections that have a session. */
-  private final Set<ClientConnection> connections = new LinkedHashSet<>();
+  private final Set<ClientContext> connections = new LinkedHashSet<>();
 
   NumberedWrites(
-      CommandTable table, Dispatcher dispatcher, BlockingCommands blocking, Randomness randomness) {
-    this.dispatcher = dispatcher;
+      CommandTable table,
+      Routing routing,
+      BlockingCommands blocking,
+      boolean isNodePort,
+      Randomness randomness) {
+    this.isNodePort = isNodePort;
+    this.routing = routing;
     this.blocking = blocking;
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
@@ -58,18 +64,27 @@ final class NumberedWrites {
     this.expire = table.find("expire");
   }
 
+  void register(Handlers handlers) {
+    handlers.bind("client|session", this::open);
+  }
+
   /** {@code CLIENT SESSION name [FROM number]}. */
-  void open(ClientConnection client, Args command, PendingReply pendingReply) {
-    String wrong = refusal(command, client.clusterClient().table());
+  private void open(Request request) {
+    ClientContext client = request.client();
+    Args command = request.args();
+    String wrong =
+        isNodePort
+            ? "ERR sessions are for clients of routers"
+            : refusal(command, client.clusterClient().table());
     if (wrong != null) {
-      client.fail(pendingReply, wrong);
+      request.fail(wrong);
       return;
     }
     // A session keeps replies, so no other user may take it. A user's name has no space.
     String name = client.state().account().identity() + " " + command.text(1);
     byte[] key = Database.named(Database.SESSIONS, name.getBytes(StandardCharsets.ISO_8859_1));
     long first = command.count() == 4 ? Long.parseLong(command.text(3)) : 0;
-    client.afterAll(pendingReply, () -> open(client, key, first, pendingReply));
+    request.afterEarlier(own -> open(client, key, first, own.reply()));
   }
 
   private static String refusal(Args command, RouteTable table) {
@@ -83,28 +98,27 @@ final class NumberedWrites {
       return "ERR the number of a write is not an integer or out of range";
     }
     if (table == null) {
-      return Dispatcher.NO_MAP;
+      return Routing.NO_MAP;
     }
     return table.map().version() < ClusterVersion.TRANSACTIONS
         ? "ERR some members of the cluster may not know sessions: upgrade all, then UPGRADE FINISH"
         : null;
   }
 
-  private void open(ClientConnection client, byte[] key, long from, PendingReply pendingReply) {
+  private void open(ClientContext client, byte[] key, long from, PendingReply pendingReply) {
     WriteSession session = new WriteSession(key, randomness.nextLong());
     client.numbers(session);
     connections.add(client);
     byte[] header = new WriteNumber(session.connection(), from, 0).encode();
     ReplySink opened = new Opened(client, session, from, pendingReply);
-    PendingReply part = new PendingReply();
-    part.partOf(client, pendingReply, client.blocked().until(opened));
-    dispatcher.runInstead(
-        client, client.session(), openSession, Args.of(List.of(key, header)), part);
+    PendingReply part = client.partOf(pendingReply, client.blocked().until(opened));
+    routing.runInstead(
+        new Request(client, client.session(), openSession, Args.of(List.of(key, header)), part));
   }
 
   /** What the session's group answers: the last number, then what it has kept of some writes. */
   private record Opened(
-      ClientConnection client, WriteSession session, long from, PendingReply pendingReply)
+      ClientContext client, WriteSession session, long from, PendingReply pendingReply)
       implements ReplySink {
     @Override
     public void onReply(byte[] reply, int offset, int length) {
@@ -137,7 +151,7 @@ final class NumberedWrites {
   }
 
   /** The client's connection has ended, or its session has. */
-  void left(ClientConnection client) {
+  void left(ClientContext client) {
     client.numbers(null);
     connections.remove(client);
   }
@@ -147,97 +161,73 @@ final class NumberedWrites {
    *
    * @param number of {@link WriteSession#take}
    */
-  void run(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      long number,
-      PendingReply pendingReply) {
+  void run(Request request, long number) {
+    CommandSpec spec = request.spec();
     if (spec.route() == CommandSpec.Route.EVERY_GROUP) {
-      client.fail(
-          pendingReply,
-          "ERR '"
-              + spec.name()
-              + "' concerns all groups, and cannot be repeated safely: not in a session");
+      request.fail(
+          "ERR "
+              + spec.quoted()
+              + " concerns all groups, and cannot be repeated safely: not in a session");
     } else {
-      boolean across = dispatcher.reachesFurther(spec, command);
-      run(client, session, spec, command, 0, number, across, pendingReply);
+      run(request, 0, number, routing.reachesFurther(spec, request.args()));
     }
   }
 
   /**
-   * Runs the commands of a transaction; {@code pendingReply} may be a part of another.
+   * Runs the commands of a transaction; its reply may be a part of another.
    *
    * @param several whether it depends on keys of several groups, though those that it names may be
    *     in one
    */
-  void runTransaction(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args transaction,
-      long number,
-      boolean several,
-      PendingReply pendingReply) {
-    int first = compound.firstCommand(transaction); // what it watches is another thing each time
-    run(client, session, spec, transaction, first, number, several, pendingReply);
+  void runTransaction(Request request, long number, boolean several) {
+    int first = compound.firstCommand(request.args()); // what it watches is another thing each time
+    run(request, first, number, several);
   }
 
-  private void run(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args command,
-      int digested,
-      long number,
-      boolean across,
-      PendingReply pendingReply) {
+  private void run(Request request, int digested, long number, boolean across) {
+    ClientContext client = request.client();
+    ClientSession session = request.session();
+    CommandSpec spec = request.spec();
+    Args command = request.args();
     WriteSession numbers = client.numbers();
     if (!numbers.isOpen()) {
-      client.fail(pendingReply, NOT_OPEN);
+      request.fail(NOT_OPEN);
       return;
     }
     numbers.usedAt = client.loop().now();
     long digest = WriteNumber.digest(spec.id(), command, digested);
     byte[] known = numbers.reply(number, digest, client.state().resp3);
     if (known != null) {
-      client.answer(pendingReply, known, 0, known.length);
+      request.answer(known);
       return;
     }
     WriteNumber write = new WriteNumber(numbers.connection(), number, digest);
     if (!NumberedWrite.write(compound, numbers.key(), write, spec, command, args)) {
-      client.fail(pendingReply, TOO_LARGE);
+      request.fail(TOO_LARGE);
     } else if (across) {
-      dispatcher.runAcross(client, session, compound.once(), args, pendingReply);
+      routing.runAcross(request.with(compound.once(), args));
     } else if (blocking.waits(spec, command)) {
       blocking.runNumbered(
-          client,
-          session,
-          spec,
-          command.copy(),
+          request,
           (some, to) -> {
             Args once = new Args();
             NumberedWrite.write(compound, numbers.key(), write, spec, some, once);
-            dispatcher.lock(session, compound.once(), once, to);
-          },
-          pendingReply);
+            routing.lock(session, compound.once(), once, to);
+          });
     } else {
-      dispatcher.start(client, session, compound.once(), args, pendingReply);
+      routing.start(request.with(compound.once(), args));
     }
   }
 
   /** Every 100 ms. */
   void onTimer(long now) {
-    for (ClientConnection client : connections) {
+    for (ClientContext client : connections) {
       WriteSession numbers = client.numbers();
       if (numbers.isOpen() && now - numbers.usedAt > RENEWED_NANOS) {
         numbers.usedAt = now;
         byte[] key = numbers.key();
         int group = client.clusterClient().table().groupOf(key);
-        ClientSession session = client.session();
-        Args kept = Args.of(List.of(key, KEPT_SECONDS));
-        session.submit(group, expire, kept, new Transactions.Unheard(session, group), 0);
+        client.session().submitUnheard(group, expire, Args.of(List.of(key, KEPT_SECONDS)));
       }
     }
   }

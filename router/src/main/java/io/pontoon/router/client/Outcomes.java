@@ -51,11 +51,17 @@ final class Outcomes {
     this.outcomeOfPart = table.internal("outcome_of_part");
   }
 
-  void ask(ClientConnection client, Args command, PendingReply pendingReply) {
-    OutcomeToken token = OutcomeToken.parse(command.text(1));
+  void register(Handlers handlers) {
+    handlers.bind("client|outcome", this::ask);
+  }
+
+  private void ask(Request request) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
+    OutcomeToken token = OutcomeToken.parse(request.args().text(1));
     RouteTable routes = loop.clusterClient().table();
     if (routes == null || routes.map().version() < ClusterVersion.TRANSACTIONS) {
-      client.fail(pendingReply, routes == null ? Dispatcher.NO_MAP : NOT_KNOWN);
+      client.fail(pendingReply, routes == null ? Routing.NO_MAP : NOT_KNOWN);
       return;
     }
     switch (token) {
@@ -118,11 +124,11 @@ final class Outcomes {
 
   /** Tells a client what became of its write. */
   private static final class Answer implements ReplySink {
-    private final ClientConnection client;
+    private final ClientContext client;
     private final PendingReply pendingReply;
     private final OutcomeToken token;
 
-    Answer(ClientConnection client, PendingReply pendingReply, OutcomeToken token) {
+    Answer(ClientContext client, PendingReply pendingReply, OutcomeToken token) {
       this.client = client;
       this.pendingReply = pendingReply;
       this.token = token;

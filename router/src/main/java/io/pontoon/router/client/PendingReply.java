@@ -15,7 +15,7 @@ final class PendingReply implements ReplySink {
   interface Follower extends ReplySink {}
 
   PendingReply next;
-  ClientConnection owner;
+  ClientContext owner;
 
   byte[] reply;
   int offset;
@@ -52,7 +52,7 @@ final class PendingReply implements ReplySink {
   private ReplySink parts;
 
   /** Makes it a part of another reply, to be given to {@code sink}. */
-  void partOf(ClientConnection client, PendingReply another, ReplySink sink) {
+  void partOf(ClientContext client, PendingReply another, ReplySink sink) {
     owner = client;
     command = another.command;
     since = another.since;

@@ -1,7 +1,9 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ReplyScan;
@@ -29,14 +31,12 @@ record PopForm(String push, boolean counted, int database) {
 
   /** Null for commands that remove nothing (XREAD), or that keep a copy (BLMOVE, XREADGROUP). */
   static @Nullable PopForm of(CommandSpec spec, Args args, int database) {
-    return switch (spec.name()) {
-      case "blpop" -> new PopForm("lpush", false, database);
-      case "brpop" -> new PopForm("rpush", false, database);
-      case "blmpop" -> new PopForm(isFromLeft(spec, args) ? "lpush" : "rpush", true, database);
-      case "bzpopmin", "bzpopmax" -> new PopForm(ZADD, false, database);
-      case "bzmpop" -> new PopForm(ZADD, true, database);
-      default -> null;
-    };
+    if (spec.across() != Across.POP || !spec.has(CommandSpec.Flag.BLOCKING)) {
+      return null;
+    }
+    boolean left = spec.has(Trait.NAMES_ENDS) ? isFromLeft(spec, args) : spec.has(Trait.POPS_LEFT);
+    String push = !spec.group().equals("list") ? ZADD : left ? "lpush" : "rpush";
+    return new PopForm(push, spec.countsKeys(), database);
   }
 
   private static boolean isFromLeft(CommandSpec spec, Args args) {

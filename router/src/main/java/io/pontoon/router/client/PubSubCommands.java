@@ -1,9 +1,7 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.message.MessageBus;
@@ -11,7 +9,6 @@ import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /**
  * SUBSCRIBE, PUBLISH, PUBSUB and their like: https://redis.io/docs/latest/develop/pubsub/. Each
@@ -32,91 +29,54 @@ final class PubSubCommands {
     this.bus = bus;
   }
 
-  MessageBus bus() {
-    return bus;
+  void register(Handlers handlers) {
+    handlers.bind("publish", request -> publish(request, ChannelKind.CHANNEL));
+    handlers.bind("spublish", request -> publish(request, ChannelKind.SHARD));
+    handlers.bind("subscribe", request -> change(request, ChannelKind.CHANNEL, true));
+    handlers.bind("psubscribe", request -> change(request, ChannelKind.PATTERN, true));
+    handlers.bind("ssubscribe", request -> change(request, ChannelKind.SHARD, true));
+    handlers.bind("unsubscribe", request -> change(request, ChannelKind.CHANNEL, false));
+    handlers.bind("punsubscribe", request -> change(request, ChannelKind.PATTERN, false));
+    handlers.bind("sunsubscribe", request -> change(request, ChannelKind.SHARD, false));
+    handlers.bind("pubsub|channels", request -> list(request, ChannelKind.CHANNEL));
+    handlers.bind("pubsub|shardchannels", request -> list(request, ChannelKind.SHARD));
+    handlers.bind("pubsub|numpat", request -> ask(request, "count_channels", ChannelKind.PATTERN));
+    handlers.bind(
+        "pubsub|numsub", request -> ask(request, "count_subscribers", ChannelKind.CHANNEL));
+    handlers.bind(
+        "pubsub|shardnumsub", request -> ask(request, "count_subscribers", ChannelKind.SHARD));
   }
 
-  /** The error for a command that a subscriber may not send in RESP2; null for the others. */
-  static String refusal(CommandSpec spec) {
-    String name = spec.name();
-    return name.endsWith("subscribe")
-            || name.equals("ping")
-            || name.equals("quit")
-            || name.equals("reset")
-        ? null
-        : "ERR Can't execute '"
-            + name
-            + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
-            + " context";
-  }
-
-  /** PING of a subscriber in RESP2. */
-  static void pong(Args args, PendingReply pendingReply) {
-    RespWriter reply = new RespWriter(64);
-    reply.array(2);
-    reply.bulk("pong");
-    reply.bulk(args.count() == 0 ? "" : args.text(0));
-    pendingReply.onReply(reply.array(), 0, reply.length());
-  }
-
-  void run(ClientConnection client, CommandSpec spec, Args args, PendingReply pendingReply) {
+  private static List<String> words(Args args) {
     List<String> words = new ArrayList<>(args.count());
     for (int i = 0; i < args.count(); i++) {
       words.add(args.text(i));
     }
-    switch (spec.name()) {
-      case "publish" -> publish(client, ChannelKind.CHANNEL, words, pendingReply);
-      case "spublish" -> publish(client, ChannelKind.SHARD, words, pendingReply);
-      case "subscribe" -> change(client, ChannelKind.CHANNEL, true, words, pendingReply);
-      case "psubscribe" -> change(client, ChannelKind.PATTERN, true, words, pendingReply);
-      case "ssubscribe" -> change(client, ChannelKind.SHARD, true, words, pendingReply);
-      case "unsubscribe" -> change(client, ChannelKind.CHANNEL, false, words, pendingReply);
-      case "punsubscribe" -> change(client, ChannelKind.PATTERN, false, words, pendingReply);
-      case "sunsubscribe" -> change(client, ChannelKind.SHARD, false, words, pendingReply);
-      case "pubsub|channels" -> list(client, ChannelKind.CHANNEL, words, pendingReply);
-      case "pubsub|shardchannels" -> list(client, ChannelKind.SHARD, words, pendingReply);
-      case "pubsub|numpat" ->
-          ask(client, "count_channels", ChannelKind.PATTERN, words, pendingReply);
-      case "pubsub|numsub" ->
-          ask(client, "count_subscribers", ChannelKind.CHANNEL, words, pendingReply);
-      case "pubsub|shardnumsub" ->
-          ask(client, "count_subscribers", ChannelKind.SHARD, words, pendingReply);
-      default -> throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
-    }
+    return words;
   }
 
-  private void list(
-      ClientConnection client, ChannelKind kind, List<String> words, PendingReply pendingReply) {
-    if (words.size() > 2) {
-      String name = words.getFirst();
-      client.fail(
-          pendingReply,
+  private void list(Request request, ChannelKind kind) {
+    if (request.args().count() > 2) {
+      String name = request.args().text(0);
+      request.fail(
           "ERR unknown subcommand or wrong number of arguments for '"
               + name
               + "'. Try PUBSUB HELP.");
     } else {
-      ask(client, "list_channels", kind, words, pendingReply);
+      ask(request, "list_channels", kind);
     }
   }
 
-  private void ask(
-      ClientConnection client,
-      String command,
-      ChannelKind kind,
-      List<String> words,
-      PendingReply pendingReply) {
-    client.afterAll(
-        pendingReply,
-        () ->
-            bus.send(
-                command,
-                kind,
-                words.subList(1, words.size()),
-                client.blocked().until(pendingReply)));
+  private void ask(Request request, String command, ChannelKind kind) {
+    List<String> words = words(request.args());
+    request.afterEarlier(
+        own -> bus.send(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
   }
 
-  private void publish(
-      ClientConnection client, ChannelKind kind, List<String> words, PendingReply pendingReply) {
+  private void publish(Request request, ChannelKind kind) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
+    List<String> words = words(request.args());
     Pushes pushes = client.pushes();
     Runnable send =
         () -> {
@@ -132,11 +92,6 @@ final class PubSubCommands {
               new Publication(words.get(0).length() + words.get(1).length(), sink));
         };
     pushes.lastPublish = inTurn(client, pushes.lastPublish, pendingReply, send);
-  }
-
-  /** Tells what this PUBLISH or SPUBLISH would answer now; 0 when the cluster does not say. */
-  void receivers(CommandSpec spec, Args args, LongConsumer then) {
-    bus.receivers(args.bytes(0), spec.hasShardChannels(), count -> then.accept(Math.max(0, count)));
   }
 
   /** Counts a message while it is under way. */
@@ -170,7 +125,7 @@ final class PubSubCommands {
    * @return that number from now on
    */
   private static long inTurn(
-      ClientConnection client, long last, PendingReply pendingReply, Runnable command) {
+      ClientContext client, long last, PendingReply pendingReply, Runnable command) {
     long number = pendingReply.parts() == null ? client.state().commands : -1;
     if (number == last + 1) {
       command.run();
@@ -180,12 +135,10 @@ final class PubSubCommands {
     return number;
   }
 
-  private void change(
-      ClientConnection client,
-      ChannelKind kind,
-      boolean subscribes,
-      List<String> names,
-      PendingReply pendingReply) {
+  private void change(Request request, ChannelKind kind, boolean subscribes) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
+    List<String> names = words(request.args());
     if (names.stream().anyMatch(name -> name.length() > NAME_MAX)) {
       client.fail(pendingReply, "ERR the name of a channel or a pattern is longer than 1 MiB");
       return;
@@ -217,7 +170,7 @@ final class PubSubCommands {
   }
 
   private void begin(
-      ClientConnection client,
+      ClientContext client,
       ChannelKind kind,
       boolean subscribes,
       List<String> names,
@@ -234,11 +187,11 @@ final class PubSubCommands {
   }
 
   /** Puts the confirmations of a change in their place among the messages. */
-  private final class Confirmation implements ReplySink {
-    private final ClientConnection client;
+  private static final class Confirmation implements ReplySink {
+    private final ClientContext client;
     private final PendingReply pendingReply;
 
-    Confirmation(ClientConnection client, PendingReply pendingReply) {
+    Confirmation(ClientContext client, PendingReply pendingReply) {
       this.client = client;
       this.pendingReply = pendingReply;
     }
@@ -257,18 +210,8 @@ final class PubSubCommands {
     @Override
     public void onError(Failure failure) {
       pendingReply.onError(failure);
-      end(client);
+      client.pushes().unsubscribe();
       client.closeWhenWritten();
     }
-  }
-
-  /** The client has left, or has sent RESET. */
-  void end(ClientConnection client) {
-    Pushes pushes = client.pushes();
-    if (pushes.subscriber != null) {
-      bus.subscriptions().remove(pushes.subscriber);
-      pushes.subscriber = null;
-    }
-    pushes.clear();
   }
 }

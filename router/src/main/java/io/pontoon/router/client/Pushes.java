@@ -1,6 +1,5 @@
 package io.pontoon.router.client;
 
-import io.netty.buffer.ByteBuf;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.ClientState;
@@ -9,6 +8,7 @@ import io.pontoon.router.message.Recipient;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.TrackingOptions;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 /**
  * What one client is sent unasked: messages and invalidations. They leave with the replies of the
@@ -30,7 +30,7 @@ final class Pushes implements Recipient {
   /** That of its last change of subscriptions. */
   long lastChange = -1;
 
-  private final ClientConnection client;
+  private final ClientContext client;
   private final RouterLoop loop;
   private final ArrayList<byte[]> queue = new ArrayList<>();
   private long bytes;
@@ -44,7 +44,7 @@ final class Pushes implements Recipient {
   /** Why it is disconnected at the end of the tick; null when it is not. */
   private String doomed;
 
-  Pushes(ClientConnection client) {
+  Pushes(ClientContext client) {
     this.client = client;
     this.loop = client.loop();
     client.state().listening = this::listening;
@@ -63,7 +63,7 @@ final class Pushes implements Recipient {
         of.count(ChannelKind.PATTERN),
         of.count(ChannelKind.SHARD),
         flags,
-        TrackingCommands.redirect(tracking));
+        ClientTracking.redirect(tracking));
   }
 
   @Override
@@ -76,7 +76,7 @@ final class Pushes implements Recipient {
     if (doomed == null && !client.isClosing()) {
       queue.add(value);
       bytes += value.length;
-      loop.dirty(client);
+      client.transport().flushSoon();
     }
   }
 
@@ -86,7 +86,7 @@ final class Pushes implements Recipient {
   @Override
   public void disconnect(String why) {
     doomed = why;
-    loop.dirty(client);
+    client.transport().flushSoon();
   }
 
   /** What is pushed from now on waits for the reply to the client's current command. */
@@ -114,6 +114,23 @@ final class Pushes implements Recipient {
     bytes = 0;
   }
 
+  /** Ends its subscriptions and drops what is queued. */
+  void unsubscribe() {
+    if (subscriber != null) {
+      loop.bus().subscriptions().remove(subscriber);
+      subscriber = null;
+    }
+    clear();
+  }
+
+  /** Turns tracking off. */
+  void endTracking() {
+    if (tracking != null) {
+      loop.bus().tracking().remove(tracking);
+      tracking = null;
+    }
+  }
+
   /** Bytes that are queued. */
   long bytes() {
     return bytes;
@@ -121,7 +138,7 @@ final class Pushes implements Recipient {
 
   /** Checks the output limits; returns whether the client may stay. */
   boolean admit() {
-    if (doomed == null && bytes > 0 && isOverLimit(bytes + client.output().unsent())) {
+    if (doomed == null && bytes > 0 && isOverLimit(bytes + client.transport().unsentBytes())) {
       loop.clients().messageMeters().tooSlow();
       disconnect("the messages that it has not read are more than its output limit");
     }
@@ -142,20 +159,20 @@ final class Pushes implements Recipient {
     if (!client.isSubscribed()) {
       return false;
     }
-    OutputLimit limit = loop.dispatcher().messages().bus().outputLimit();
+    OutputLimit limit = loop.bus().outputLimit();
     aboveSince = aboveSoftLimit ? aboveSince : loop.now();
     aboveSoftLimit = unread >= limit.soft();
     return unread >= limit.hard() || aboveSoftLimit && loop.now() - aboveSince > limit.softNanos();
   }
 
-  /** Appends what may leave, now that the replies that were ready are in {@code out}. */
-  void writeTo(ByteBuf out) {
+  /** Passes on what may leave, now that the replies that were ready have been written. */
+  void writeTo(Consumer<byte[]> out) {
     if (tracking != null) {
       tracking.replied(client.replied());
     }
     if (client.replied() >= notBefore) {
       for (int i = 0; i < queue.size(); i++) {
-        out.writeBytes(queue.get(i));
+        out.accept(queue.get(i));
       }
       clear();
     }

@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
@@ -54,7 +55,9 @@ final class Redirects {
   String of(CommandSpec spec, Args args, RouteTable routes, boolean byReplica) {
     keys.reset(spec, args);
     if (!keys.next()) {
-      return spec.name().equals("swapdb") ? "ERR SWAPDB is not allowed in cluster mode" : null;
+      return spec.across() == Across.SWAP
+          ? "ERR " + spec.title() + " is not allowed in cluster mode"
+          : null;
     }
     int slot = keys.plainSlot();
     while (keys.next()) {

@@ -1,15 +1,11 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.Blocked;
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.ScriptRefusal;
-import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
@@ -26,7 +22,7 @@ import io.pontoon.router.transaction.TransactionCoordinator;
  */
 final class Resubmitter implements Rerouter, Submitter {
   private final CommandTable table;
-  private final CompoundCommand compound;
+
   private final ClusterClient clusterClient;
   private final KeyGroups keyGroups = new KeyGroups();
   private final FanOut fanOut;
@@ -41,7 +37,7 @@ final class Resubmitter implements Rerouter, Submitter {
       FanOut fanOut,
       TransactionCoordinator coordinator) {
     this.table = table;
-    this.compound = new CompoundCommand(table);
+
     this.clusterClient = clusterClient;
     this.fanOut = fanOut;
     this.coordinator = coordinator;
@@ -54,38 +50,36 @@ final class Resubmitter implements Rerouter, Submitter {
     CommandSpec spec = table.byId(command.id());
     command.args(args);
     int group = keyGroups.of(spec, args, clusterClient.table());
-    boolean ofSeveral =
-        compound.isPart(spec) || spec == compound.snapshotRead() || spec == compound.trial();
-    if (group == KeyGroups.NONE || ofSeveral) { // whoever has made the parts makes others now
+
+    if (group == KeyGroups.NONE || spec.across() == Across.PART) {
       command.sink().onMoved();
     } else if (group != KeyGroups.SEVERAL) {
       String refused = submit(group, spec, args, command.sink(), 0);
       if (refused != null) {
         command.sink().onError(Failure.of(refused));
       }
-    } else if (Transactions.isOfWatch(spec)) {
-      command.sink().onReply(Transactions.PARTED, 0, Transactions.PARTED.length);
-    } else if (ScriptRequest.is(spec)) {
-      byte[] refusal = ScriptRefusal.NOT_LOCAL.reply();
-      command.sink().onReply(refusal, 0, refusal.length);
-    } else if (compound.isWait(spec)
-        && isTransaction(spec)) { // it has to wait in each of the groups now
-      command.sink().onReply(Blocked.AGAIN, 0, Blocked.AGAIN.length);
-    } else if (current.mode() == null && isTransaction(spec)) {
-      boolean resp3 = resp3();
-      coordinator.run(new Rerouted(clusterClient, resp3), spec, args.copy(), now, command.sink());
-    } else if (fanOut.splits(spec, clusterClient.table())) {
-      fanOut.split(spec, args, this, command.sink());
     } else {
-      command.sink().onError(Failure.of(KeyGroups.crossSlot(spec)));
+      toSeveral(spec, command.sink());
     }
     current = null;
   }
 
-  /** Whether a command whose keys were in one group, and are in several now, is carried out so. */
-  private boolean isTransaction(CommandSpec spec) {
-    return spec.combine() != CommandSpec.Combine.GATHER
-        && clusterClient.table().map().version() >= ClusterVersion.TRANSACTIONS;
+  private void toSeveral(CommandSpec spec, ReplySink sink) {
+    CrossGroupPath.Origin origin =
+        current.mode() == null
+            ? CrossGroupPath.Origin.MOVED_FROM_LEADER
+            : CrossGroupPath.Origin.MOVED_FROM_REPLICA;
+    switch (CrossGroupPath.of(spec, origin, fanOut, clusterClient.table())) {
+      case BOUNCE -> {
+        byte[] reply = CrossGroupPath.bounceReply(spec);
+        sink.onReply(reply, 0, reply.length);
+      }
+      case TRANSACTION ->
+          coordinator.run(new Rerouted(clusterClient, resp3()), spec, args.copy(), now, sink);
+      case SPLIT -> fanOut.split(spec, args, this, sink);
+      case REJECT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
+      case SNAPSHOT_READ, SNAPSHOT_GATHER -> throw new AssertionError(origin);
+    }
   }
 
   /** Speaks for a client whose transaction has begun as a command for one group. */

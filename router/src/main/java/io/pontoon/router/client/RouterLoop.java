@@ -1,18 +1,19 @@
 package io.pontoon.router.client;
 
-import io.netty.channel.Channel;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.resp.Args;
-import io.pontoon.common.socket.KeepAlive;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.command.ClientState;
 import io.pontoon.router.command.CommandCounters;
+import io.pontoon.router.command.RouterFacts;
 import io.pontoon.router.command.SlowCommands;
+import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.Limiter;
+import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.transaction.TransactionLoop;
 import java.util.ArrayList;
@@ -22,16 +23,28 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * State that the connections of one event loop share, and the loop's tick. Whatever happens in one
- * turn of the loop is followed by one tick: batches are sent to the nodes and replies to the
- * clients, with one write for each socket. Used on the loop's thread only.
+ * State that the clients of one event loop share, and the loop's tick. Whatever happens in one turn
+ * of the loop is followed by one tick: batches are sent to the nodes and replies to the clients,
+ * with one write for each socket. Used on the loop's thread only.
  */
-final class RouterLoop implements TransactionLoop, MessageLoop {
-  private static final String KEEPALIVE = "tcp-keepalive";
+public final class RouterLoop implements TransactionLoop, MessageLoop {
+  /** A way by which clients come, such as RESP sockets. It takes part in the loop's ticks. */
+  public interface Front {
+    /**
+     * Writes the replies that are ready; they may point into buffers that are reused afterwards.
+     */
+    void writeReplies();
 
-  private static final int SCRATCH = 64 << 10;
-  private static final int GATHER = 32 << 10;
-  private static final int ARGS_KEPT = 4096;
+    /** The tick has ended: paused clients may have room again. */
+    void afterTick();
+
+    /** Called every 100 ms. */
+    void onTimer(long now);
+
+    /** The cluster's settings, and with them {@link RouterLoop#limits}, have changed. */
+    void configure(ClusterSettings settings);
+  }
+
   private static final int REPLIES_POOLED = 8192;
   private static final long TIMER_NANOS = 10_000_000;
   private static final long SLOW_TIMER_NANOS = 100_000_000;
@@ -44,32 +57,26 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private final CommandCounters counters;
   private final Admission admission;
   private ClusterClient clusterClient;
-  private Dispatcher dispatcher;
+  private MessageBus bus;
+  private Authorization authorization;
+  private Logins logins;
+  private CommandDispatcher dispatcher;
   private SlowCommands slowCommands;
   private ClientLimits limits;
   private long settingsRevision;
-  private long keepAliveSeconds = ClusterSettings.DEFAULTS.number(KEEPALIVE);
 
-  private final List<ClientConnection> connections = new ArrayList<>();
-  private List<ClientConnection> dirty = new ArrayList<>();
-  private List<ClientConnection> flushing = new ArrayList<>();
-  private List<ClientConnection> waiting = new ArrayList<>();
-  private List<ClientConnection> resuming = new ArrayList<>();
-  private final List<ClientConnection> leaving = new ArrayList<>();
+  private final List<Front> fronts = new ArrayList<>();
+  private final List<ClientContext> connections = new ArrayList<>();
   private final ClientPause pause = new ClientPause(this);
-  private final ConnectionDrain drain = new ConnectionDrain(this);
+
   private final PendingReply[] pool = new PendingReply[REPLIES_POOLED];
   private int pooled;
 
-  private byte[] scratch = new byte[SCRATCH];
-  private final byte[] gather = new byte[GATHER];
-  private Args args = new Args();
-  private long queryBytes;
   private boolean full;
   private boolean tickPlanned;
-  private boolean resumePlanned;
+
   private boolean timerArmed;
-  private boolean closed;
+  private boolean stopping;
 
   /** Whether the links to the nodes are closed; until then timers go on. */
   private boolean disconnected;
@@ -97,13 +104,30 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** Called once, on the loop, before the first client. */
-  void start(ClusterClient clusterClient, SlowCommands slowCommands, Dispatcher dispatcher) {
-    this.slowCommands = slowCommands;
+  void start(
+      ClusterClient clusterClient,
+      RouterFacts facts,
+      Randomness randomness,
+      CommandDispatcher.Factory dispatchers) {
     this.clusterClient = clusterClient;
-    clusterClient.rerouter(dispatcher.rerouter());
-    clusterClient.lateReplies(dispatcher.late());
-    this.dispatcher = dispatcher;
+    this.slowCommands = new SlowCommands(facts);
+    this.bus =
+        new MessageBus(
+            facts.table(),
+            clusterClient,
+            this,
+            randomness,
+            clients.messageMeters(),
+            ownLimits.waitingBytes());
+    this.authorization = new Authorization(this, facts.access(), facts.table(), facts.isNodePort());
+    this.logins = new Logins(this, facts.access(), authorization);
+    this.dispatcher = dispatchers.create(this, facts, randomness);
+    facts.access().users().onChange(() -> loop.execute(this::followUsers));
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
+  }
+
+  void add(Front front) {
+    fronts.add(front);
   }
 
   @Override
@@ -117,51 +141,20 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
 
   private void tick() {
     tickPlanned = false;
-    dispatcher.late().flush();
-    dispatcher.putBacks().flush();
-    dispatcher.messages().bus().tick();
+    dispatcher.flush();
+    bus.tick();
     clusterClient.flush(now);
-    List<ClientConnection> ready = dirty;
-    dirty = flushing;
-    flushing = ready;
-    for (int i = 0; i < ready.size(); i++) {
-      ready.get(i).flush();
+    for (int i = 0; i < fronts.size(); i++) {
+      fronts.get(i).writeReplies();
     }
-    ready.clear();
     clusterClient.endTick();
     full = clusterClient.waitingBytes() > limits.waitingBytes();
-    if (!waiting.isEmpty() && !resumePlanned) {
-      // Not here: one long pipeline would plan tick after tick, and the thread read no socket.
-      resumePlanned = true;
-      loop.executeLast(this::resumeWaiting);
+    for (int i = 0; i < fronts.size(); i++) {
+      fronts.get(i).afterTick();
     }
     if (!timerArmed && !disconnected) {
       timerArmed = true;
       loop.schedule(this::timer, TIMER_NANOS);
-    }
-  }
-
-  private void resumeWaiting() {
-    resumePlanned = false;
-    List<ClientConnection> paused = waiting;
-    waiting = resuming;
-    resuming = paused;
-    for (int i = 0; i < paused.size(); i++) {
-      ClientConnection connection = paused.get(i);
-      connection.waiting = false;
-      connection.resume();
-      // A blocked client is resumed by its reply: thousands of them must not cost each tick.
-      if (connection.isPaused() && connection.blocked().waiting() == null) {
-        await(connection);
-      }
-    }
-    paused.clear();
-  }
-
-  private void await(ClientConnection connection) {
-    if (!connection.waiting) {
-      connection.waiting = true;
-      waiting.add(connection);
     }
   }
 
@@ -177,90 +170,34 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   private void slowTimer() {
     if (!disconnected) {
       now = clock.monotonicNanos();
-      dispatcher.late().onTimer(now);
-      dispatcher.messages().bus().onTimer();
-      dispatcher.numberedWrites().onTimer(now);
+      dispatcher.onTimer(now);
+      bus.onTimer();
       clusterClient.onTimer(now);
-      drain.onTimer(connections, now);
       admission.onTimer(now);
       counters.sample(now);
-      leaving.removeIf(ClientConnection::hasLeft);
-      if (clients.unsentBytes() > limits.unsentBytes()) {
-        disconnectLargest();
-      }
+      fronts.forEach(front -> front.onTimer(now));
       loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
     }
   }
 
   /**
-   * The unread replies of all clients exceed {@code maxmemory-clients}: disconnects the client of
-   * this loop with the most, as Redis does. Keeps one with less than the average; then the worst is
-   * on another loop.
+   * Adds a client, which {@link Clients#enter} and {@code quota} have counted. Its front then has
+   * {@link Logins#admit} choose its user.
    */
-  private void disconnectLargest() {
-    // CLIENT NO-EVICT holds up to a point: the memory must not end.
-    boolean spares = clients.unsentBytes() < limits.unsentBytes() + limits.unsentBytes() / 2;
-    ClientConnection most = null;
-    long unsent = 0;
-    for (ClientConnection connection : connections) {
-      long its = connection.output().count();
-      if (its > unsent && !(spares && connection.state().noEvict)) {
-        most = connection;
-        unsent = its;
-      }
-    }
-    long all = clients.unsentBytes();
-    if (most != null && all > limits.unsentBytes() && unsent >= all / clients.count()) {
-      counters.evictedClients().increment();
-      most.disconnect(
-          "all clients together have left more replies unread than maxmemory-clients allows, and it"
-              + " the most");
-    }
-  }
-
-  /**
-   * Reserves memory for bytes that a client has sent; frees it when negative. Above the limit the
-   * client with the most is disconnected; if that is the caller, this returns false instead.
-   */
-  boolean takeQueryBytes(ClientConnection asking, long bytes) {
-    while (bytes > 0 && queryBytes + bytes > limits.queryBytes()) {
-      ClientConnection most = asking;
-      long held = asking.input().bytes() + bytes;
-      for (ClientConnection connection : connections) {
-        if (connection.input().bytes() > held) {
-          most = connection;
-          held = connection.input().bytes();
-        }
-      }
-      if (most == asking) {
-        return false;
-      }
-      most.disconnect(
-          "all clients together have sent more than a quarter of the heap that nobody could carry"
-              + " out yet, and it the most");
-    }
-    queryBytes += bytes;
-    return true;
-  }
-
-  ClientState joined(ClientConnection connection, Channel channel) {
-    connection.place = connections.size();
-    connections.add(connection);
-    KeepAlive.set(channel, keepAliveSeconds);
+  ClientContext join(
+      ClientTransport transport, String address, String localAddress, ClientQuota quota) {
     counters.accepted().increment();
     now = clock.monotonicNanos();
-    ClientState state =
-        new ClientState(
-            clients.nextId(),
-            Clients.name(channel.remoteAddress()),
-            Clients.name(channel.localAddress()),
-            now);
+    ClientState state = new ClientState(clients.nextId(), address, localAddress, now);
     state.usual(cachedReads.usual());
-    return state;
+    ClientContext client = new ClientContext(this, transport, state, quota);
+    client.place = connections.size();
+    connections.add(client);
+    return client;
   }
 
-  void left(ClientConnection connection) {
-    ClientConnection last = connections.removeLast();
+  void left(ClientContext connection) {
+    ClientContext last = connections.removeLast();
     if (last != connection) {
       connections.set(connection.place, last);
       last.place = connection.place;
@@ -270,51 +207,9 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     clients.left();
   }
 
-  void dirty(ClientConnection connection) {
-    if (!connection.dirty) {
-      connection.dirty = true;
-      dirty.add(connection);
-      wake();
-    }
-  }
-
-  /** Watches a connection that is closing until it is closed. */
-  void leaving(ClientConnection connection) {
-    leaving.add(connection);
-  }
-
-  void paused(ClientConnection connection) {
-    await(connection);
-    wake();
-  }
-
   /** Whether so much waits for the groups that no client's socket should be read. */
   boolean isFull() {
     return full;
-  }
-
-  /** A buffer for the bytes of one socket read, valid until the next. */
-  byte[] scratch(int length) {
-    if (length > scratch.length) {
-      scratch = new byte[Math.max(length, 2 * scratch.length)];
-    }
-    return scratch;
-  }
-
-  byte[] gatherRoom() {
-    return gather;
-  }
-
-  Args args() {
-    return args;
-  }
-
-  /** {@link #args}, replaced when a command with very many arguments has made it large. */
-  Args trimmedArgs() {
-    if (args.count() > ARGS_KEPT) {
-      args = new Args();
-    }
-    return args;
   }
 
   PendingReply newPendingReply() {
@@ -364,8 +259,8 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** The router's users have changed. */
-  void followUsers() {
-    List.copyOf(connections).forEach(dispatcher.logins()::follow);
+  private void followUsers() {
+    List.copyOf(connections).forEach(logins::follow);
   }
 
   @Override
@@ -398,27 +293,39 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     return clusterClient;
   }
 
-  Dispatcher dispatcher() {
+  MessageBus bus() {
+    return bus;
+  }
+
+  Authorization authorization() {
+    return authorization;
+  }
+
+  Logins logins() {
+    return logins;
+  }
+
+  CommandDispatcher dispatcher() {
     return dispatcher;
   }
 
   /** Adds a line of CLIENT LIST for each client of this loop, by the client's id. */
   void describeClients(Predicate<ClientState> wanted, Map<Long, String> lines) {
     long time = clock.monotonicNanos();
-    for (ClientConnection connection : connections) {
+    for (ClientContext connection : connections) {
       if (wanted.test(connection.state())) {
         lines.put(connection.state().id(), connection.currentState().line(time));
       }
     }
   }
 
-  Optional<ClientConnection> find(long client) {
+  Optional<ClientContext> find(long client) {
     return connections.stream().filter(each -> each.state().id() == client).findAny();
   }
 
   /** Ends the wait of a client of this loop; returns whether it waited for a key. */
   boolean endWait(long client, String error) {
-    for (ClientConnection connection : connections) {
+    for (ClientContext connection : connections) {
       BlockedClient.Waiting waiting = connection.blocked().waiting();
       if (connection.state().id() == client && waiting != null) {
         waiting.end(error);
@@ -429,14 +336,14 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   /** Closes connections of this loop, that of {@code caller} behind its reply; returns how many. */
-  int kill(Predicate<ClientState> wanted, ClientConnection caller) {
-    List<ClientConnection> found =
+  int kill(Predicate<ClientState> wanted, ClientContext caller) {
+    List<ClientContext> found =
         connections.stream().filter(each -> wanted.test(each.state())).toList();
-    for (ClientConnection connection : found) {
+    for (ClientContext connection : found) {
       if (connection == caller) {
         connection.closeWhenWritten();
       } else {
-        connection.closeNow();
+        connection.transport().closeNow();
       }
     }
     return found.size();
@@ -449,11 +356,7 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
       clients.configure(settings);
       slowCommands.configure(settings);
       limits = ownLimits.loweredBy(settings);
-      connections.forEach(connection -> connection.input().command().limits(limits.reader()));
-      if (settings.number(KEEPALIVE) != keepAliveSeconds) {
-        keepAliveSeconds = settings.number(KEEPALIVE);
-        connections.forEach(connection -> KeepAlive.set(connection.channel(), keepAliveSeconds));
-      }
+      fronts.forEach(front -> front.configure(settings));
     }
   }
 
@@ -479,35 +382,21 @@ final class RouterLoop implements TransactionLoop, MessageLoop {
     return clock.wallMicros();
   }
 
-  /** Bytes of unfinished commands. */
-  long queryBytes() {
-    return queryBytes;
-  }
-
-  /** Closes each connection when nothing of it is under way, until then. */
-  void drain(long then) {
+  /** The router is about to stop. */
+  void stopSoon() {
     now = clock.monotonicNanos();
-    drain.stop(connections, now, then);
+    stopping = true;
   }
 
   /** Whether the router is about to stop. */
   boolean isStopping() {
-    return closed || drain.isStopping();
+    return stopping;
   }
 
-  /** After {@link #close}: closes the connections to the nodes. */
+  /** After the last client has left: closes the connections to the nodes. */
   void disconnect() {
     disconnected = true;
-    dispatcher.putBacks().stop();
+    dispatcher.stop();
     clusterClient.close();
-  }
-
-  void close() {
-    closed = true;
-    wake();
-    for (ClientConnection connection : List.copyOf(connections)) {
-      connection.blocked().abandonPop();
-      connection.closeWhenWritten();
-    }
   }
 }

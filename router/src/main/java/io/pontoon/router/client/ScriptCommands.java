@@ -2,11 +2,13 @@ package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -47,64 +49,61 @@ final class ScriptCommands {
 
   private final CommandTable table;
   private final RouterLoop loop;
-  private final Dispatcher dispatcher;
+  private final Routing routing;
   private final CompoundCommand compound;
   private final Randomness randomness;
   private final Endings endings;
   private final PlannedQueue planned;
   private final ScriptCatalog catalog;
-  private final ScriptRouting routing;
+  private final ScriptRouting scriptRouting;
 
   ScriptCommands(
       CommandTable table,
       RouterLoop loop,
-      Dispatcher dispatcher,
+      Routing routing,
       TransactionCoordinator coordinator,
       Randomness randomness) {
     this.randomness = randomness;
     this.table = table;
     this.loop = loop;
-    this.dispatcher = dispatcher;
+    this.routing = routing;
     this.compound = new CompoundCommand(table);
     this.endings = coordinator.endings();
     this.planned = new PlannedQueue(coordinator);
     this.catalog = new ScriptCatalog(table, loop, planned);
-    this.routing = new ScriptRouting(table);
+    this.scriptRouting = new ScriptRouting(table);
     loop.counters().cachedScripts(catalog::cachedScripts);
   }
 
-  /** Whether {@link #run} is for this row. */
-  static boolean takes(CommandSpec spec) {
-    return spec.group().equals("scripting")
-        && !spec.hasSubcommands()
-        && !spec.name().endsWith("|help");
+  void register(Handlers handlers) {
+    handlers.bindRest(ScriptCatalog::isInvocation, row -> this::invoke);
+    handlers.bindRest(
+        row ->
+            row.group().equals("scripting")
+                && !row.hasSubcommands()
+                && !CommandReplies.answers(row),
+        row -> request -> request.afterEarlier(this::manage));
+    // SCRIPT LOAD runs after the commands for groups, but an EVALSHA queued behind it must find it.
+    handlers.onQueued(
+        "script|load",
+        request -> catalog.add(request.args().bytes(1), false, script -> {}, error -> {}));
   }
 
-  void run(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec spec,
-      Args args,
-      PendingReply pendingReply) {
-    Args own = args.copy();
-    if (!ScriptCatalog.isInvocation(spec)) {
-      client.afterAll(
-          pendingReply,
-          () ->
-              new CatalogCommand(
-                      catalog,
-                      loop.clients().scripts(),
-                      session,
-                      own,
-                      client.blocked().until(pendingReply))
-                  .run(spec, loop.now()));
-      return;
-    }
-    Invocation known = catalog.cached(spec, own);
-    Call call = new Call(client, session, spec, own, pendingReply);
+  /** SCRIPT and FUNCTION. */
+  private void manage(Request own) {
+    new CatalogCommand(
+            catalog, loop.clients().scripts(), own.session(), own.args(), own.holdUntilReply())
+        .run(own.spec(), loop.now());
+  }
+
+  /** EVAL, FCALL and their forms. */
+  private void invoke(Request request) {
+    Request own = request.keep();
+    Invocation known = catalog.cached(own.spec(), own.args());
+    Call call = new Call(own);
     if (known != null
-        && routing.mayPipeline(known)
-        && ScriptRouting.mayTravel(client.state().permissions())) {
+        && scriptRouting.mayPipeline(known)
+        && ScriptRouting.mayTravel(own.client().state().permissions())) {
       call.pipeline(known);
     } else if (known != null) {
       call.alone(() -> call.route(known));
@@ -112,57 +111,37 @@ final class ScriptCommands {
       call.alone(
           () ->
               catalog.resolve(
-                  spec, own, call::route, error -> call.result.onError(Failure.of(error))));
-    }
-  }
-
-  /**
-   * A command was queued. SCRIPT LOAD runs after those for groups, but EVALSHA behind it must find
-   * it.
-   */
-  void queued(CommandSpec spec, Args args) {
-    if (spec.name().equals("script|load")) {
-      catalog.add(args.bytes(1), false, script -> {}, error -> {});
+                  own.spec(),
+                  own.args(),
+                  call::route,
+                  error -> call.result.onError(Failure.of(error))));
     }
   }
 
   /** One EVAL or FCALL outside of a transaction. As a sink it takes the reply of its group. */
   private final class Call implements ReplySink {
-    private final ClientConnection client;
-    private final ClientSession session;
-    private final CommandSpec spec;
-    private final Args args;
-    private final PendingReply pendingReply;
+    private final Request request;
+    private final ClientContext client;
     private Invocation invocation;
 
     /** Null while the client's next commands need not wait. */
     private ScriptResult result;
 
-    Call(
-        ClientConnection client,
-        ClientSession session,
-        CommandSpec spec,
-        Args args,
-        PendingReply pendingReply) {
-      this.client = client;
-      this.session = session;
-      this.spec = spec;
-      this.args = args;
-      this.pendingReply = pendingReply;
+    Call(Request own) {
+      this.request = own;
+      this.client = own.client();
     }
 
     void pipeline(Invocation found) {
       invocation = found;
-      dispatcher.start(
-          client, session, routing.row(found), request(ScriptRequest.PIPELINED), part());
+      routing.start(part(ScriptRequest.PIPELINED));
     }
 
     /** Goes on when the commands before it have their replies; those behind it wait for its own. */
     void alone(Runnable then) {
-      client.afterAll(
-          pendingReply,
-          () -> {
-            result = new ScriptResult(table, client, pendingReply, false);
+      request.afterEarlier(
+          own -> {
+            result = new ScriptResult(table, routing, own, false);
             then.run();
           });
     }
@@ -173,7 +152,7 @@ final class ScriptCommands {
     }
 
     private void send(int flags) {
-      int group = routing.group(invocation, loop.clusterClient().table(), loop.now());
+      int group = scriptRouting.group(invocation, loop.clusterClient().table(), loop.now());
       // Only the router can track the undeclared keys that a script reads.
       if (group == ScriptRouting.ROUTER
           || !ScriptRouting.mayTravel(client.state().permissions())
@@ -182,26 +161,27 @@ final class ScriptCommands {
         return;
       }
       endings.sendCommits();
-      dispatcher.send(client, session, group, routing.row(invocation), request(flags), part());
+      routing.send(part(flags), group);
     }
 
-    private Args request(int flags) {
-      int version = loop.clusterClient().table().map().version();
-      return ScriptRouting.request(
-          invocation, args, flags, client.state().permissions(), version, loop.wallMicros());
-    }
-
-    private PendingReply part() {
+    /** The script as its group gets it; this call gets the reply. */
+    private Request part(int flags) {
       loop.counters().scriptSent();
-      PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, this);
-      return part;
+      int version = loop.clusterClient().table().map().version();
+      Args args =
+          ScriptRouting.request(
+              invocation,
+              request.args(),
+              flags,
+              client.state().permissions(),
+              version,
+              loop.wallMicros());
+      return request.part(scriptRouting.row(invocation), args, this);
     }
 
     private void plan() {
-      planned.run(
-          result.transaction(
-              session, spec, args, procedure(invocation, session.database(), result)));
+      Procedure procedure = procedure(invocation, request.session().database(), result);
+      planned.run(result.transaction(request.session(), request.spec(), request.args(), procedure));
     }
 
     @Override
@@ -212,20 +192,20 @@ final class ScriptCommands {
       } else if (refusal != null) {
         refused(refusal);
       } else if (result == null) {
-        pendingReply.onReply(from, offset, length);
+        request.reply().onReply(from, offset, length);
       } else {
-        routing.finished(invocation);
+        scriptRouting.finished(invocation);
         result.onReply(from, offset, length);
       }
     }
 
     private void refused(ScriptRefusal refusal) {
       if (refusal != ScriptRefusal.LOCKED && refusal != ScriptRefusal.DENIED) {
-        routing.refused(invocation, loop.now());
+        scriptRouting.refused(invocation, loop.now());
       }
       if (result != null) {
         plan();
-      } else if (pendingReply.next == null) {
+      } else if (request.reply().next == null) {
         alone(this::plan);
       } else {
         onError(Failure.of(refusal == ScriptRefusal.DENIED ? DENIED : OVERTAKEN));
@@ -234,7 +214,7 @@ final class ScriptCommands {
 
     @Override
     public void onError(Failure failure) {
-      (result == null ? pendingReply : result).onError(failure);
+      (result == null ? request.reply() : result).onError(failure);
     }
   }
 
@@ -272,18 +252,16 @@ final class ScriptCommands {
         && compound.trial().clusterVersion() <= loop.clusterClient().table().map().version();
   }
 
-  /** Runs what {@link #mustPlan}; the client has nothing else under way. {@code own} are kept. */
-  void plan(
-      ClientConnection client,
-      ClientSession session,
-      CommandSpec outer,
-      Args own,
-      PendingReply pendingReply) {
+  /** Runs what {@link #mustPlan}; the client has nothing else under way. */
+  void plan(Request request) {
+    ClientSession session = request.session();
+    CommandSpec outer = request.spec();
+    Args own = request.keep().args();
     NumberedWrite numbered = outer == compound.once() ? NumberedWrite.read(compound, own) : null;
     CommandSpec spec = numbered == null ? outer : numbered.spec();
     Args args = numbered == null ? own : numbered.args();
     boolean isExec = compound.isTransaction(spec);
-    ScriptResult result = new ScriptResult(table, client, pendingReply, isExec);
+    ScriptResult result = new ScriptResult(table, routing, request, isExec);
     Consumer<Procedure> run =
         procedure -> {
           PlannedTransaction transaction = result.transaction(session, spec, args, procedure);
@@ -328,7 +306,7 @@ final class ScriptCommands {
           args,
           found -> then.accept(procedure(found, database, result)),
           error -> then.accept(failing(error)));
-    } else if (spec.name().equals("time")) {
+    } else if (spec.has(Trait.READS_CLOCK)) {
       then.accept((planner, reply) -> result.runAtRouter(spec, args, reply));
     } else if (!spec.hasWholeKeys(args.count())) {
       then.accept(failing(CommandErrors.wrongArity(spec)));

@@ -29,7 +29,8 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private static final int MESSAGES_AT_ONCE = 256;
 
   private final CommandTable table;
-  private final ClientConnection client;
+  private final Routing routing;
+  private final ClientContext client;
   private final PendingReply pendingReply;
   private final ReplySink sink;
   private final boolean isExec;
@@ -37,12 +38,12 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final Publications publications = new Publications();
   private int attempts;
 
-  ScriptResult(
-      CommandTable table, ClientConnection client, PendingReply pendingReply, boolean isExec) {
+  ScriptResult(CommandTable table, Routing routing, Request request, boolean isExec) {
     this.table = table;
-    this.client = client;
-    this.pendingReply = pendingReply;
-    this.sink = client.blocked().until(pendingReply);
+    this.routing = routing;
+    this.client = request.client();
+    this.pendingReply = request.reply();
+    this.sink = request.holdUntilReply();
     this.isExec = isExec;
     this.since = pendingReply.since;
   }
@@ -79,7 +80,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public String denial(CommandSpec spec, Args args) {
-    return client.loop().dispatcher().authorization().refusalInScript(client, spec, args);
+    return client.loop().authorization().refusalInScript(client, spec, args);
   }
 
   @Override
@@ -96,9 +97,8 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply) {
-    PendingReply part = new PendingReply();
-    part.partOf(client, pendingReply.whole(), new Copying(reply));
-    client.loop().dispatcher().handle(client, client.session(), spec, args, part);
+    PendingReply part = client.partOf(pendingReply.whole(), new Copying(reply));
+    routing.handle(new Request(client, client.session(), spec, args, part));
   }
 
   @Override
@@ -109,7 +109,11 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void receivers(CommandSpec spec, Args args, LongConsumer then) {
-    client.loop().dispatcher().messages().receivers(spec, args, then);
+    client
+        .loop()
+        .bus()
+        .receivers(
+            args.bytes(0), spec.hasShardChannels(), count -> then.accept(Math.max(0, count)));
   }
 
   @Override

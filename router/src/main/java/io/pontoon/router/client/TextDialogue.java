@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 /**
  * A connection to {@code text.port}, for {@code telnet} and {@code nc}: it is asked to log in or
  * sign up, and then has SET, GET, HAS and DELETE, with a line of plain text for each reply. Lines
- * are inline commands and go through the {@link Dispatcher}, so users, limits and order hold as for
- * any client.
+ * are inline commands and go through the {@link CommandDispatcher}, so users, limits and order hold
+ * as for any client.
  */
 final class TextDialogue {
   private static final String GREETING = "LOGIN or SIGNUP\n";
@@ -23,7 +23,7 @@ final class TextDialogue {
     PASSWORD
   }
 
-  private final ClientConnection client;
+  private final ClientConnection connection;
   private Expected expected = Expected.COMMAND;
   private boolean signsUp;
   private byte[] user;
@@ -34,8 +34,8 @@ final class TextDialogue {
   /** For the reply to the line that is being taken. */
   private UnaryOperator<byte[]> rendering = TextDialogue::plain;
 
-  TextDialogue(ClientConnection client) {
-    this.client = client;
+  TextDialogue(ClientConnection connection) {
+    this.connection = connection;
   }
 
   void greet() {
@@ -67,7 +67,7 @@ final class TextDialogue {
   }
 
   private void command(byte[] name, Args args) {
-    if (Dispatcher.closesAtHttp(client, name, 0, name.length)) {
+    if (connection.client().closesAtHttp(name, 0, name.length)) {
       return;
     }
     String word = new String(name, StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
@@ -94,12 +94,13 @@ final class TextDialogue {
   }
 
   private void dispatch(byte[] name, Args args) {
+    ClientContext client = connection.client();
     client.loop().dispatcher().dispatch(client, name, 0, name.length, args);
   }
 
   private void say(String text) {
     rendering = reply -> bytes(text);
-    client.pendingReply(0).onReply(bytes("+OK\r\n"), 0, 5);
+    connection.client().pendingReply(0).onReply(bytes("+OK\r\n"), 0, 5);
   }
 
   private UnaryOperator<byte[]> verdict(String success) {

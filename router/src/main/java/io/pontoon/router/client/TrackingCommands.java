@@ -1,6 +1,5 @@
 package io.pontoon.router.client;
 
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -26,26 +26,42 @@ final class TrackingCommands {
     this.bus = bus;
   }
 
-  void run(ClientConnection client, CommandSpec spec, Args args, PendingReply pendingReply) {
-    if (spec.name().equals("client|tracking")) {
-      Args own = args.copy();
-      client.afterAll(pendingReply, () -> tracking(client, own, pendingReply));
-      return;
-    }
-    ClientTracking tracking = client.tracking();
-    RespWriter to = new RespWriter(128).protocol(client.state().resp3);
-    switch (spec.name()) {
-      case "client|caching" -> caching(tracking, args, pendingReply.parts() != null, to);
-      case "client|getredir" -> to.integer(redirect(tracking));
-      default -> info(tracking, to);
-    }
-    pendingReply.onReply(to.array(), 0, to.length());
+  void register(Handlers handlers) {
+    handlers.bind("client|tracking", request -> request.afterEarlier(this::tracking));
+    handlers.bind(
+        "client|caching",
+        request ->
+            reply(
+                request,
+                (tracking, to) ->
+                    caching(tracking, request.args(), request.reply().parts() != null, to)));
+    handlers.bind(
+        "client|getredir",
+        request -> reply(request, (tracking, to) -> to.integer(ClientTracking.redirect(tracking))));
+    handlers.bind("client|trackinginfo", request -> reply(request, TrackingCommands::info));
+    handlers.onQueued("client|caching", TrackingCommands::cachingQueued);
   }
 
-  private void tracking(ClientConnection client, Args args, PendingReply pendingReply) {
+  private static void reply(Request request, BiConsumer<ClientTracking, RespWriter> write) {
+    RespWriter to = new RespWriter(128).protocol(request.client().state().resp3);
+    write.accept(request.client().tracking(), to);
+    request.reply().onReply(to.array(), 0, to.length());
+  }
+
+  /** It applies to the commands that are queued behind it. */
+  private static void cachingQueued(Request request) {
+    ClientTracking tracking = request.client().tracking();
+    if (tracking != null) {
+      tracking.exception |= tracking.allowsException(request.args().is(1, "YES"));
+    }
+  }
+
+  private void tracking(Request request) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
     TrackingOptions options;
     try {
-      TrackingOptions asked = TrackingOptions.parse(args);
+      TrackingOptions asked = TrackingOptions.parse(request.args());
       options =
           asked.on()
               ? asked.after(client.tracking() == null ? null : client.tracking().options)
@@ -55,7 +71,7 @@ final class TrackingCommands {
       return;
     }
     ReplySink sink = client.blocked().until(pendingReply);
-    Consumer<ClientConnection> withTarget =
+    Consumer<ClientContext> withTarget =
         target -> {
           if (target == null) {
             sink.onError(Failure.of("ERR The client ID you want redirect to does not exist"));
@@ -67,7 +83,9 @@ final class TrackingCommands {
                 },
                 error -> sink.onError(Failure.of(error)));
           } else {
-            end(client);
+            if (client.tracking() != null) {
+              client.pushes().endTracking();
+            }
             sink.onReply(OK, 0, OK.length);
           }
         };
@@ -80,10 +98,7 @@ final class TrackingCommands {
 
   /** {@code inTransaction}: its reads were carried out before this, and were not tracked. */
   private void begin(
-      ClientConnection client,
-      TrackingOptions options,
-      ClientConnection target,
-      boolean inTransaction) {
+      ClientContext client, TrackingOptions options, ClientContext target, boolean inTransaction) {
     if (client.isClosed()) {
       return;
     }
@@ -98,21 +113,6 @@ final class TrackingCommands {
     if (inTransaction) {
       client.pushes().awaitReply();
       tracking.invalidateAll();
-    }
-  }
-
-  /** Turns tracking off. */
-  void end(ClientConnection client) {
-    if (client.tracking() != null) {
-      bus.tracking().remove(client.tracking());
-      client.pushes().tracking = null;
-    }
-  }
-
-  /** A client's write was added to a group's batch. */
-  void wrote(ClientConnection client, int group) {
-    if (client.tracking() != null && client.tracking().options.has(TrackingOptions.Flag.NOLOOP)) {
-      bus.writtenBy(group, client.state().id());
     }
   }
 
@@ -136,11 +136,6 @@ final class TrackingCommands {
     }
   }
 
-  /** As Redis tells it: -1 without tracking, 0 without redirection. */
-  static long redirect(ClientTracking tracking) {
-    return tracking == null ? -1 : tracking.options.redirect().orElse(0);
-  }
-
   private static void info(ClientTracking tracking, RespWriter to) {
     List<String> flags = tracking == null ? List.of("off") : flags(tracking);
     List<String> prefixes = tracking == null ? List.of() : tracking.options.prefixes();
@@ -149,7 +144,7 @@ final class TrackingCommands {
     to.set(flags.size());
     flags.forEach(to::bulk);
     to.bulk("redirect");
-    to.integer(redirect(tracking));
+    to.integer(ClientTracking.redirect(tracking));
     to.bulk("prefixes");
     to.array(prefixes.size());
     prefixes.forEach(to::bulk);

@@ -1,10 +1,12 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.scatter.CommandList;
@@ -62,6 +64,11 @@ final class Transaction {
     return open;
   }
 
+  /** Whether this command is queued instead of executed. */
+  boolean queues(CommandSpec spec) {
+    return open && !spec.has(Trait.NOT_QUEUED);
+  }
+
   void open(Permissions ofUser) {
     open = true;
     permissions = ofUser;
@@ -111,7 +118,7 @@ final class Transaction {
     count += fits ? 1 : 0;
     ofAllKeys |= spec.isOfAllKeys();
     hasScripts |= ScriptCatalog.isInvocation(spec);
-    leavesSlots |= spec.name().startsWith("sort") && SortSyntax.leavesSlot(args);
+    leavesSlots |= spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args);
     return fits;
   }
 
@@ -178,7 +185,7 @@ final class Transaction {
   }
 
   private static boolean isTime(Beside beside) {
-    return beside.spec.name().equals("time");
+    return beside.spec.has(Trait.READS_CLOCK);
   }
 
   List<Beside> besides() {

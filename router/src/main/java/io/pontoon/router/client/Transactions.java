@@ -1,10 +1,12 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
@@ -12,7 +14,6 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Commands are queued here and sent to the group of their
@@ -44,6 +44,7 @@ final class Transactions {
       "EXECABORT Transaction discarded because of previous errors.";
   private static final byte[] QUEUED = "+QUEUED\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] NO_RESULTS = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final String TOO_LARGE =
       "ERR the transaction is larger than 16 MiB, the most that one may bring";
   private static final String OF_ALL_KEYS =
@@ -52,37 +53,35 @@ final class Transactions {
                   + " with it: not in a session")
           .text();
 
-  private final Dispatcher dispatcher;
+  private final Routing routing;
+  private final NumberedWrites numberedWrites;
   private final Randomness randomness;
   private final CompoundCommand compound;
   private final CommandSpec watch;
   private final CommandSpec unwatch;
   private final Args args = new Args();
 
-  Transactions(CommandTable table, Dispatcher dispatcher, Randomness randomness) {
-    this.dispatcher = dispatcher;
+  Transactions(
+      CommandTable table, Routing routing, NumberedWrites numberedWrites, Randomness randomness) {
+    this.numberedWrites = numberedWrites;
+    this.routing = routing;
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
     this.watch = table.internal("watch");
     this.unwatch = table.internal("unwatch");
   }
 
-  /** Whether the row is that of queued commands that are sent as one. */
-  boolean isExec(CommandSpec spec) {
-    return compound.isTransaction(spec);
-  }
-
-  /** Whether the row is that of WATCH or UNWATCH as groups get them. */
-  static boolean isOfWatch(CommandSpec spec) {
-    return spec.isInternal() && spec.name().endsWith("watch");
-  }
-
-  /** Whether a command of this row is carried out at once though a transaction is open. */
-  static boolean isImmediate(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "multi", "exec", "discard", "watch", "quit", "reset" -> true;
-      default -> false;
-    };
+  void register(Handlers handlers) {
+    handlers.bind("multi", Transactions::multi);
+    handlers.bind("exec", this::exec);
+    handlers.bind("discard", this::discard);
+    handlers.bind("watch", this::watch);
+    handlers.bind(
+        "unwatch",
+        request -> {
+          unwatch(request.client());
+          request.answer(OK);
+        });
   }
 
   /** The error when the command cannot be part of a transaction; else null. */
@@ -90,31 +89,33 @@ final class Transactions {
     if (spec.has(CommandSpec.Flag.NO_MULTI)) {
       return "ERR Command not allowed inside a transaction";
     }
-    if (spec.name().equals("client|session")) {
-      return "ERR CLIENT SESSION inside MULTI is not allowed";
+    if (spec.has(Trait.NOT_IN_MULTI)) {
+      return "ERR " + spec.title() + " inside MULTI is not allowed";
     }
     boolean ofAllKeys =
         spec.isOfAllKeys()
             && (table == null || table.map().version() >= ClusterVersion.TRANSACTIONS);
     return spec.route() == CommandSpec.Route.ROUTER || spec.hasKeys() || ofAllKeys
         ? null
-        : "ERR '" + spec.name() + "' cannot be part of a transaction; not queued";
+        : "ERR " + spec.quoted() + " cannot be part of a transaction; not queued";
   }
 
   /** A command was refused: the transaction that is open, if any, will not be carried out. */
-  void refused(
-      ClientConnection client, CommandSpec spec, String refusal, PendingReply pendingReply) {
-    if (spec.name().equals("exec")) {
-      end(client);
-      client.fail(pendingReply, Failure.of(refusal).ofExec().text());
+  void refused(Request request, String refusal) {
+    if (request.spec().has(Trait.EXECUTES_QUEUE)) {
+      end(request.client());
+      request.fail(Failure.of(refusal).ofExec().text());
     } else {
-      client.transaction().abort();
-      client.fail(pendingReply, refusal);
+      request.client().transaction().abort();
+      request.fail(refusal);
     }
   }
 
   /** Queues a command that may run. */
-  void queue(ClientConnection client, CommandSpec spec, Args command, PendingReply pendingReply) {
+  void queue(Request request) {
+    ClientContext client = request.client();
+    CommandSpec spec = request.spec();
+    Args command = request.args();
     Transaction transaction = client.transaction();
     boolean isScript = ScriptCatalog.isInvocation(spec);
     boolean beside = spec.route() == CommandSpec.Route.ROUTER && !isScript;
@@ -125,68 +126,57 @@ final class Transactions {
             : transaction.add(spec, spec.isOfAllKeys() || isScript ? database : 0, command);
     if (!added) {
       transaction.abort();
-      client.fail(pendingReply, TOO_LARGE);
+      request.fail(TOO_LARGE);
       return;
     }
-    if (spec.name().equals("select") && AdminCommands.database(command) != null) {
-      transaction.select(AdminCommands.database(command));
+    if (spec.has(Trait.SELECTS_DATABASE) && ArgumentNumbers.database(command) != null) {
+      transaction.select(ArgumentNumbers.database(command));
     }
-    client.answer(pendingReply, QUEUED, 0, QUEUED.length);
+    request.answer(QUEUED);
   }
 
-  /** Visits the commands of {@link Transaction#asSent}. */
-  void forEachAsSent(ClientConnection client, BiConsumer<CommandSpec, Args> visitor) {
-    client.transaction().asSent().forEach(compound, visitor);
-  }
-
-  void multi(ClientConnection client, PendingReply pendingReply) {
+  private static void multi(Request request) {
+    ClientContext client = request.client();
     if (client.transaction().isOpen()) {
-      client.fail(pendingReply, "ERR MULTI calls can not be nested");
+      request.fail("ERR MULTI calls can not be nested");
     } else {
       client.transaction().open(client.state().permissions());
-      client.answer(pendingReply, OK, 0, OK.length);
+      request.answer(OK);
     }
   }
 
-  void discard(ClientConnection client, PendingReply pendingReply) {
-    if (!client.transaction().isOpen()) {
-      client.fail(pendingReply, "ERR DISCARD without MULTI");
+  private void discard(Request request) {
+    if (!request.client().transaction().isOpen()) {
+      request.fail("ERR DISCARD without MULTI");
     } else {
-      end(client);
-      client.answer(pendingReply, OK, 0, OK.length);
+      end(request.client());
+      request.answer(OK);
     }
   }
 
   /** Ends a client's transaction, and its watch. */
-  void end(ClientConnection client) {
+  void end(ClientContext client) {
     client.transaction().close();
     unwatch(client);
   }
 
-  void unwatch(ClientConnection client, PendingReply pendingReply) {
-    unwatch(client);
-    client.answer(pendingReply, OK, 0, OK.length);
-  }
-
   /** Ends what a client watches. */
-  void unwatch(ClientConnection client) {
+  private void unwatch(ClientContext client) {
     Transaction.Watch watched = client.transaction().watch();
     client.transaction().unwatch();
     unwatch(client, watched);
   }
 
-  void watch(
-      ClientConnection client, ClientSession session, Args names, PendingReply pendingReply) {
+  private void watch(Request request) {
+    ClientContext client = request.client();
     Transaction transaction = client.transaction();
     RouteTable table = client.clusterClient().table();
     if (transaction.isOpen() || table == null) {
-      client.fail(
-          pendingReply,
-          table == null ? Dispatcher.NO_MAP : "ERR WATCH inside MULTI is not allowed");
+      request.fail(table == null ? Routing.NO_MAP : "ERR WATCH inside MULTI is not allowed");
       return;
     }
     int before = transaction.watch() == null ? 0 : transaction.watch().keys().size();
-    transaction.watch(randomness.nextLong(), names);
+    transaction.watch(randomness.nextLong(), request.args());
     Transaction.Watch watched = transaction.watch();
     SortedMap<Integer, List<byte[]>> known = byGroup(watched.keys().subList(0, before), table);
     SortedMap<Integer, List<byte[]>> added =
@@ -194,13 +184,11 @@ final class Transactions {
     if (added.size() > 1 || !known.isEmpty() && !known.keySet().equals(added.keySet())) {
       transaction.watchesSeveral();
     }
-    ReplySink all = new AllAnswered(client, pendingReply, added.size());
+    ReplySink all = new AllAnswered(client, request.reply(), added.size());
     added.forEach(
         (group, keys) -> {
           writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
-          PendingReply part = new PendingReply();
-          part.partOf(client, pendingReply, all);
-          dispatcher.runInstead(client, session, watch, args, part);
+          routing.runInstead(request.part(watch, args, all));
         });
   }
 
@@ -215,12 +203,12 @@ final class Transactions {
 
   /** Passes on one reply when all groups have given theirs: the first error, if there is one. */
   private static final class AllAnswered implements ReplySink {
-    private final ClientConnection client;
+    private final ClientContext client;
     private final PendingReply pendingReply;
     private int missing;
     private byte[] error;
 
-    AllAnswered(ClientConnection client, PendingReply pendingReply, int parts) {
+    AllAnswered(ClientContext client, PendingReply pendingReply, int parts) {
       this.client = client;
       this.pendingReply = pendingReply;
       this.missing = parts;
@@ -273,7 +261,7 @@ final class Transactions {
   }
 
   /** Tells the group that the client watches nothing any more; nobody waits for its reply. */
-  private void unwatch(ClientConnection client, Transaction.Watch watched) {
+  private void unwatch(ClientContext client, Transaction.Watch watched) {
     if (watched == null || client.clusterClient().table() == null) {
       return;
     }
@@ -282,72 +270,63 @@ final class Transactions {
         .forEach(
             (group, keys) -> {
               writeWatch(watched.id(), -1, keys);
-              session.submit(group, unwatch, args, new Unheard(session, group), 0);
+              session.submitUnheard(group, unwatch, args);
             });
   }
 
-  /** The sink of a write whose reply nobody waits for. */
-  record Unheard(ClientSession session, int group) implements ReplySink {
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      session.settled(group);
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      session.settled(group);
-    }
-  }
-
-  void exec(ClientConnection client, ClientSession session, PendingReply pendingReply) {
+  private void exec(Request request) {
+    ClientContext client = request.client();
     Transaction transaction = client.transaction();
     long number = transaction.takeNumber();
     if (!transaction.isOpen()) {
-      client.fail(pendingReply, "ERR EXEC without MULTI");
+      request.fail("ERR EXEC without MULTI");
       return;
     }
-    String denied = dispatcher.authorization().refusalAtExec(client);
+    String denied = client.loop().authorization().refusalAtExec(client);
     if (transaction.isAborted() || denied != null) {
       String error = transaction.isAborted() ? ABORTED : Failure.execAborted(denied).text();
       end(client);
-      client.fail(pendingReply, error);
+      request.fail(error);
       return;
     }
     if (!transaction.placeTimesAmongScripts()) {
       end(client);
-      client.fail(pendingReply, TOO_LARGE);
+      request.fail(TOO_LARGE);
       return;
     }
-    PendingReply whole = pendingReply;
-    if (!transaction.besides().isEmpty() || transaction.watch() != null) {
-      whole = new Results(client, session, pendingReply).part();
-    }
+    boolean collects = !transaction.besides().isEmpty() || transaction.watch() != null;
+    Request whole =
+        collects ? request.part(request.spec(), request.args(), new Results(request)) : request;
     if (transaction.asksGroup()) {
-      transaction.write(compound, args);
-      CommandSpec row = compound.transaction(transaction.writes());
-      boolean ofAllKeys = transaction.isOfAllKeys();
-      boolean several =
-          transaction.isWatchOfSeveral()
-              || ofAllKeys
-              || transaction.hasScripts()
-              || transaction.leavesSlots() && dispatcher.servesAllKeys();
-      transaction.close();
-      transaction.unwatch();
-      if (number > 0 && row.isWrite() && ofAllKeys) {
-        client.fail(whole, OF_ALL_KEYS);
-      } else if (number > 0 && row.isWrite()) {
-        dispatcher
-            .numberedWrites()
-            .runTransaction(client, session, row, args, number, several, whole);
-      } else if (several) { // even if one group has all keys now: it need not have seen all changes
-        dispatcher.runAcross(client, session, row, args, whole);
-      } else {
-        dispatcher.runInstead(client, session, row, args, whole);
-      }
+      send(whole, number);
     } else {
       transaction.close();
-      byte[] none = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
-      client.answer(whole, none, 0, none.length);
+      whole.answer(NO_RESULTS);
+    }
+  }
+
+  /** Sends the queued commands as one. {@code number}: of the write in its session, or 0. */
+  private void send(Request exec, long number) {
+    Transaction transaction = exec.client().transaction();
+    transaction.write(compound, args);
+    Request queued = exec.with(compound.transaction(transaction.writes()), args);
+    boolean numbered = number > 0 && queued.spec().isWrite();
+    boolean ofAllKeys = transaction.isOfAllKeys();
+    boolean several =
+        transaction.isWatchOfSeveral()
+            || ofAllKeys
+            || transaction.hasScripts()
+            || transaction.leavesSlots() && routing.servesAllKeys();
+    transaction.close();
+    transaction.unwatch();
+    if (numbered && ofAllKeys) {
+      queued.fail(OF_ALL_KEYS);
+    } else if (numbered) {
+      numberedWrites.runTransaction(queued, number, several);
+    } else if (several) { // even if one group has all keys now: it need not have seen all changes
+      routing.runAcross(queued);
+    } else {
+      routing.runInstead(queued);
     }
   }
 
@@ -356,7 +335,7 @@ final class Transactions {
    * commands wait until it is complete.
    */
   private final class Results implements ReplySink {
-    private final ClientConnection client;
+    private final ClientContext client;
     private final ClientSession session;
     private final PendingReply pendingReply;
     private final List<Transaction.Beside> besides;
@@ -369,23 +348,16 @@ final class Transactions {
     private int next;
     private boolean runs;
 
-    Results(ClientConnection client, ClientSession session, PendingReply pendingReply) {
-      this.client = client;
-      this.session = session;
-      this.pendingReply = pendingReply;
+    Results(Request exec) {
+      this.client = exec.client();
+      this.session = exec.session();
+      this.pendingReply = exec.reply();
       this.besides = List.copyOf(client.transaction().besides());
       this.watched = client.transaction().watch();
       this.ofSeveral = client.transaction().isWatchOfSeveral();
       if (!besides.isEmpty()) {
         client.blocked().block(true);
       }
-    }
-
-    /** Where a part's reply goes. */
-    PendingReply part() {
-      PendingReply part = new PendingReply();
-      part.partOf(client, pendingReply, this);
-      return part;
     }
 
     @Override
@@ -428,7 +400,8 @@ final class Transactions {
           answer(all.array(), 0, all.length());
         } else {
           Transaction.Beside beside = besides.get(next++);
-          dispatcher.handle(client, session, beside.spec(), beside.args(), part());
+          PendingReply part = client.partOf(pendingReply, this);
+          routing.handle(new Request(client, session, beside.spec(), beside.args(), part));
         }
       } while (placed > before);
       runs = false;

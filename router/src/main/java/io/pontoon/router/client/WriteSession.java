@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -64,7 +65,7 @@ final class WriteSession {
 
   /** Whether a command that has arrived is a write with a number of its own. */
   static boolean counts(CommandSpec spec, boolean queued) {
-    return spec.name().equals("exec") || isWrite(spec) && !queued;
+    return spec.has(Trait.EXECUTES_QUEUE) || isWrite(spec) && !queued;
   }
 
   /** Whether the command may change keys. */

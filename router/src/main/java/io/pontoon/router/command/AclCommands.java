@@ -6,6 +6,7 @@ import io.pontoon.common.acl.Selector;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -20,8 +21,7 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.AdminCommands.Handler;
-import io.pontoon.router.command.AdminCommands.Writing;
+import io.pontoon.router.command.LocalCommand.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,12 +67,12 @@ final class AclCommands {
     this.access = facts.access();
   }
 
-  Handler handler(CommandSpec spec) {
+  LocalCommand handler(CommandSpec spec) {
     return switch (spec.name()) {
-      case "acl|setuser" -> Handler.inOrder(this::setUser);
-      case "acl|deluser" -> Handler.inOrder(AclCommands::deleteUsers);
-      case "acl|load" -> Handler.inOrder(this::load);
-      case "signup" -> Handler.inOrder(this::signUp);
+      case "acl|setuser" -> LocalCommand.inOrder(this::setUser);
+      case "acl|deluser" -> LocalCommand.inOrder(AclCommands::deleteUsers);
+      case "acl|load" -> LocalCommand.inOrder(this::load);
+      case "signup" -> LocalCommand.inOrder(this::signUp);
       case "acl|save" -> Writing.handler((args, client, to) -> save(to));
       case "acl|whoami" ->
           Writing.handler((args, client, to) -> to.bulk(client.state().userName()));
@@ -83,7 +83,7 @@ final class AclCommands {
       case "acl|genpass" -> Writing.handler((args, client, to) -> generatePassword(args, to));
       case "acl|dryrun" -> Writing.handler((args, client, to) -> dryRun(args, to));
       case "acl|log" -> Writing.inOrder((args, client, to) -> log(args, to));
-      default -> AdminCommands.withoutSubcommand(spec);
+      default -> LocalCommand.withoutSubcommand(spec);
     };
   }
 
@@ -91,7 +91,7 @@ final class AclCommands {
     return IntStream.range(from, args.count()).mapToObj(args::text).toList();
   }
 
-  /** Has the change made, and then the reply written. Returns as a {@link Handler} does. */
+  /** Has the change made, and then the reply written. Returns as a {@link LocalCommand} does. */
   private static boolean change(
       CommandCaller caller,
       Function<Users, UserChange> plan,
@@ -127,7 +127,7 @@ final class AclCommands {
         || rules.getFirst().equalsIgnoreCase("reset");
   }
 
-  /** {@code CONFIG SET requirepass}; returns as a {@link Handler} does. */
+  /** {@code CONFIG SET requirepass}; returns as a {@link LocalCommand} does. */
   boolean requirePassword(String password, CommandCaller caller, ReplySink sink) {
     List<String> rules = List.of("resetpass", password.isEmpty() ? "nopass" : ">" + password);
     caller.alone(
@@ -282,7 +282,7 @@ final class AclCommands {
   }
 
   private static void generatePassword(Args args, RespWriter to) {
-    OptionalLong bits = args.count() == 2 ? AdminCommands.number(args, 1) : OptionalLong.of(256);
+    OptionalLong bits = args.count() == 2 ? ArgumentNumbers.number(args, 1) : OptionalLong.of(256);
     if (args.count() > 2) {
       to.error(CommandErrors.wrongSubcommand("ACL", args));
     } else if (bits.isEmpty()) {
@@ -317,7 +317,7 @@ final class AclCommands {
   }
 
   private void log(Args args, RespWriter to) {
-    OptionalLong count = args.count() == 2 ? AdminCommands.number(args, 1) : OptionalLong.of(10);
+    OptionalLong count = args.count() == 2 ? ArgumentNumbers.number(args, 1) : OptionalLong.of(10);
     if (args.count() > 2) {
       to.error(CommandErrors.wrongSubcommand("ACL", args));
     } else if (args.count() == 2 && args.is(1, "RESET")) {

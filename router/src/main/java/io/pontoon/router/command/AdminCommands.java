@@ -1,20 +1,19 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.User;
-import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.LocalCommand.Writing;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -47,48 +46,8 @@ public final class AdminCommands {
     this.cluster = new ClusterCommands(facts);
   }
 
-  /** Executes one of the router's own commands, with the right number of arguments. */
-  @FunctionalInterface
-  public interface Handler {
-    /** Returns true when the reply was written to {@code to}, false when {@code sink} gets it. */
-    boolean run(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink);
-
-    /** The same when all earlier commands of the client have their replies; later ones wait. */
-    static Handler inOrder(Handler command) {
-      return (args, caller, to, sink) -> {
-        Args own = args.copy();
-        caller.alone(
-            sink,
-            reply -> {
-              RespWriter written = new RespWriter(256).protocol(caller.state().resp3);
-              if (command.run(own, caller, written, reply)) {
-                reply.onReply(written.array(), 0, written.length());
-              }
-            });
-        return false;
-      };
-    }
-  }
-
-  /** Writes its reply at once. */
-  @FunctionalInterface
-  interface Writing {
-    void run(Args args, CommandCaller commandCaller, RespWriter to);
-
-    static Handler inOrder(Writing command) {
-      return Handler.inOrder(handler(command));
-    }
-
-    static Handler handler(Writing command) {
-      return (args, commandCaller, to, sink) -> {
-        command.run(args, commandCaller, to);
-        return true;
-      };
-    }
-  }
-
   /** What executes the command of this row; called once for each row, at the start. */
-  public Handler handler(CommandSpec spec) {
+  public LocalCommand handler(CommandSpec spec) {
     if (CommandReplies.answers(spec)) {
       return Writing.handler((args, client, to) -> commandReplies.reply(spec, args, to));
     }
@@ -105,7 +64,7 @@ public final class AdminCommands {
               (args, client, to) -> to.bulk(args.array(), args.offset(0), args.length(0)));
       case "time" -> Writing.handler((args, client, to) -> time(to));
       case "select" -> Writing.handler(AdminCommands::select);
-      case "auth" -> Handler.inOrder(this::auth);
+      case "auth" -> LocalCommand.inOrder(this::auth);
       case "hello" -> this::hello;
       case "quit" ->
           Writing.handler(
@@ -135,16 +94,8 @@ public final class AdminCommands {
     };
   }
 
-  /** For a command that has no meaning without a subcommand. */
-  static Handler withoutSubcommand(CommandSpec spec) {
-    if (!spec.hasSubcommands()) {
-      throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
-    }
-    return Writing.handler((args, client, to) -> to.error(CommandErrors.wrongArity(spec)));
-  }
-
   /** Asks all nodes first. */
-  private Handler memory(BiConsumer<MemoryReport, RespWriter> reply) {
+  private LocalCommand memory(BiConsumer<MemoryReport, RespWriter> reply) {
     return (args, commandCaller, to, sink) -> {
       boolean resp3 = commandCaller.state().resp3;
       commandCaller
@@ -177,7 +128,7 @@ public final class AdminCommands {
   }
 
   private static void select(Args args, CommandCaller client, RespWriter to) {
-    Integer database = database(args);
+    Integer database = ArgumentNumbers.database(args);
     RouteTable routes = client.clusterClient().table();
     String text = args.text(0);
     if (integer(text) == null) {
@@ -196,24 +147,6 @@ public final class AdminCommands {
     } else {
       client.state().database = database;
       to.ok();
-    }
-  }
-
-  /** The number in the arguments of SELECT; null when there is no such database. */
-  public static Integer database(Args args) {
-    Integer index = integer(args.text(0));
-    return index == null || index < 0 || index >= Database.COUNT ? null : index;
-  }
-
-  /** Argument {@code i} as a whole number; empty when Redis would not read it as one. */
-  static OptionalLong number(Args args, int i) {
-    try {
-      long number = Long.parseLong(args.text(i));
-      return Long.toString(number).equals(args.text(i))
-          ? OptionalLong.of(number)
-          : OptionalLong.empty();
-    } catch (NumberFormatException e) {
-      return OptionalLong.empty();
     }
   }
 
@@ -322,8 +255,8 @@ public final class AdminCommands {
       words.add(args.text(i));
     }
     Set<String> sections = InfoReply.sections(words);
-    Handler report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
-    return (InfoReply.countsCommands(sections) ? Handler.inOrder(report) : report)
+    LocalCommand report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
+    return (InfoReply.countsCommands(sections) ? LocalCommand.inOrder(report) : report)
         .run(args, commandCaller, to, sink);
   }
 

@@ -1,12 +1,13 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.AdminCommands.Writing;
 import io.pontoon.router.command.ClientState.ReplyMode;
+import io.pontoon.router.command.LocalCommand.Writing;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -19,7 +20,7 @@ final class ClientCommands {
 
   private ClientCommands() {}
 
-  static AdminCommands.Handler handler(CommandSpec spec, RouterFacts facts) {
+  static LocalCommand handler(CommandSpec spec, RouterFacts facts) {
     return switch (spec.name()) {
       case "client|id" -> Writing.handler((args, client, to) -> to.integer(client.state().id()));
       case "client|getname" -> Writing.handler((args, client, to) -> getName(client.state(), to));
@@ -32,10 +33,9 @@ final class ClientCommands {
               (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
       case "client|list" -> ClientCommands::list;
       case "client|kill" ->
-          AdminCommands.Handler.inOrder(
-              (args, caller, to, sink) -> kill(args, caller, facts, to, sink));
-      case "client|pause" -> AdminCommands.Handler.inOrder(ClientCommands::pause);
-      case "client|unpause" -> AdminCommands.Handler.inOrder(ClientCommands::unpause);
+          LocalCommand.inOrder((args, caller, to, sink) -> kill(args, caller, facts, to, sink));
+      case "client|pause" -> LocalCommand.inOrder(ClientCommands::pause);
+      case "client|unpause" -> LocalCommand.inOrder(ClientCommands::unpause);
       case "client|unblock" -> ClientCommands::unblock;
       case "client|no-evict" ->
           Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noEvict = on));
@@ -200,7 +200,7 @@ final class ClientCommands {
   }
 
   private static boolean pause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
-    OptionalLong millis = AdminCommands.number(args, 1);
+    OptionalLong millis = ArgumentNumbers.number(args, 1);
     boolean all = args.count() == 2 || args.is(2, "ALL");
     if (args.count() > 3) {
       to.error(CommandErrors.wrongSubcommand("CLIENT", args));

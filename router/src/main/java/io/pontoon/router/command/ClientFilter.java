@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.resp.Args;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ final class ClientFilter {
     Set<Long> ids = new HashSet<>();
     for (int i = 2; i < args.count(); i++) {
       ids.add(
-          AdminCommands.number(args, i)
+          ArgumentNumbers.number(args, i)
               .orElseThrow(() -> new IllegalArgumentException("ERR Invalid client ID")));
     }
     return client -> ids.contains(client.id());
@@ -57,7 +58,7 @@ final class ClientFilter {
       case "laddr" -> client -> client.localAddress().equals(value);
       case "type" -> type(value);
       case "id" -> {
-        long id = AdminCommands.number(args, i).orElse(0);
+        long id = ArgumentNumbers.number(args, i).orElse(0);
         require(id > 0, "ERR client-id should be greater than 0");
         yield client -> client.id() == id;
       }

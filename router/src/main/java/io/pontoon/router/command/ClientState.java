@@ -1,6 +1,7 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.LastRead;
@@ -87,7 +88,10 @@ public final class ClientState {
 
   public long lastNanos;
   public long commands;
-  public String lastCommand = "NULL";
+
+  /** Null before its first command. */
+  public CommandSpec lastCommand;
+
   public boolean closing;
   public int waiting;
 
@@ -250,7 +254,7 @@ public final class ClientState {
         .append(" tot-mem=")
         .append(queryBytes + outputBytes)
         .append(" events=r cmd=")
-        .append(lastCommand);
+        .append(lastCommand == null ? "NULL" : lastCommand.name());
     line.append(" user=" + userName() + " redir=" + listens.redirect + " resp=")
         .append(resp3 ? 3 : 2)
         .append(" lib-name=")

@@ -6,7 +6,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.command.AdminCommands.Writing;
+import io.pontoon.router.command.LocalCommand.Writing;
 import java.util.function.BiConsumer;
 
 /**
@@ -31,14 +31,14 @@ final class ClusterCommands {
     this.redis = new ClusterReplies(facts);
   }
 
-  AdminCommands.Handler handler(CommandSpec spec) {
+  LocalCommand handler(CommandSpec spec) {
     String name = spec.name();
     if (name.equals("asking") || name.equals("readonly") || name.equals("readwrite")) {
       // A slot that moves is frozen for milliseconds and its commands wait: there is no -ASK.
       // Reads are served by leaders on every connection.
       return Writing.handler((args, client, to) -> to.ok());
     }
-    AdminCommands.Handler withMap = withMap(spec);
+    LocalCommand withMap = withMap(spec);
     return (args, client, to, sink) -> {
       if (client.clusterClient().table() == null) {
         to.error(NO_MAP);
@@ -48,7 +48,7 @@ final class ClusterCommands {
     };
   }
 
-  private AdminCommands.Handler withMap(CommandSpec spec) {
+  private LocalCommand withMap(CommandSpec spec) {
     if (ControllerCommands.answers(spec)) {
       return (args, client, to, sink) -> change(spec, args, client, to, sink);
     }
@@ -66,7 +66,7 @@ final class ClusterCommands {
       case "leader" -> local(places::leader);
       default -> {
         if (!spec.name().startsWith("cluster|")) {
-          yield AdminCommands.withoutSubcommand(spec);
+          yield LocalCommand.withoutSubcommand(spec);
         }
         String subcommand = spec.name().substring("cluster|".length());
         yield Writing.handler(
@@ -83,13 +83,13 @@ final class ClusterCommands {
     void run(Args args, Topology cluster, RespWriter to);
   }
 
-  private static AdminCommands.Handler local(Local command) {
+  private static LocalCommand local(Local command) {
     return Writing.handler(
         (args, client, to) -> command.run(args, Topology.of(client.clusterClient()), to));
   }
 
   /** Writes the reply when the status of the nodes has come. */
-  static AdminCommands.Handler withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
+  static LocalCommand withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
     return (args, client, to, sink) -> {
       boolean resp3 = client.state().resp3;
       client

@@ -2,6 +2,7 @@ package io.pontoon.router.command;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -96,22 +97,21 @@ public final class CommandExcerpt {
   /** Replaces passwords among the words of a command, of which the first is its name. */
   public static void redact(CommandSpec spec, List<String> words) {
     for (int i = words.size() - 1; i > 0; i--) {
-      String before = words.get(i - 1);
-      boolean secret =
-          switch (spec.name()) {
-            case "auth", "signup" -> true;
-            case "acl|setuser", "acl|dryrun" -> i > 1;
-            case "hello" ->
-                before.equalsIgnoreCase("auth")
-                    || i > 1 && words.get(i - 2).equalsIgnoreCase("auth");
-            case "config|set" ->
-                ConfigOption.find(before) instanceof ConfigOption option
-                    && option.scope() == ConfigOption.Scope.SECURITY;
-            default -> false;
-          };
-      if (secret) {
+      if (isSecret(spec, words, i)) {
         words.set(i, "(redacted)");
       }
     }
+  }
+
+  private static boolean isSecret(CommandSpec spec, List<String> words, int i) {
+    String before = words.get(i - 1);
+    if (spec.has(Trait.SECRET_AUTH_OPTION)) {
+      return before.equalsIgnoreCase("auth") || i > 1 && words.get(i - 2).equalsIgnoreCase("auth");
+    }
+    if (spec.has(Trait.SECRET_SETTINGS)) {
+      return ConfigOption.find(before) instanceof ConfigOption option
+          && option.scope() == ConfigOption.Scope.SECURITY;
+    }
+    return spec.has(Trait.SECRET_ARGUMENTS) || spec.has(Trait.SECRET_RULES) && i > 1;
   }
 }

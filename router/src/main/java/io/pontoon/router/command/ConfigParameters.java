@@ -119,7 +119,7 @@ final class ConfigParameters {
     }
   }
 
-  /** Sets all of the options or none; an {@link AdminCommands.Handler}. */
+  /** Sets all of the options or none; an {@link LocalCommand}. */
   boolean set(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
     if (args.count() == 3 && args.is(1, "REQUIREPASS") && !args.text(2).equals(REDACTED)) {
       return new AclCommands(facts).requirePassword(args.text(2), caller, sink);

@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
  * {@code DEBUG}: the subcommands that the tests of libraries call. None of them stops a router or
  * loses a key.
  */
-final class DebugCommand implements AdminCommands.Handler {
+final class DebugCommand implements LocalCommand {
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final long SLEEP_MILLIS_MAX = 3_600_000;
   private static final String BIG_NUMBER = "1234567999999999999999999999999999999";
@@ -48,7 +49,7 @@ final class DebugCommand implements AdminCommands.Handler {
       caller.block(millis(args.text(1)), () -> sink.onReply(OK, 0, OK.length));
       return false;
     } else if (is(args, "SET-ACTIVE-EXPIRE", 1)) {
-      String on = AdminCommands.number(args, 1).orElse(0) == 0 ? "no" : "yes";
+      String on = ArgumentNumbers.number(args, 1).orElse(0) == 0 ? "no" : "yes";
       return config.set(Map.of("active-expire", on), caller, to, sink);
     } else if (is(args, "PROTOCOL", 1)) {
       protocol(args.text(1).toLowerCase(Locale.ROOT), to);

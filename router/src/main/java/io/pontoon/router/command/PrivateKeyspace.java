@@ -1,8 +1,10 @@
 package io.pontoon.router.command;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
@@ -31,8 +33,8 @@ public final class PrivateKeyspace {
 
   /** The arguments with the keys as they are stored. A script gets its own as they were sent. */
   public Args stored(CommandSpec spec, Args args) {
-    boolean isScan = spec.name().equals("scan");
-    boolean isKeys = spec.name().equals("keys");
+    boolean isScan = spec.across() == Across.SCAN;
+    boolean isKeys = spec.has(Trait.LISTS_KEYS);
     if (!isScan && !isKeys && !hasKeys(spec)) {
       return args;
     }
@@ -71,10 +73,9 @@ public final class PrivateKeyspace {
 
   /** Whether the command's reply names keys. */
   public static boolean namesKeys(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "keys", "scan", "xread", "xreadgroup" -> true;
-      case "blpop", "brpop", "lmpop", "blmpop", "bzpopmin", "bzpopmax", "zmpop", "bzmpop" -> true;
-      default -> false;
+    return switch (spec.across()) {
+      case SCAN, STREAMS, POP -> true;
+      default -> spec.has(Trait.LISTS_KEYS);
     };
   }
 
@@ -101,16 +102,16 @@ public final class PrivateKeyspace {
     if (parts.isEmpty()) {
       return;
     }
-    switch (spec.name()) {
-      case "keys" -> keys.addAll(parts);
-      case "scan" -> keys.addAll(elements(reply, parts.getLast()));
-      case "xread", "xreadgroup" -> {
+    switch (spec.across()) {
+      case POP -> keys.add(parts.getFirst());
+      case SCAN -> keys.addAll(elements(reply, parts.getLast()));
+      case STREAMS -> {
         boolean isMap = reply[at] == '%';
         for (int i = 0; i < parts.size(); i += isMap ? 2 : 1) {
           keys.add(isMap ? parts.get(i) : ReplyScan.afterLine(reply, parts.get(i)));
         }
       }
-      default -> keys.add(parts.getFirst());
+      default -> keys.addAll(parts);
     }
   }
 

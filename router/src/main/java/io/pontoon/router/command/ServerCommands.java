@@ -1,11 +1,11 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterStatus;
-import io.pontoon.router.command.AdminCommands.Handler;
-import io.pontoon.router.command.AdminCommands.Writing;
+import io.pontoon.router.command.LocalCommand.Writing;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ final class ServerCommands {
     this.statistics = facts.statistics();
   }
 
-  Handler handler(CommandSpec spec) {
+  LocalCommand handler(CommandSpec spec) {
     return switch (spec.name()) {
       case "slowlog|get", "slowlog|len", "slowlog|reset" ->
           Writing.inOrder((args, client, to) -> statistics.slowLog.run(spec, args, to));
@@ -57,16 +57,16 @@ final class ServerCommands {
       case "shutdown" -> refused("ERR no client stops a cluster: send its processes SIGTERM");
       case "sync", "psync" ->
           refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump");
-      default -> AdminCommands.withoutSubcommand(spec);
+      default -> LocalCommand.withoutSubcommand(spec);
     };
   }
 
-  private static Handler refused(String error) {
+  private static LocalCommand refused(String error) {
     return Writing.handler((args, client, to) -> to.error(error));
   }
 
-  private static Handler withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
-    return Handler.inOrder(ClusterCommands.withStatus(reply));
+  private static LocalCommand withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
+    return LocalCommand.inOrder(ClusterCommands.withStatus(reply));
   }
 
   /** No replicas are named: a client would try to read from them. */
@@ -103,7 +103,7 @@ final class ServerCommands {
   }
 
   private static void lolwut(Args args, RespWriter to) {
-    if (args.count() >= 2 && args.is(0, "VERSION") && AdminCommands.number(args, 1).isEmpty()) {
+    if (args.count() >= 2 && args.is(0, "VERSION") && ArgumentNumbers.number(args, 1).isEmpty()) {
       to.error("ERR value is not an integer or out of range");
     } else {
       to.verbatim("txt", "Redis ver. " + RouterFacts.REDIS_VERSION + "\n");

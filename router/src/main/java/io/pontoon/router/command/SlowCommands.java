@@ -2,6 +2,7 @@ package io.pontoon.router.command;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -52,7 +53,7 @@ public final class SlowCommands {
 
   /** The time for which a client has asked to wait does not count. */
   private void note(CommandSpec spec, CommandExcerpt excerpt, ClientState client, long took) {
-    long nanos = spec.has(CommandSpec.Flag.BLOCKING) || spec.name().startsWith("wait") ? 0 : took;
+    long nanos = spec.has(CommandSpec.Flag.BLOCKING) || spec.has(Trait.WAITS) ? 0 : took;
     long second = facts.clock().wallMillis() / 1000;
     if (nanos >= loggedNanos) {
       String name = client.name.substring(0, Math.min(client.name.length(), NAME_MAX));

@@ -1,5 +1,6 @@
 package io.pontoon.router.command;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
@@ -41,7 +42,7 @@ final class SlowLog {
   }
 
   private void get(Args args, RespWriter to) {
-    long count = args.count() == 1 ? SHOWN : AdminCommands.number(args, 1).orElse(Long.MIN_VALUE);
+    long count = args.count() == 1 ? SHOWN : ArgumentNumbers.number(args, 1).orElse(Long.MIN_VALUE);
     if (args.count() > 2) {
       to.error(CommandErrors.wrongSubcommand("SLOWLOG", args));
     } else if (count < -1) {

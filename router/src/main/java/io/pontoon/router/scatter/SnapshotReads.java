@@ -5,12 +5,9 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.read.Level;
 import io.pontoon.router.scatter.TransactionParts.Part;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -45,27 +42,8 @@ public final class SnapshotReads {
     this.gather = table.internal("gather");
   }
 
-  /** Whether the command only reads, and is to show one moment. */
-  public boolean takes(CommandSpec spec, Level level, RouteTable table) {
-    return !spec.isWrite()
-        && (compound.isTransaction(spec)
-            || spec.name().equals("xread")
-            || (spec.route() == CommandSpec.Route.SPLIT_KEYS
-                && spec.combine() != CommandSpec.Combine.GATHER
-                && !spec.isInternal()
-                && level == Level.STRONG))
-        && table.map().version() >= ClusterVersion.TRANSACTIONS;
-  }
-
-  /** Whether a read is computed from fetched values that are to show one moment. */
-  public boolean takesGathered(CommandSpec spec, Level level, RouteTable table) {
-    return spec.combine() == CommandSpec.Combine.GATHER
-        && level == Level.STRONG
-        && table.map().version() >= ClusterVersion.TRANSACTIONS;
-  }
-
   /**
-   * Runs what it {@link #takes}; {@code command} is kept.
+   * Runs a read that is to show one moment; {@code command} is kept.
    *
    * @return false, and nothing is done, when only a transaction can execute the command
    */
@@ -74,8 +52,8 @@ public final class SnapshotReads {
   }
 
   /**
-   * Runs what it {@link #takesGathered}; {@code command} is kept. If the values are too large to be
-   * fetched, a transaction stages them.
+   * Runs a read that is computed from fetched values of one moment; {@code command} is kept. If the
+   * values are too large to be fetched, a transaction stages them.
    */
   public void runGathered(Submitter session, CommandSpec spec, Args command, ReplySink sink) {
     ReplySink orStaged =

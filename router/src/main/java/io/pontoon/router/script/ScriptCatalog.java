@@ -4,6 +4,7 @@ import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
@@ -78,11 +79,11 @@ public final class ScriptCatalog {
   }
 
   private static boolean isFunction(CommandSpec spec) {
-    return spec.name().startsWith("fcall");
+    return spec.has(Trait.CALLS_FUNCTION);
   }
 
   private static boolean isBySha1(CommandSpec spec) {
-    return spec.name().startsWith("evalsha");
+    return spec.has(Trait.BY_SHA1);
   }
 
   /** What such a command runs, if that is known at once and may run; else null. */

@@ -1,21 +1,22 @@
 package io.pontoon.router.script;
 
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.command.AdminCommands;
 import io.pontoon.router.command.PrivateKeyspace;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,21 +47,6 @@ public final class ScriptProcedure implements Procedure {
   private static final String NOT_ALLOWED = "-ERR This Redis command is not allowed from script";
   private static final String TOO_MANY =
       "BUSY too many scripts run in this router; wait, or call SCRIPT KILL; not executed";
-
-  /** Commands of the router that scripts may call, with their subcommands. */
-  private static final Set<String> AT_ROUTER =
-      Set.of(
-          "ping",
-          "echo",
-          "time",
-          "info",
-          "lastsave",
-          "lolwut",
-          "command",
-          "pubsub",
-          "cluster",
-          "object",
-          "memory");
 
   private final Invocation invocation;
   private final int firstDatabase;
@@ -218,17 +204,16 @@ public final class ScriptProcedure implements Procedure {
         replyLine("-" + refusal);
       } else if (spec.denyOom() && !mayGrow && planner.isOverMemory()) {
         replyLine("-" + CommandErrors.OUT_OF_MEMORY);
-      } else if (spec.name().endsWith("keysinslot")) {
+      } else if (spec.across() == Across.SLOT) {
         replyLine(NOT_ALLOWED); // no lock covers a slot
       } else if (spec.route() != CommandSpec.Route.ROUTER) {
         callOnKeys(spec, args);
-      } else if (spec.name().equals("select")) {
+      } else if (spec.has(Trait.SELECTS_DATABASE)) {
         select(args);
       } else if (Publications.takes(spec)) {
         publish(spec, args);
-      } else if (AT_ROUTER.contains(spec.name().split("\\|", 2)[0])
-          && !spec.has(CommandSpec.Flag.ADMIN)) {
-        if (spec.name().equals("time")) {
+      } else if (spec.has(Trait.LOCAL_IN_SCRIPTS) && !spec.has(CommandSpec.Flag.ADMIN)) {
+        if (spec.has(Trait.READS_CLOCK)) {
           planner.readsClock();
         }
         caller.runAtRouter(
@@ -258,7 +243,7 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void select(Args args) {
-      Integer selected = AdminCommands.database(args);
+      Integer selected = ArgumentNumbers.database(args);
       if (selected != null) {
         database = selected;
         replyLine("+OK");

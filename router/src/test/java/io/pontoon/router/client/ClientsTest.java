@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ClientsTest {
   @Test
   void addressesAreWrittenAsInRedis() {
-    assertEquals("127.0.0.1:39378", Clients.name(new InetSocketAddress("127.0.0.1", 39_378)));
-    assertEquals("[::1]:39378", Clients.name(new InetSocketAddress("::1", 39_378)));
+    assertEquals("127.0.0.1:39378", Connections.name(new InetSocketAddress("127.0.0.1", 39_378)));
+    assertEquals("[::1]:39378", Connections.name(new InetSocketAddress("::1", 39_378)));
   }
 }

@@ -243,9 +243,10 @@ final class TransactionVariants {
               .under("change-while-exec-waits", 0),
           Variant.of(
                   "a WATCH whose keys were split is rejected",
-                  ROUTER + "client/Resubmitter.java",
-                  "onReply(Transactions.PARTED, 0, Transactions.PARTED.length)",
-                  "onError(Failure.of(KeyGroups.crossSlot(spec)))",
+                  ROUTER + "client/CrossGroupPath.java",
+                  "WATCH -> Transactions.PARTED",
+                  "WATCH ->"
+                      + " io.pontoon.router.cluster.Failure.of(KeyGroups.crossSlot(spec)).reply()",
                   10,
                   "WATCH .* was: <-")
               .under("watched-keys-split", 0),

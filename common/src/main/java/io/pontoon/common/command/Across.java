@@ -1,0 +1,60 @@
+package io.pontoon.common.command;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How a router executes a command that concerns several groups: the field {@code across} of its
+ * row. Clients do not see it. A row that can have several keys must have a strategy.
+ */
+@NullMarked
+public enum Across {
+  /** It has at most one key, goes to every group, or is executed by the router. */
+  NONE,
+  /** Each group gets its own keys. Follows from the route {@code SPLIT_KEYS}. */
+  SPLIT,
+  /** The values are fetched and one group computes the reply. Follows from that {@code combine}. */
+  GATHER,
+  /** Each group gets its own streams, with their ids. */
+  STREAMS,
+  /** The values of its source keys are transferred to the group of its destination. */
+  VALUES,
+  /** As {@link #VALUES}, and its patterns (BY, GET) can name keys of any group. */
+  PATTERNS,
+  /** As {@link #VALUES}, and the source is deleted. */
+  RENAME,
+  /** As {@link #RENAME}, unless the destination exists. */
+  RENAME_IF_NEW,
+  /** Each group sets its own keys, unless any group has one of them. */
+  IF_ALL_NEW,
+  /** It pops from the first key that exists; the reply begins with that key. */
+  POP,
+  /** One list element is transferred from the first key to the second. */
+  MOVE_ELEMENT,
+  /** One set member is transferred from the first key to the second. */
+  MOVE_MEMBER,
+  /** It holds other commands, each of which has its own strategy. */
+  TRANSACTION,
+  /** A script for one group; the router executes it instead. */
+  SCRIPT,
+  /** A blocked command in one group; the router registers it in each group instead. */
+  WAIT,
+  /** The watched keys of one group; the transaction checks them at EXEC instead. */
+  WATCH,
+  /** One group's part of a larger command; its sender makes new parts when slots move. */
+  PART,
+  /** Sent with the keys of one group. If a slot move splits them, it is a transaction or fails. */
+  WHOLE,
+  /** It goes to the group of the slot that its argument names. */
+  SLOT,
+  /** It visits the groups in the order that its cursor gives. */
+  SCAN,
+  /** It returns a key of a random group that has keys. */
+  RANDOM_KEY,
+  /** Every group swaps two databases in one transaction. */
+  SWAP;
+
+  /** Whether commands with this strategy name no keys. */
+  boolean isKeyless() {
+    return this == SLOT || this == SCAN || this == RANDOM_KEY || this == SWAP;
+  }
+}

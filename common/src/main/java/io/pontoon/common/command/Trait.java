@@ -1,0 +1,66 @@
+package io.pontoon.common.command;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What code outside a command's handler must know about it: the field {@code traits} of its row.
+ * Clients do not see these. A subcommand also has the traits of its container.
+ */
+@NullMarked
+public enum Trait {
+  /** Executed at once inside MULTI. */
+  NOT_QUEUED,
+  /** Rejected inside MULTI, with an error that names it. */
+  NOT_IN_MULTI,
+  /** Executes the commands that MULTI has queued. */
+  EXECUTES_QUEUE,
+  /** Allowed for a subscriber in RESP2. */
+  WHILE_SUBSCRIBED,
+  /** Identifies or ends the connection, so it does not count the connection for its user. */
+  HANDSHAKE,
+  /**
+   * Delayed, but never rejected, by a rate limit. Most such commands change what the next ones
+   * mean: if MULTI were rejected they would run one by one, after SELECT in the wrong database.
+   */
+  NEVER_RATE_LIMITED,
+  /** Held by {@code CLIENT PAUSE WRITE}, as in Redis, although it lacks the flag {@code write}. */
+  PAUSED_AS_WRITE,
+  /** Does not use up a preceding {@code CLIENT CACHING}. */
+  KEEPS_CACHING,
+  /** Updates the access time of its keys in spite of {@code CLIENT NO-TOUCH}. */
+  TOUCHES,
+  /** Reads the clock that scripts read. */
+  READS_CLOCK,
+  /** Selects the database of the commands that follow. */
+  SELECTS_DATABASE,
+  /** Waits for as long as its client asks, so it is never a slow command. */
+  WAITS,
+  /** A script may call it although the router executes it, unless it has the flag {@code admin}. */
+  LOCAL_IN_SCRIPTS,
+  /** Its first argument is the name of a function. */
+  CALLS_FUNCTION,
+  /** Its first argument is the SHA-1 of a script. */
+  BY_SHA1,
+  /** Also writes its key in another database. */
+  TO_OTHER_DATABASE,
+  /** Its argument is a pattern of keys, and its reply an array of keys. */
+  LISTS_KEYS,
+  /** Always pops from the head of a list. */
+  POPS_LEFT,
+  /** Its arguments after the keys name the ends of lists: LEFT or RIGHT. */
+  NAMES_ENDS,
+  /** MONITOR and SLOWLOG redact all its arguments. */
+  SECRET_ARGUMENTS,
+  /** MONITOR and SLOWLOG redact all after the subcommand. */
+  SECRET_RULES,
+  /** MONITOR and SLOWLOG redact the two arguments after AUTH. */
+  SECRET_AUTH_OPTION,
+  /** MONITOR and SLOWLOG redact the values of security settings. */
+  SECRET_SETTINGS;
+
+  // Nothing is ordered by it: it only selects a bit.
+  @SuppressWarnings("EnumOrdinal")
+  long bit() {
+    return 1L << ordinal();
+  }
+}

@@ -1,0 +1,251 @@
+package io.pontoon.router.client;
+
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.socket.KeepAlive;
+import io.pontoon.router.limit.ClientQuota;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The client sockets of one loop: which have replies to write, which are paused or closing, and the
+ * buffers and memory limits that they share. Used on the loop's thread only.
+ */
+@NullMarked
+final class Connections implements RouterLoop.Front {
+  private static final String KEEPALIVE = "tcp-keepalive";
+  private static final int SCRATCH = 64 << 10;
+  private static final int GATHER = 32 << 10;
+  private static final int ARGS_KEPT = 4096;
+
+  private final RouterLoop loop;
+  private final ConnectionDrain drain;
+  private final List<ClientConnection> connections = new ArrayList<>();
+  private List<ClientConnection> dirty = new ArrayList<>();
+  private List<ClientConnection> flushing = new ArrayList<>();
+  private List<ClientConnection> waiting = new ArrayList<>();
+  private List<ClientConnection> resuming = new ArrayList<>();
+  private final List<ClientConnection> leaving = new ArrayList<>();
+
+  private byte[] scratch = new byte[SCRATCH];
+  private final byte[] gather = new byte[GATHER];
+  private Args args = new Args();
+  private long queryBytes;
+  private long keepAliveSeconds = ClusterSettings.DEFAULTS.number(KEEPALIVE);
+  private boolean resumePlanned;
+
+  Connections(RouterLoop loop) {
+    this.loop = loop;
+    this.drain = new ConnectionDrain(loop);
+  }
+
+  RouterLoop loop() {
+    return loop;
+  }
+
+  ClientContext joined(ClientConnection connection, ClientQuota quota) {
+    Channel channel = connection.channel();
+    connection.place = connections.size();
+    connections.add(connection);
+    KeepAlive.set(channel, keepAliveSeconds);
+    return loop.join(
+        connection, name(channel.remoteAddress()), name(channel.localAddress()), quota);
+  }
+
+  void left(ClientConnection connection) {
+    ClientConnection last = connections.removeLast();
+    if (!last.equals(connection)) {
+      connections.set(connection.place, last);
+      last.place = connection.place;
+    }
+  }
+
+  static String name(SocketAddress address) {
+    return address instanceof InetSocketAddress inet
+        ? new HostPort(NetUtil.toAddressString(inet.getAddress()), inet.getPort()).toString()
+        : String.valueOf(address);
+  }
+
+  @Override
+  public void writeReplies() {
+    List<ClientConnection> ready = dirty;
+    dirty = flushing;
+    flushing = ready;
+    for (int i = 0; i < ready.size(); i++) {
+      ready.get(i).flush();
+    }
+    ready.clear();
+  }
+
+  @Override
+  public void afterTick() {
+    if (!waiting.isEmpty() && !resumePlanned) {
+      // Not here: one long pipeline would plan tick after tick, and the thread read no socket.
+      resumePlanned = true;
+      loop.scheduler().executeLast(this::resumeWaiting);
+    }
+  }
+
+  @Override
+  public void onTimer(long now) {
+    drain.onTimer(connections, now);
+    leaving.removeIf(ClientConnection::hasLeft);
+    if (loop.clients().unsentBytes() > loop.limits().unsentBytes()) {
+      disconnectLargest();
+    }
+  }
+
+  @Override
+  public void configure(ClusterSettings settings) {
+    connections.forEach(connection -> connection.input().command().limits(loop.limits().reader()));
+    if (settings.number(KEEPALIVE) != keepAliveSeconds) {
+      keepAliveSeconds = settings.number(KEEPALIVE);
+      connections.forEach(connection -> KeepAlive.set(connection.channel(), keepAliveSeconds));
+    }
+  }
+
+  /** Closes each connection when it has nothing in flight, until {@code then}. */
+  void drain(long then) {
+    loop.stopSoon();
+    drain.stop(connections, loop.now(), then);
+  }
+
+  /** Closes all connections when their replies have been written. */
+  void close() {
+    loop.stopSoon();
+    loop.wake();
+    for (ClientConnection connection : List.copyOf(connections)) {
+      connection.client().blocked().abandonPop();
+      connection.closeWhenWritten();
+    }
+  }
+
+  private void resumeWaiting() {
+    resumePlanned = false;
+    List<ClientConnection> paused = waiting;
+    waiting = resuming;
+    resuming = paused;
+    for (int i = 0; i < paused.size(); i++) {
+      ClientConnection connection = paused.get(i);
+      connection.waiting = false;
+      connection.resume();
+      // A blocked client is resumed by its reply: thousands of them must not cost each tick.
+      if (connection.isPaused() && connection.client().blocked().waiting() == null) {
+        await(connection);
+      }
+    }
+    paused.clear();
+  }
+
+  private void await(ClientConnection connection) {
+    if (!connection.waiting) {
+      connection.waiting = true;
+      waiting.add(connection);
+    }
+  }
+
+  /**
+   * The unread replies of all clients exceed {@code maxmemory-clients}: disconnects the client of
+   * this loop with the most, as Redis does. Keeps one with less than the average; then the worst is
+   * on another loop.
+   */
+  private void disconnectLargest() {
+    // CLIENT NO-EVICT holds up to a point: the memory must not end.
+    boolean spares =
+        loop.clients().unsentBytes()
+            < loop.limits().unsentBytes() + loop.limits().unsentBytes() / 2;
+    ClientConnection most = null;
+    long unsent = 0;
+    for (ClientConnection connection : connections) {
+      long its = connection.output().count();
+      if (its > unsent && !(spares && connection.client().state().noEvict)) {
+        most = connection;
+        unsent = its;
+      }
+    }
+    long all = loop.clients().unsentBytes();
+    if (most != null
+        && all > loop.limits().unsentBytes()
+        && unsent >= all / loop.clients().count()) {
+      loop.counters().evictedClients().increment();
+      most.client()
+          .disconnect(
+              "all clients together have left more replies unread than maxmemory-clients allows,"
+                  + " and it the most");
+    }
+  }
+
+  /**
+   * Reserves memory for bytes that a client has sent; frees it when negative. Above the limit the
+   * client with the most is disconnected; if that is the caller, this returns false instead.
+   */
+  boolean takeQueryBytes(ClientConnection asking, long bytes) {
+    while (bytes > 0 && queryBytes + bytes > loop.limits().queryBytes()) {
+      ClientConnection most = asking;
+      long held = asking.input().bytes() + bytes;
+      for (ClientConnection connection : connections) {
+        if (connection.input().bytes() > held) {
+          most = connection;
+          held = connection.input().bytes();
+        }
+      }
+      if (most.equals(asking)) {
+        return false;
+      }
+      most.client()
+          .disconnect(
+              "all clients together have sent more than a quarter of the heap that nobody could"
+                  + " carry out yet, and it the most");
+    }
+    queryBytes += bytes;
+    return true;
+  }
+
+  void dirty(ClientConnection connection) {
+    if (!connection.dirty) {
+      connection.dirty = true;
+      dirty.add(connection);
+      loop.wake();
+    }
+  }
+
+  /** Watches a connection that is closing until it is closed. */
+  void leaving(ClientConnection connection) {
+    leaving.add(connection);
+  }
+
+  void paused(ClientConnection connection) {
+    await(connection);
+    loop.wake();
+  }
+
+  /** A buffer for the bytes of one socket read, valid until the next. */
+  byte[] scratch(int length) {
+    if (length > scratch.length) {
+      scratch = new byte[Math.max(length, 2 * scratch.length)];
+    }
+    return scratch;
+  }
+
+  byte[] gatherRoom() {
+    return gather;
+  }
+
+  Args args() {
+    return args;
+  }
+
+  /** {@link #args}, replaced when a command with very many arguments has made it large. */
+  Args trimmedArgs() {
+    if (args.count() > ARGS_KEPT) {
+      args = new Args();
+    }
+    return args;
+  }
+}

@@ -3,6 +3,10 @@ package io.pontoon.router.client;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Pushes;
+import io.pontoon.router.request.ReplyQueue;
+import io.pontoon.router.request.RouterLoop;
 
 /** Writes one client's replies to its socket and counts the bytes that it has not read. */
 final class ClientOutput {

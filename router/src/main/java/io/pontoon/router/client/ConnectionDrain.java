@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.router.request.RouterLoop;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

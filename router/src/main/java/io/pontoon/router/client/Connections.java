@@ -7,6 +7,8 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.socket.KeepAlive;
 import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.RouterLoop;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;

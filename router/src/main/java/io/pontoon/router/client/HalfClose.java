@@ -1,5 +1,6 @@
 package io.pontoon.router.client;
 
+import io.pontoon.router.request.ClientTransport;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -47,7 +47,7 @@ final class MessageVariants {
               .under("snapshot,kill", 6),
           Variant.of(
                   "a message does not wait for the write before it",
-                  ROUTER + "client/PubSubCommands.java",
+                  ROUTER + "command/pubsub/PubSubCommands.java",
                   "number == last + 1",
                   "number > last",
                   60,
@@ -55,7 +55,7 @@ final class MessageVariants {
               .under("kill,slow-disk", 6),
           Variant.of(
                   "an invalidation overtakes the reply that it is about",
-                  ROUTER + "client/ClientTracking.java",
+                  ROUTER + "request/ClientTracking.java",
                   "reading.containsKey(key)",
                   "key == null",
                   60,
@@ -63,7 +63,7 @@ final class MessageVariants {
               .under("clog,slow-node", 6),
           Variant.of(
                   "tracked keys are read at any replica",
-                  ROUTER + "client/ClientTracking.java",
+                  ROUTER + "request/ClientTracking.java",
                   "asked.level() == Level.ANY",
                   "asked.level() == null",
                   60,

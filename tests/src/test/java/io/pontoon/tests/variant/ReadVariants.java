@@ -38,7 +38,7 @@ final class ReadVariants {
               .under("partition,hand-over", 3),
           Variant.of(
                   "token forgotten on slot move",
-                  ROUTER + "client/ClientSession.java",
+                  ROUTER + "request/ClientSession.java",
                   "level == Level.SESSION ? state.sessionIndexes",
                   "level == Level.SESSION && clusterClient().epoch() <= 1 ? state.sessionIndexes",
                   40,

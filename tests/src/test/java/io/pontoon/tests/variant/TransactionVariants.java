@@ -243,7 +243,7 @@ final class TransactionVariants {
               .under("change-while-exec-waits", 0),
           Variant.of(
                   "a WATCH whose keys were split is rejected",
-                  ROUTER + "client/CrossGroupPath.java",
+                  ROUTER + "dispatch/CrossGroupPath.java",
                   "WATCH -> Transactions.PARTED",
                   "WATCH ->"
                       + " io.pontoon.router.cluster.Failure.of(KeyGroups.crossSlot(spec)).reply()",

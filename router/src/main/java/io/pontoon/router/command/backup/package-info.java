@@ -1,0 +1,2 @@
+/** The handlers of BACKUP. */
+package io.pontoon.router.command.backup;

@@ -1,0 +1,325 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Blocked;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.OutcomeToken;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.RouterLoop;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One blocking command at one group, from when it is sent until the group has no wait for it.
+ *
+ * <p>It outlives its client's interest. Once it is {@linkplain #abandon abandoned} it follows the
+ * command past any deadline, cancels the wait, retries the cancellation until the group has applied
+ * it, and has popped elements put back.
+ */
+@NullMarked
+final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
+  private static final long RETRY_NANOS = 50_000_000;
+
+  /** What the command does when it is served. */
+  enum Effect {
+    /** It only reports at which key it is the client's turn, and goes on waiting. */
+    TURN,
+    /** It only reads. */
+    NONE,
+    /** It removes elements, which are put back if the client cannot get them. */
+    POP,
+    /** It has an effect that stays: BLMOVE, XREADGROUP. */
+    LASTING
+  }
+
+  /** Acts for the client. After {@link #finished}, {@link #ended} or {@link #failed} it is done. */
+  interface Owner {
+    /** The command waits at its group; the reply is a {@link Blocked} marker. */
+    void blocked(byte[] from, int offset, int length);
+
+    /** See {@link Effect#TURN}. */
+    void turn(byte[] from, int offset, int length);
+
+    /** The command's reply, or {@link Blocked#AGAIN} if it must be sent again. */
+    void finished(byte[] from, int offset, int length);
+
+    /** After {@link #end}: the group has cancelled the wait without executing the command. */
+    void ended();
+
+    /** The group does not respond; the wait is abandoned. */
+    void failed(String error);
+  }
+
+  private final RouterLoop loop;
+  private final LateCommands late;
+  private final long id;
+  private final boolean resp3;
+  private final Effect effect;
+  private final PutBacks.@Nullable Pop pop;
+
+  /** Null once it is abandoned. */
+  private @Nullable Owner owner;
+
+  /** Where it waits; 0 until the group has said that it does. */
+  private int group;
+
+  private boolean ending;
+  private boolean unblockInFlight;
+  private boolean done;
+
+  /** Whether the client has a token with which it may ask for the outcome. */
+  private boolean outcomeWanted;
+
+  GroupWait(
+      RouterLoop loop,
+      LateCommands late,
+      long id,
+      boolean resp3,
+      Effect effect,
+      PutBacks.@Nullable Pop pop,
+      Owner owner) {
+    this.loop = loop;
+    this.late = late;
+    this.id = id;
+    this.resp3 = resp3;
+    this.effect = effect;
+    this.pop = pop;
+    this.owner = owner;
+    late.expect(id, this);
+  }
+
+  PutBacks.@Nullable Pop pop() {
+    return pop;
+  }
+
+  /** Whether its owner still awaits a result. */
+  boolean isOpen() {
+    return !done && owner != null;
+  }
+
+  boolean isBlocked() {
+    return group != 0;
+  }
+
+  /** Cancels the wait; the owner still gets the reply if the group has one already. */
+  void end() {
+    ending = true;
+    cancel();
+  }
+
+  /** Cancels the wait; the owner hears nothing more. */
+  void abandon() {
+    if (isOpen()) {
+      owner = null;
+      if (pop != null) {
+        pop.abandon();
+      }
+      end();
+    }
+  }
+
+  /** Another client has taken the element of this one's turn: it goes on waiting. */
+  void waitOn() {
+    if (isOpen() && isBlocked() && !late.waitOn(group, id, new WaitOn())) {
+      loop.later(RETRY_NANOS, this::waitOn);
+    }
+  }
+
+  /** Does nothing while the command is in flight: its reply leads here again. */
+  private void cancel() {
+    if (done || !isBlocked()) {
+      return;
+    }
+    loop.wake();
+    if (owner == null && pop == null) { // nobody needs the reply
+      close();
+      release();
+    } else if (late.isRemoved(group)) {
+      cancelled();
+    } else if (!unblockInFlight) {
+      unblockInFlight = late.end(group, id, new Unblock());
+      if (!unblockInFlight) {
+        loop.later(RETRY_NANOS, this::cancel);
+      }
+    }
+  }
+
+  private void release() {
+    if (outcomeWanted) {
+      late.endKeepingOutcome(group, id);
+    } else {
+      late.mayForget(group, id);
+    }
+  }
+
+  private void close() {
+    done = true;
+    late.over(group, id);
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    if (!Blocked.is(from, offset)) {
+      finish(from, offset, length);
+      return;
+    }
+    group = loop.clusterClient().replySource().group();
+    if (done) {
+      release(); // its late reply has overtaken this one
+      return;
+    }
+    late.waits(group, id);
+    if (owner != null) {
+      owner.blocked(from, offset, length);
+    }
+    if (ending) {
+      cancel();
+    }
+  }
+
+  @Override
+  public boolean onLate(byte[] from, int offset, int length) {
+    boolean again = Blocked.is(Blocked.AGAIN, from, offset, length);
+    if (again && unblockInFlight) {
+      return false; // the group may have removed it with an element, which that reply brings
+    }
+    if (effect == Effect.TURN && !again) {
+      if (owner != null) {
+        owner.turn(from, offset, length);
+      }
+      return false;
+    }
+    finish(from, offset, length);
+    return !outcomeWanted;
+  }
+
+  private void finish(byte[] from, int offset, int length) {
+    if (done) {
+      return;
+    }
+    close();
+    if (owner != null) {
+      owner.finished(from, offset, length);
+    } else if (pop != null) {
+      pop.undo(from, offset);
+    }
+  }
+
+  private void cancelled() {
+    close();
+    if (owner != null) {
+      owner.ended();
+    } else if (pop != null) {
+      pop.end();
+    }
+  }
+
+  @Override
+  public ReplySink onOverdue(Failure failure) {
+    fail(failure, false);
+    return this;
+  }
+
+  /** The command was not executed, or it was abandoned and its reply is lost. */
+  @Override
+  public void onError(Failure failure) {
+    if (failure.token() instanceof OutcomeToken.OfCommand token) {
+      fail(failure, false);
+      if (pop != null && !done) {
+        pop.lost(failure.text());
+      }
+      group = token.group(); // it may wait there
+      cancel();
+    } else {
+      byte[] line = failure.reply();
+      finish(line, 0, line.length);
+    }
+  }
+
+  @Override
+  public boolean isForClient() {
+    return effect == Effect.LASTING;
+  }
+
+  /** {@code unblocking}: whether the cause is an error for the cancellation. */
+  private void fail(Failure cause, boolean unblocking) {
+    Owner told = owner;
+    if (done || told == null) {
+      return;
+    }
+    int at = cause.token() instanceof OutcomeToken.OfCommand sent ? sent.group() : group;
+    outcomeWanted = effect == Effect.LASTING;
+    Failure error =
+        outcomeWanted
+            ? OutcomeToken.ofWaiting(cause.token(), at, resp3, id, unblocking)
+                .error(
+                    "group "
+                        + at
+                        + " did not confirm within the deadline; the wait is cancelled, but the"
+                        + " command may or may not be executed before that")
+            : late.cancelledError(at, resp3);
+    abandon();
+    told.failed(error.text());
+  }
+
+  /** The group's reply to the cancellation. */
+  private final class Unblock implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      unblockInFlight = false;
+      if (done) {
+        return;
+      }
+      if (Blocked.is(Blocked.ENDED, from, offset, length)
+          || Blocked.is(Blocked.AGAIN, from, offset, length)) {
+        cancelled();
+      } else if (owner == null && ReplyScan.isError(from, offset)) {
+        onMoved(); // the error may be for the cancellation itself
+      } else {
+        finish(from, offset, length);
+      }
+    }
+
+    @Override
+    public ReplySink onOverdue(Failure failure) {
+      fail(failure, true);
+      return this;
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      fail(failure, true);
+      onMoved();
+    }
+
+    @Override
+    public void onMoved() {
+      unblockInFlight = false;
+      loop.later(RETRY_NANOS, GroupWait.this::cancel);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return effect == Effect.LASTING;
+    }
+  }
+
+  /** The group's reply to {@link #waitOn}. */
+  private final class WaitOn implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      // it keeps its place
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      loop.later(RETRY_NANOS, GroupWait.this::waitOn);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Blocked;
+import io.pontoon.common.command.Outcome;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Cancels the waits of moves and consumer group reads whose clients got INDETERMINATE. The group
+ * keeps each result, so that {@code CLIENT OUTCOME} can report it; only small and recent results
+ * stay. One for each loop.
+ */
+@NullMarked
+final class KeptOutcomes {
+  private static final int KEPT_MAX = 1_000;
+  private static final int REPLY_BYTES_MAX = 1 << 10;
+  private static final long RETRY_NANOS = 100_000_000;
+
+  private final RouterLoop loop;
+  private final LateCommands late;
+  private final ArrayDeque<Cancelled> kept = new ArrayDeque<>();
+
+  KeptOutcomes(RouterLoop loop, LateCommands late) {
+    this.loop = loop;
+    this.late = late;
+  }
+
+  /** Cancels a wait, and retries until the group has applied that. */
+  void cancel(int group, long id) {
+    new Cancelled(group, id).send();
+  }
+
+  private final class Cancelled implements ReplySink, LateCommands.Receiver {
+    private final int group;
+    private final long id;
+
+    Cancelled(int group, long id) {
+      this.group = group;
+      this.id = id;
+    }
+
+    void send() {
+      if (!late.isRemoved(group) && !late.askOutcome(group, id, this)) {
+        loop.later(RETRY_NANOS, this::send);
+      }
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      Outcome outcome = Outcome.of(from, offset, length);
+      if (outcome == null || length > REPLY_BYTES_MAX) {
+        late.mayForget(group, id);
+      } else if (outcome != Outcome.FORGOTTEN) {
+        // While this loop asks about the result, the group does not take the router for gone.
+        late.expect(id, this);
+        late.waits(group, id);
+        kept.add(this);
+        if (kept.size() > KEPT_MAX) {
+          kept.removeFirst().forget();
+        }
+      }
+    }
+
+    private void forget() {
+      if (late.isExpected(id, this)) {
+        late.over(group, id);
+        late.mayForget(group, id);
+      }
+    }
+
+    @Override
+    public boolean onLate(byte[] from, int offset, int length) {
+      if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+        forget(); // it has expired
+      }
+      return false;
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      loop.later(RETRY_NANOS, this::send);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,512 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Blocked;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CommandTrace;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.LateReplies;
+import io.pontoon.router.cluster.MovedCommand;
+import io.pontoon.router.cluster.OutcomeToken;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.RouterLoop;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Commands that wait at their groups, which send the replies when there are any. Whenever a group
+ * has another leader, or that is reached anew, and now and then, it is asked for replies that were
+ * lost on their way, and for commands that it has forgotten. Replies that have come it may forget.
+ * One for each loop.
+ */
+public final class LateCommands implements LateReplies {
+  private static final long ASK_NANOS = 20_000_000_000L;
+  private static final long RETRY_NANOS = 50_000_000;
+
+  /** Gets the reply of one command. */
+  interface Receiver {
+    /**
+     * The reply, or a sign of {@link Blocked} in its place. Returns whether the group may forget
+     * it.
+     */
+    boolean onLate(byte[] from, int offset, int length);
+  }
+
+  /** What is between this loop and one group. */
+  private static final class Group {
+    /** By id. */
+    private final LinkedHashMap<Long, Receiver> waiting = new LinkedHashMap<>();
+
+    /** Commands that the group may forget. */
+    private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
+
+    /** Batches, by session, whose replies the group must not forget. */
+    private final TreeMap<Long, TreeSet<Long>> asked = new TreeMap<>();
+
+    /** By which connection it was asked; see {@link ClusterClient#connectionToLeader}. */
+    private long askedBy;
+
+    private long askedAt;
+  }
+
+  private final RouterLoop loop;
+  private final CommandSpec unblock;
+  private final CommandSpec late;
+  private final CommandSpec keepReplies;
+  private final CommandSpec waitOn;
+  private final CommandSpec outcome;
+  private final KeptOutcomes keptOutcomes;
+
+  /** By this the groups know the loop. */
+  private final long self;
+
+  private final Args args = new Args();
+  private final ClientReads own = new ClientReads();
+
+  /** Those without a reply, by id. */
+  private final Map<Long, Receiver> expected = new LinkedHashMap<>();
+
+  /** Those of them that wait for a transaction. */
+  private final Map<Long, LockedCommand> locked = new LinkedHashMap<>();
+
+  private final Map<Integer, Group> groups = new LinkedHashMap<>();
+
+  LateCommands(CommandTable table, RouterLoop loop, Randomness randomness) {
+    this.loop = loop;
+    this.unblock = table.internal("unblock");
+    this.late = table.internal("late");
+    this.keepReplies = table.internal("keep_replies");
+    this.waitOn = table.internal("wait_on");
+    this.outcome = table.internal("outcome");
+    this.keptOutcomes = new KeptOutcomes(loop, this);
+    this.self = randomness.nextLong();
+  }
+
+  /** The number by which groups know this loop. */
+  long self() {
+    return self;
+  }
+
+  /** A command with this id may wait at its group. */
+  void expect(long id, Receiver receiver) {
+    expected.put(id, receiver);
+  }
+
+  boolean isExpected(long id, Receiver receiver) {
+    return expected.get(id) == receiver;
+  }
+
+  /** An expected command does wait, at this group. */
+  void waits(int group, long id) {
+    of(group).waiting.put(id, expected.get(id));
+  }
+
+  /** A command is expected no longer; {@code group}: where it waited, 0 if it did not. */
+  void over(int group, long id) {
+    expected.remove(id);
+    if (group != 0) {
+      of(group).waiting.remove(id);
+    }
+  }
+
+  private Group of(int group) {
+    return groups.computeIfAbsent(group, none -> new Group());
+  }
+
+  /** The group may forget the command, or its reply. */
+  void mayForget(int group, long id) {
+    of(group).ended.add(id);
+    loop.wake();
+  }
+
+  /**
+   * Asks the group to forget a command that waits; it answers what became of it. False when it
+   * cannot be asked now.
+   */
+  boolean end(int group, long id, ReplySink sink) {
+    GroupLink link = loop.clusterClient().link(group);
+    return link != null && add(link, unblock, true, ids(id), sink);
+  }
+
+  /** Ends a wait whose client may ask for the outcome later. */
+  void endKeepingOutcome(int group, long id) {
+    if (loop.clusterClient().table().map().version() >= ClusterVersion.TRANSACTIONS) {
+      keptOutcomes.cancel(group, id);
+    } else {
+      mayForget(group, id);
+    }
+  }
+
+  /** Asks for the outcome of a wait, which ends it. False when the group cannot be asked now. */
+  boolean askOutcome(int group, long id, ReplySink sink) {
+    GroupLink link = loop.clusterClient().link(group);
+    Args trace = Args.of(List.of(new CommandTrace(0, 0, 0, 0, id, true).encode()));
+    return link != null && add(link, outcome, true, trace, sink);
+  }
+
+  /** Whether the group has been removed from the cluster, and all its waits with it. */
+  boolean isRemoved(int group) {
+    return loop.clusterClient().table().map().group(group) == null;
+  }
+
+  /** The error for a client whose blocking command is cancelled because its group is silent. */
+  Failure cancelledError(int group, boolean resp3) {
+    return OutcomeToken.ofCancelled(group, resp3, self)
+        .error(
+            "group "
+                + group
+                + " did not confirm within the deadline; the command is cancelled and any element"
+                + " that it pops is put back, so it is safe to send it again");
+  }
+
+  /**
+   * Tells the group that somebody else has taken what it had for a command, which waits on. False
+   * when it cannot be told now.
+   */
+  boolean waitOn(int group, long id, ReplySink sink) {
+    GroupLink link = loop.clusterClient().link(group);
+    return link != null && add(link, waitOn, true, ids(id), sink);
+  }
+
+  private Args ids(long... ids) {
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * ids.length);
+    args.reset(bytes.array());
+    for (long each : ids) {
+      args.add(bytes.position(), Long.BYTES);
+      bytes.putLong(each);
+    }
+    return args;
+  }
+
+  private boolean add(GroupLink link, CommandSpec spec, boolean write, Args what, ReplySink sink) {
+    return link.add(spec.id(), 0, write, own, what, sink, loop.now());
+  }
+
+  @Override
+  public void onLate(int group, long id, byte[] from, int offset, int length) {
+    Receiver receiver = expected.get(id);
+    // One that is not expected may be so soon: the batch that says it waits was lost on its way.
+    if (receiver != null && receiver.onLate(from, offset, length)) {
+      mayForget(group, id);
+    }
+  }
+
+  @Override
+  public void waits(int group, long id, MovedCommand command, boolean again) {
+    LockedCommand waiting = new LockedCommand(group, id, command);
+    expect(id, waiting);
+    waits(group, id);
+    locked.put(id, waiting);
+    if (again) {
+      of(group).askedBy = 0;
+    }
+  }
+
+  /** A command that waits for a transaction. */
+  private final class LockedCommand implements Receiver, ReplySink {
+    private final int group;
+    private final long id;
+    private final MovedCommand command;
+    private boolean givesUp;
+
+    /** The command's own sink, or the one that follows it once it is overdue. */
+    private ReplySink sink;
+
+    LockedCommand(int group, long id, MovedCommand command) {
+      this.group = group;
+      this.id = id;
+      this.command = command;
+      this.sink = command.sink();
+    }
+
+    private boolean end() {
+      over(group, id);
+      GroupLink link = loop.clusterClient().link(group);
+      if (locked.remove(id) == null) {
+        return false;
+      }
+      if (link != null) {
+        link.waitEnded();
+      }
+      return true;
+    }
+
+    @Override
+    public boolean onLate(byte[] from, int offset, int length) {
+      boolean unknown = Blocked.is(Blocked.AGAIN, from, offset, length);
+      if (unknown && givesUp || !end()) {
+        return !unknown;
+      }
+      if (unknown) {
+        Failure error =
+            unknown(
+                null,
+                "group "
+                    + group
+                    + " has forgotten the command, which waited for a transaction; it may or may"
+                    + " not be executed");
+        ReplySink follower = sink.onOverdue(error);
+        if (follower != null) {
+          follower.onError(error);
+        }
+      } else if (!Moved.is(from, offset, length)) {
+        sink.onReply(from, offset, length);
+      } else if (sink == command.sink()) {
+        loop.clusterClient().reroute(command, loop.now());
+      } else {
+        sink.onMoved();
+      }
+      return true;
+    }
+
+    private Failure unknown(OutcomeToken sent, String text) {
+      boolean resp3 = (command.flags() & CommandCodec.RESP3) != 0;
+      return OutcomeToken.ofWaiting(sent, group, resp3, id, true).error(text);
+    }
+
+    /** The deadline has passed. */
+    void giveUp() {
+      if (!givesUp && isRemoved(group)) {
+        onLate(Blocked.AGAIN, 0, Blocked.AGAIN.length);
+      } else {
+        givesUp = givesUp || LateCommands.this.end(group, id, this);
+      }
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (!Blocked.is(Blocked.ENDED, from, offset, length)) {
+        givesUp = false;
+        onLate(from, offset, length);
+      } else if (end()) {
+        sink.onError(
+            Failure.of(
+                "BUSY a transaction holds keys of group "
+                    + group
+                    + " for longer than the deadline; not executed"));
+      }
+    }
+
+    /** A command that is followed stays here, and the timer asks again to end it. */
+    @Override
+    public ReplySink onOverdue(Failure failure) {
+      if (locked.containsKey(id)) {
+        String text =
+            "the command has waited for a transaction in group "
+                + group
+                + ", which does not answer; it may or may not be executed, now or later";
+        sink = sink.onOverdue(unknown(failure.token(), text));
+        if (sink != null) {
+          return this;
+        }
+        end();
+      }
+      return null;
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      onOverdue(failure);
+      givesUp = false;
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink != null && sink.isForClient();
+    }
+
+    @Override
+    public void onMoved() {
+      givesUp = false;
+    }
+  }
+
+  /** At the end of each tick: tells the groups what they may forget. */
+  public void flush() {
+    for (Map.Entry<Integer, Group> each : groups.entrySet()) {
+      LinkedHashSet<Long> ended = each.getValue().ended;
+      if (!ended.isEmpty() && isRemoved(each.getKey())) {
+        ended.clear();
+      }
+      GroupLink link = ended.isEmpty() ? null : loop.clusterClient().link(each.getKey());
+      if (link != null) {
+        long[] all = ended.stream().mapToLong(Long::longValue).toArray();
+        if (add(link, unblock, true, ids(all), new Forgetting(this, each.getKey(), all))) {
+          ended.clear();
+        }
+      }
+      if (!each.getValue().asked.isEmpty()) {
+        keepReplies(each.getKey(), each.getValue());
+      }
+    }
+  }
+
+  @Override
+  public void keepReplies(int group, long session, long batch) {
+    of(group).asked.computeIfAbsent(session, none -> new TreeSet<>()).add(batch);
+    loop.wake();
+  }
+
+  private void keepReplies(int number, Group group) {
+    GroupLink link = loop.clusterClient().link(number);
+    Map.Entry<Long, TreeSet<Long>> asked = group.asked.firstEntry();
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + asked.getValue().size()));
+    bytes.putLong(asked.getKey());
+    asked.getValue().forEach(bytes::putLong);
+    args.reset(bytes.array());
+    args.add(0, Long.BYTES);
+    args.add(Long.BYTES, bytes.capacity() - Long.BYTES);
+    Keeping sink = new Keeping(number, asked.getKey(), List.copyOf(asked.getValue()));
+    if (link == null || add(link, keepReplies, true, args, sink)) {
+      group.asked.remove(asked.getKey());
+    }
+  }
+
+  /** Tells again whose replies must be kept when it could not be told. */
+  private final class Keeping implements ReplySink {
+    private final int group;
+    private final long session;
+    private final List<Long> batches;
+
+    Keeping(int group, long session, List<Long> batches) {
+      this.group = group;
+      this.session = session;
+      this.batches = batches;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      loop.clusterClient().kept(group, session, batches);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      batches.forEach(batch -> keepReplies(group, session, batch));
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+
+  /** Tells again what may be forgotten when it could not be told. */
+  private record Forgetting(LateCommands late, int group, long[] ids) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      // the group has forgotten them
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      late.loop.later(
+          RETRY_NANOS, () -> Arrays.stream(ids).forEach(id -> late.mayForget(group, id)));
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+
+  /** Every 100 ms. */
+  public void onTimer(long now) {
+    if (groups.isEmpty()) {
+      return;
+    }
+    List<LockedCommand> overdue = new ArrayList<>();
+    for (LockedCommand each : locked.values()) {
+      if (now >= each.command.deadline()) {
+        overdue.add(each);
+      }
+    }
+    overdue.forEach(LockedCommand::giveUp);
+    ClusterClient cluster = loop.clusterClient();
+    for (Map.Entry<Integer, Group> each : groups.entrySet()) {
+      Group group = each.getValue();
+      long connection = cluster.connectionToLeader(each.getKey());
+      if (connection != 0 && (connection != group.askedBy || now - group.askedAt > ASK_NANOS)) {
+        ask(each.getKey(), group, connection, now);
+      }
+    }
+    groups
+        .values()
+        .removeIf(
+            group -> group.waiting.isEmpty() && group.ended.isEmpty() && group.asked.isEmpty());
+  }
+
+  private void ask(int number, Group group, long connection, long now) {
+    GroupLink link = loop.clusterClient().link(number);
+    if (link == null || group.waiting.isEmpty()) {
+      return;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + group.waiting.size())).putLong(self);
+    group.waiting.keySet().forEach(bytes::putLong);
+    args.reset(bytes.array());
+    args.add(0, Long.BYTES);
+    args.add(Long.BYTES, bytes.position() - Long.BYTES);
+    if (add(link, late, false, args, new Told(number, group))) {
+      group.askedBy = connection;
+      group.askedAt = now;
+    }
+  }
+
+  /** Late replies that were asked for. */
+  private final class Told implements ReplySink {
+    private final int number;
+    private final Group group;
+
+    Told(int number, Group group) {
+      this.number = number;
+      this.group = group;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (from[offset] != '*') {
+        return;
+      }
+      int at = ReplyScan.afterLine(from, offset);
+      for (long i = ReplyScan.number(from, offset); i > 0; i--) {
+        int size = (int) ReplyScan.number(from, at);
+        int content = ReplyScan.afterLine(from, at);
+        long id = ByteBuffer.wrap(from).getLong(content);
+        onLate(number, id, from, content + Long.BYTES, size - Long.BYTES);
+        if (isOrphan(id, from, content + Long.BYTES)) {
+          mayForget(number, id);
+        }
+        at = content + size + 2;
+      }
+    }
+
+    /**
+     * Whether it is the reply of a blocking command that waited for a lock, and whose id was lost
+     * with its session: no batch is left that could bring the id.
+     */
+    private boolean isOrphan(long id, byte[] reply, int offset) {
+      GroupLink link = loop.clusterClient().link(number);
+      return Blocked.is(reply, offset) && !expected.containsKey(id) && link != null && link.idle();
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      group.askedBy = 0; // it is asked again soon
+    }
+  }
+}

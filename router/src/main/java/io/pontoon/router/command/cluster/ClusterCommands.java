@@ -1,0 +1,130 @@
+package io.pontoon.router.command.cluster;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.LocalCommand;
+import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.status.RouterFacts;
+import java.util.function.BiConsumer;
+
+/**
+ * Commands about the cluster. Some are executed with this loop's map, some need the status of the
+ * nodes, and those that change the cluster go to the leader of the meta group.
+ */
+public final class ClusterCommands {
+  public static final String NO_MAP =
+      "CLUSTERDOWN The cluster is down: no node has told its map yet; not executed";
+
+  private final NodesReply nodes;
+  private final ShardsReply shards;
+  private final PlacementReplies places;
+  private final MetaReply meta;
+  private final ClusterReplies redis;
+
+  public ClusterCommands(RouterFacts facts) {
+    this.nodes = new NodesReply(facts);
+    this.shards = new ShardsReply(facts);
+    this.places = new PlacementReplies(facts);
+    this.meta = new MetaReply(facts);
+    this.redis = new ClusterReplies(facts);
+  }
+
+  public LocalCommand handler(CommandSpec spec) {
+    String name = spec.name();
+    if (name.equals("asking") || name.equals("readonly") || name.equals("readwrite")) {
+      // A slot that moves is frozen for milliseconds and its commands wait: there is no -ASK.
+      // Reads are served by leaders on every connection.
+      return Writing.handler((args, client, to) -> to.ok());
+    }
+    LocalCommand withMap = withMap(spec);
+    return (args, client, to, sink) -> {
+      if (client.clusterClient().table() == null) {
+        to.error(NO_MAP);
+        return true;
+      }
+      return withMap.run(args, client, to, sink);
+    };
+  }
+
+  private LocalCommand withMap(CommandSpec spec) {
+    if (ControllerCommands.answers(spec)) {
+      return (args, client, to, sink) -> change(spec, args, client, to, sink);
+    }
+    return switch (spec.name()) {
+      case "nodes" -> withStatus(nodes::write);
+      case "shards" -> withStatus(shards::write);
+      case "cluster" ->
+          (args, client, to, sink) ->
+              withStatus(
+                      (status, own) -> meta.write(status, client.clusterClient().unanswered(), own))
+                  .run(args, client, to, sink);
+      case "ring" -> local(places::ring);
+      case "route" -> local(places::route);
+      case "replicas" -> local(places::replicas);
+      case "leader" -> local(places::leader);
+      default -> {
+        if (!spec.name().startsWith("cluster|")) {
+          yield LocalCommand.withoutSubcommand(spec);
+        }
+        String subcommand = spec.name().substring("cluster|".length());
+        yield Writing.handler(
+            (args, client, to) ->
+                redis.run(
+                    subcommand, args, Topology.of(client.clusterClient()), client.state(), to));
+      }
+    };
+  }
+
+  /** A command that this loop's map answers. */
+  @FunctionalInterface
+  private interface Local {
+    void run(Args args, Topology cluster, RespWriter to);
+  }
+
+  private static LocalCommand local(Local command) {
+    return Writing.handler(
+        (args, client, to) -> command.run(args, Topology.of(client.clusterClient()), to));
+  }
+
+  /** Writes the reply when the status of the nodes has come. */
+  public static LocalCommand withStatus(BiConsumer<ClusterStatus, RespWriter> reply) {
+    return (args, client, to, sink) -> {
+      boolean resp3 = client.state().resp3;
+      client
+          .clusterClient()
+          .askStatus(
+              status -> {
+                RespWriter own = new RespWriter(4096).protocol(resp3);
+                reply.accept(status, own);
+                sink.onReply(own.array(), 0, own.length());
+              });
+      return false;
+    };
+  }
+
+  private static boolean change(
+      CommandSpec spec, Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+    ClusterClient clusterClient = commandCaller.clusterClient();
+    ControllerCommands.Request request =
+        ControllerCommands.request(spec, args, clusterClient.table().map());
+    if (request.error() != null) {
+      to.error(request.error());
+      return true;
+    }
+    boolean resp3 = commandCaller.state().resp3;
+    clusterClient.askForChange(
+        request.words(),
+        ControllerCommands.isHarmless(spec),
+        answer -> {
+          RespWriter own = new RespWriter(512).protocol(resp3);
+          ControllerCommands.reply(spec, answer, clusterClient.table().map(), own);
+          sink.onReply(own.array(), 0, own.length());
+        });
+    return false;
+  }
+}

@@ -1,0 +1,102 @@
+package io.pontoon.router.command.cluster;
+
+import io.pontoon.common.topology.ClientPorts;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.router.status.RouterFacts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The masters that one client is shown, as those of a Redis Cluster. Each is an address at which
+ * clients are served: a lane of a node, or the process that was asked.
+ *
+ * <p>Unless all nodes have client ports, a router is the only master. A node's port stands in for
+ * leaders without one, since it forwards their commands.
+ */
+@NullMarked
+final class ClusterMasters {
+  /**
+   * One address that serves clients.
+   *
+   * @param clusterPort the node's port for peers; 0 for a router
+   */
+  record Master(String id, String host, int port, int clusterPort, boolean isUp) {
+    /** As CLUSTER NODES has it: {@code ::1:6379@7001}. */
+    String address() {
+      return host + ":" + port + "@" + clusterPort;
+    }
+  }
+
+  private final Map<String, Master> byId = new HashMap<>();
+  private final List<Master> all = new ArrayList<>();
+  private final Map<Integer, Master> byGroup = new HashMap<>();
+  private final Master self;
+
+  /** {@code reached}: the address to which the client has connected, as {@code host:port}. */
+  ClusterMasters(Topology cluster, RouterFacts facts, String reached) {
+    ClusterMap map = cluster.map();
+    if (facts.isNodePort() || map.nodes().stream().noneMatch(node -> node.clients().isNone())) {
+      map.nodes().forEach(node -> addLanes(cluster, node));
+    }
+    String id = selfId(map, facts);
+    self = byId.getOrDefault(id, at(id, reached));
+    if (!byId.containsKey(id) && (facts.isNodePort() || all.isEmpty())) {
+      all.add(self);
+    }
+    for (GroupInfo group : cluster.groups()) {
+      NodeInfo node = cluster.master(group);
+      if (node != null) {
+        int lane = ClientPorts.lane(group.id(), node.clients().count());
+        byGroup.put(group.id(), byId.getOrDefault(NodeNames.hex(map, node.id(), lane), self));
+      }
+    }
+  }
+
+  /** The id of the process that was asked, or of its lane. */
+  static String selfId(ClusterMap map, RouterFacts facts) {
+    return facts.isNodePort() ? NodeNames.hex(map, facts.node(), facts.lane()) : facts.runId();
+  }
+
+  private void addLanes(Topology cluster, NodeInfo node) {
+    boolean isUp = cluster.clusterClient().nodes().isUp(node.id());
+    for (int lane = 0; !node.clients().isNone() && lane < node.clients().count(); lane++) {
+      String id = NodeNames.hex(cluster.map(), node.id(), lane);
+      Master master = new Master(id, node.host(), node.clients().ofLane(lane), node.port(), isUp);
+      byId.put(id, master);
+      all.add(master);
+    }
+  }
+
+  /** Redis writes IPv6 addresses without brackets here. */
+  static Master at(String id, String address) {
+    int colon = address.lastIndexOf(':');
+    String host = address.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
+    return new Master(
+        id, host, Math.max(0, NodeNames.number(address.substring(colon + 1))), 0, true);
+  }
+
+  List<Master> all() {
+    return all;
+  }
+
+  /** The process that was asked. A router that names the nodes is not among {@link #all}. */
+  Master self() {
+    return self;
+  }
+
+  /** Null when no node has a replica of the group. */
+  @Nullable Master of(int group) {
+    return byGroup.get(group);
+  }
+
+  /** How many masters have slots. */
+  long serving() {
+    return byGroup.values().stream().distinct().count();
+  }
+}

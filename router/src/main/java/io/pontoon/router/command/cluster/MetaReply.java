@@ -1,0 +1,59 @@
+package io.pontoon.router.command.cluster;
+
+import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.status.GroupView;
+import io.pontoon.router.status.NodeHealth;
+import io.pontoon.router.status.ReplyValue;
+import io.pontoon.router.status.RouterFacts;
+import java.util.Locale;
+import java.util.Map;
+
+/** CLUSTER without arguments: this process and the status of the meta group. */
+final class MetaReply {
+  private final RouterFacts facts;
+
+  MetaReply(RouterFacts facts) {
+    this.facts = facts;
+  }
+
+  void write(ClusterStatus cluster, long pending, RespWriter to) {
+    GroupView meta =
+        GroupView.of(cluster).stream()
+            .filter(group -> group.info().id() == GroupInfo.META)
+            .findFirst()
+            .orElseThrow();
+    ReplicaStatus leader = meta.leader() == null ? null : meta.leader().status();
+    NodeHealth nodeHealth = facts.liveness().apply(cluster);
+    long alive =
+        cluster.map().nodes().stream()
+            .filter(node -> nodeHealth.of(node.id()).state() == NodeHealth.State.ALIVE)
+            .count();
+    Map<String, Object> replication = ReplyValue.map();
+    replication.put("pending", pending);
+    replication.put("async_queue", 0);
+    Map<String, Object> fields = ReplyValue.map();
+    fields.put("node_id", facts.node() == 0 ? "router" : NodeNames.node(facts.node()));
+    fields.put("role", role(meta));
+    fields.put("term", leader == null ? 0 : leader.term());
+    fields.put("leader_id", leader == null ? null : NodeNames.node(meta.leader().node()));
+    fields.put(
+        "members", cluster.map().nodes().stream().map(node -> NodeNames.node(node.id())).toList());
+    fields.put("alive_count", alive);
+    fields.put("replication", replication);
+    fields.put("log_length", meta.last());
+    fields.put("commit_index", leader == null ? meta.last() : leader.commit());
+    ReplyValue.write(to, fields);
+  }
+
+  private String role(GroupView meta) {
+    for (GroupView.Member member : meta.members()) {
+      if (member.node() == facts.node() && member.status() != null) {
+        return member.status().role().name().toLowerCase(Locale.ROOT);
+      }
+    }
+    return facts.node() == 0 ? "router" : "none";
+  }
+}

@@ -1,0 +1,162 @@
+package io.pontoon.router.command.cluster;
+
+import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.SlotMove;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.status.GroupView;
+import io.pontoon.router.status.ReplyValue;
+import io.pontoon.router.status.RouterFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** SHARDS: status of every group, as a table or, in RESP3, as a map. */
+final class ShardsReply {
+  private static final int[] WIDTHS = {7, 9, 7, 10, 9, 8, 10, 16, 12, 14};
+
+  private final RouterFacts facts;
+
+  ShardsReply(RouterFacts facts) {
+    this.facts = facts;
+  }
+
+  /** One row: a group, or the sum of all. */
+  private record Shard(
+      GroupInfo info, int leader, int slots, int arriving, int leaving, long keys, long bytes) {}
+
+  void write(ClusterStatus cluster, RespWriter to) {
+    List<Shard> shards = new ArrayList<>();
+    for (GroupView view : GroupView.of(cluster)) {
+      if (view.info().id() != GroupInfo.META) {
+        shards.add(shard(cluster.map(), view));
+      }
+    }
+    if (to.resp3()) {
+      ReplyValue.write(to, fields(cluster, shards));
+    } else {
+      ReplyValue.lines(to, table(shards));
+    }
+  }
+
+  private static Shard shard(ClusterMap map, GroupView view) {
+    int group = view.info().id();
+    int arriving = 0;
+    int leaving = 0;
+    for (SlotMove move : map.moves()) {
+      arriving += move.to() == group ? 1 : 0;
+      leaving += move.from() == group ? 1 : 0;
+    }
+    // Without a leader the highest number is the best estimate.
+    long keys = 0;
+    long bytes = 0;
+    for (GroupView.Member member : view.members()) {
+      ReplicaStatus status = member.status();
+      if (status != null && (view.leader() == null || member == view.leader())) {
+        keys = Math.max(keys, status.keys());
+        bytes = Math.max(bytes, status.dataBytes());
+      }
+    }
+    int leader = view.leader() == null ? 0 : view.leader().node();
+    return new Shard(view.info(), leader, map.slots().count(group), arriving, leaving, keys, bytes);
+  }
+
+  private static String state(GroupInfo group) {
+    return group.isLeaving() ? "LEAVING" : "ACTIVE";
+  }
+
+  private static List<Integer> nodes(GroupInfo group) {
+    return group.replicas().stream()
+        .map(GroupInfo.ReplicaInfo::node)
+        .filter(node -> node != GroupInfo.ReplicaInfo.NOWHERE)
+        .toList();
+  }
+
+  private static List<String> table(List<Shard> shards) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        ReplyValue.row(
+            WIDTHS,
+            "GROUP",
+            "STATE",
+            "SLOTS",
+            "ARRIVING",
+            "LEAVING",
+            "WEIGHT",
+            "LEADER",
+            "NODES",
+            "KEYS",
+            "BYTES"));
+    int slots = 0;
+    int arriving = 0;
+    int leaving = 0;
+    long keys = 0;
+    long bytes = 0;
+    for (Shard shard : shards) {
+      slots += shard.slots;
+      arriving += shard.arriving;
+      leaving += shard.leaving;
+      keys += shard.keys;
+      bytes += shard.bytes;
+      lines.add(
+          ReplyValue.row(
+              WIDTHS,
+              shard.info.id(),
+              state(shard.info),
+              shard.slots,
+              shard.arriving,
+              shard.leaving,
+              shard.info.weight(),
+              shard.leader == 0 ? "none" : NodeNames.node(shard.leader),
+              nodes(shard.info).stream().map(String::valueOf).collect(Collectors.joining(",")),
+              shard.keys,
+              shard.bytes));
+    }
+    lines.add(
+        ReplyValue.row(WIDTHS, "TOTAL", "", slots, arriving, leaving, "", "", "", keys, bytes));
+    return lines;
+  }
+
+  private Map<String, Object> fields(ClusterStatus cluster, List<Shard> shards) {
+    long keys = 0;
+    long bytes = 0;
+    long held = 0;
+    long led = 0;
+    Map<String, Long> distribution = new TreeMap<>();
+    cluster.map().nodes().forEach(node -> distribution.put(NodeNames.node(node.id()), 0L));
+    List<Object> each = new ArrayList<>();
+    for (Shard shard : shards) {
+      keys += shard.keys;
+      bytes += shard.bytes;
+      held += shard.info.replicaOn(facts.node()) != null && facts.node() != 0 ? shard.keys : 0;
+      led += shard.leader == facts.node() && shard.leader != 0 ? shard.keys : 0;
+      if (shard.leader != 0) {
+        distribution.merge(NodeNames.node(shard.leader), shard.keys, Long::sum);
+      }
+      Map<String, Object> fields = ReplyValue.map();
+      fields.put("group", shard.info.id());
+      fields.put("state", state(shard.info));
+      fields.put("slots", shard.slots);
+      fields.put("arriving", shard.arriving);
+      fields.put("leaving", shard.leaving);
+      fields.put("weight", shard.info.weight());
+      fields.put("leader", NodeNames.node(shard.leader));
+      fields.put("replicas", nodes(shard.info).stream().map(NodeNames::node).toList());
+      fields.put("keys", shard.keys);
+      fields.put("bytes", shard.bytes);
+      each.add(fields);
+    }
+    Map<String, Object> all = ReplyValue.map();
+    all.put("total_keys", keys);
+    all.put("total_bytes", bytes);
+    all.put("distribution", distribution);
+    all.put("local_keys", held);
+    all.put("primary_keys", led);
+    all.put("shards", each);
+    return all;
+  }
+}

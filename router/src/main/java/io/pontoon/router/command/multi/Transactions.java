@@ -1,0 +1,442 @@
+package io.pontoon.router.command.multi;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.ArgumentNumbers;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.retry.NumberedWrites;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.Handlers;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.request.Transaction;
+import io.pontoon.router.script.ScriptCatalog;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Commands are queued here and sent to the group of their
+ * keys as one, which carries out all of them in one entry of its log, or none. What the router
+ * itself answers follows right behind. One for each loop.
+ */
+public final class Transactions {
+  public static final String ONE_LEVEL =
+      "ERR a transaction has one level, that of its client; its commands have none of their own;"
+          + " not queued";
+
+  /**
+   * In place of a group's reply to a WATCH whose keys have come to lie in several groups on its
+   * way. They are not watched, and each is asked for at EXEC: so that answers nil, as after any
+   * move.
+   */
+  public static final byte[] PARTED = "+PARTED\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  private static final String ABORTED =
+      "EXECABORT Transaction discarded because of previous errors.";
+  private static final byte[] QUEUED = "+QUEUED\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] NO_RESULTS = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final String TOO_LARGE =
+      "ERR the transaction is larger than 16 MiB, the most that one may bring";
+  private static final String OF_ALL_KEYS =
+      Failure.execAborted(
+              "a command concerns all groups, and what changes something cannot be repeated safely"
+                  + " with it: not in a session")
+          .text();
+
+  private final Routing routing;
+  private final NumberedWrites numberedWrites;
+  private final Randomness randomness;
+  private final CompoundCommand compound;
+  private final CommandSpec watch;
+  private final CommandSpec unwatch;
+  private final Args args = new Args();
+
+  public Transactions(
+      CommandTable table, Routing routing, NumberedWrites numberedWrites, Randomness randomness) {
+    this.numberedWrites = numberedWrites;
+    this.routing = routing;
+    this.randomness = randomness;
+    this.compound = new CompoundCommand(table);
+    this.watch = table.internal("watch");
+    this.unwatch = table.internal("unwatch");
+  }
+
+  public void register(Handlers handlers) {
+    handlers.bind("multi", Transactions::multi);
+    handlers.bind("exec", this::exec);
+    handlers.bind("discard", this::discard);
+    handlers.bind("watch", this::watch);
+    handlers.bind(
+        "unwatch",
+        request -> {
+          unwatch(request.client());
+          request.answer(OK);
+        });
+  }
+
+  /** The error when the command cannot be part of a transaction; else null. */
+  public static String refusal(CommandSpec spec, RouteTable table) {
+    if (spec.has(CommandSpec.Flag.NO_MULTI)) {
+      return "ERR Command not allowed inside a transaction";
+    }
+    if (spec.has(Trait.NOT_IN_MULTI)) {
+      return "ERR " + spec.title() + " inside MULTI is not allowed";
+    }
+    boolean ofAllKeys =
+        spec.isOfAllKeys()
+            && (table == null || table.map().version() >= ClusterVersion.TRANSACTIONS);
+    return spec.route() == CommandSpec.Route.ROUTER || spec.hasKeys() || ofAllKeys
+        ? null
+        : "ERR " + spec.quoted() + " cannot be part of a transaction; not queued";
+  }
+
+  /** A command was refused: the transaction that is open, if any, will not be carried out. */
+  public void refused(Request request, String refusal) {
+    if (request.spec().has(Trait.EXECUTES_QUEUE)) {
+      end(request.client());
+      request.fail(Failure.of(refusal).ofExec().text());
+    } else {
+      request.client().transaction().abort();
+      request.fail(refusal);
+    }
+  }
+
+  /** Queues a command that may run. */
+  public void queue(Request request) {
+    ClientContext client = request.client();
+    CommandSpec spec = request.spec();
+    Args command = request.args();
+    Transaction transaction = client.transaction();
+    boolean isScript = ScriptCatalog.isInvocation(spec);
+    boolean beside = spec.route() == CommandSpec.Route.ROUTER && !isScript;
+    int database = transaction.database(client.state().database) << CommandCodec.DATABASE_SHIFT;
+    boolean added =
+        beside
+            ? transaction.addBeside(spec, command)
+            : transaction.add(spec, spec.isOfAllKeys() || isScript ? database : 0, command);
+    if (!added) {
+      transaction.abort();
+      request.fail(TOO_LARGE);
+      return;
+    }
+    if (spec.has(Trait.SELECTS_DATABASE) && ArgumentNumbers.database(command) != null) {
+      transaction.select(ArgumentNumbers.database(command));
+    }
+    request.answer(QUEUED);
+  }
+
+  private static void multi(Request request) {
+    ClientContext client = request.client();
+    if (client.transaction().isOpen()) {
+      request.fail("ERR MULTI calls can not be nested");
+    } else {
+      client.transaction().open(client.state().permissions());
+      request.answer(OK);
+    }
+  }
+
+  private void discard(Request request) {
+    if (!request.client().transaction().isOpen()) {
+      request.fail("ERR DISCARD without MULTI");
+    } else {
+      end(request.client());
+      request.answer(OK);
+    }
+  }
+
+  /** Ends a client's transaction, and its watch. */
+  public void end(ClientContext client) {
+    client.transaction().close();
+    unwatch(client);
+  }
+
+  /** Ends what a client watches. */
+  private void unwatch(ClientContext client) {
+    Transaction.Watch watched = client.transaction().watch();
+    client.transaction().unwatch();
+    unwatch(client, watched);
+  }
+
+  private void watch(Request request) {
+    ClientContext client = request.client();
+    Transaction transaction = client.transaction();
+    RouteTable table = client.clusterClient().table();
+    if (transaction.isOpen() || table == null) {
+      request.fail(table == null ? Routing.NO_MAP : "ERR WATCH inside MULTI is not allowed");
+      return;
+    }
+    int before = transaction.watch() == null ? 0 : transaction.watch().keys().size();
+    transaction.watch(randomness.nextLong(), request.args());
+    Transaction.Watch watched = transaction.watch();
+    SortedMap<Integer, List<byte[]>> known = byGroup(watched.keys().subList(0, before), table);
+    SortedMap<Integer, List<byte[]>> added =
+        byGroup(watched.keys().subList(before, watched.keys().size()), table);
+    if (added.size() > 1 || !known.isEmpty() && !known.keySet().equals(added.keySet())) {
+      transaction.watchesSeveral();
+    }
+    ReplySink all = new AllAnswered(client, request.reply(), added.size());
+    added.forEach(
+        (group, keys) -> {
+          writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
+          routing.runInstead(request.part(watch, args, all));
+        });
+  }
+
+  private static SortedMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
+    SortedMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
+    for (byte[] key : keys) {
+      int group = table.groupOf(key);
+      byGroup.computeIfAbsent(group, none -> new ArrayList<>()).add(key);
+    }
+    return byGroup;
+  }
+
+  /** Passes on one reply when all groups have given theirs: the first error, if there is one. */
+  private static final class AllAnswered implements ReplySink {
+    private final ClientContext client;
+    private final PendingReply pendingReply;
+    private int missing;
+    private byte[] error;
+
+    AllAnswered(ClientContext client, PendingReply pendingReply, int parts) {
+      this.client = client;
+      this.pendingReply = pendingReply;
+      this.missing = parts;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (Arrays.equals(from, offset, offset + length, PARTED, 0, PARTED.length)) {
+        client.transaction().watchesSeveral();
+      } else if (ReplyScan.isError(from, offset) && error == null) {
+        error = Arrays.copyOfRange(from, offset, offset + length);
+      }
+      if (--missing == 0) {
+        byte[] reply = error == null ? OK : error;
+        client.answer(pendingReply, reply, 0, reply.length);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
+      onReply(line, 0, line.length);
+    }
+  }
+
+  /** {@code before}: how many keys the watch has already; -1 to leave that out. */
+  private void writeWatch(long watchId, int before, List<byte[]> keys) {
+    ByteWriter bytes = new ByteWriter(64);
+    int id = bytes.extend(CompoundCommand.WATCH_ID);
+    ByteBuffer.wrap(bytes.array()).putLong(id, watchId);
+    byte[] number = Integer.toString(before).getBytes(StandardCharsets.US_ASCII);
+    put(bytes, number);
+    keys.forEach(key -> put(bytes, key));
+    args.reset(bytes.array());
+    args.add(id, CompoundCommand.WATCH_ID);
+    int at = CompoundCommand.WATCH_ID;
+    if (before >= 0) {
+      args.add(at, number.length);
+    }
+    at += number.length;
+    for (byte[] key : keys) {
+      args.add(at, key.length);
+      at += key.length;
+    }
+  }
+
+  private static void put(ByteWriter to, byte[] bytes) {
+    int at = to.extend(bytes.length);
+    System.arraycopy(bytes, 0, to.array(), at, bytes.length);
+  }
+
+  /** Tells the group that the client watches nothing any more; nobody waits for its reply. */
+  private void unwatch(ClientContext client, Transaction.Watch watched) {
+    if (watched == null || client.clusterClient().table() == null) {
+      return;
+    }
+    ClientSession session = client.session();
+    byGroup(watched.keys(), client.clusterClient().table())
+        .forEach(
+            (group, keys) -> {
+              writeWatch(watched.id(), -1, keys);
+              session.submitUnheard(group, unwatch, args);
+            });
+  }
+
+  private void exec(Request request) {
+    ClientContext client = request.client();
+    Transaction transaction = client.transaction();
+    long number = transaction.takeNumber();
+    if (!transaction.isOpen()) {
+      request.fail("ERR EXEC without MULTI");
+      return;
+    }
+    String denied = client.loop().authorization().refusalAtExec(client);
+    if (transaction.isAborted() || denied != null) {
+      String error = transaction.isAborted() ? ABORTED : Failure.execAborted(denied).text();
+      end(client);
+      request.fail(error);
+      return;
+    }
+    if (!transaction.placeTimesAmongScripts()) {
+      end(client);
+      request.fail(TOO_LARGE);
+      return;
+    }
+    boolean collects = !transaction.besides().isEmpty() || transaction.watch() != null;
+    Request whole =
+        collects ? request.part(request.spec(), request.args(), new Results(request)) : request;
+    if (transaction.asksGroup()) {
+      send(whole, number);
+    } else {
+      transaction.close();
+      whole.answer(NO_RESULTS);
+    }
+  }
+
+  /** Sends the queued commands as one. {@code number}: of the write in its session, or 0. */
+  private void send(Request exec, long number) {
+    Transaction transaction = exec.client().transaction();
+    transaction.write(compound, args);
+    Request queued = exec.with(compound.transaction(transaction.writes()), args);
+    boolean numbered = number > 0 && queued.spec().isWrite();
+    boolean ofAllKeys = transaction.isOfAllKeys();
+    boolean several =
+        transaction.isWatchOfSeveral()
+            || ofAllKeys
+            || transaction.hasScripts()
+            || transaction.leavesSlots() && routing.servesAllKeys();
+    transaction.close();
+    transaction.unwatch();
+    if (numbered && ofAllKeys) {
+      queued.fail(OF_ALL_KEYS);
+    } else if (numbered) {
+      numberedWrites.runTransaction(queued, number, several);
+    } else if (several) { // even if one group has all keys now: it need not have seen all changes
+      routing.runAcross(queued);
+    } else {
+      routing.runInstead(queued);
+    }
+  }
+
+  /**
+   * Puts the results of a transaction together when not all come from the group. The client's next
+   * commands wait until it is complete.
+   */
+  private final class Results implements ReplySink {
+    private final ClientContext client;
+    private final ClientSession session;
+    private final PendingReply pendingReply;
+    private final List<Transaction.Beside> besides;
+    private final Transaction.Watch watched;
+    private final boolean ofSeveral;
+    private final ByteWriter all = new ByteWriter(256);
+    private byte[] ofGroup;
+    private int at;
+    private int placed;
+    private int next;
+    private boolean runs;
+
+    Results(Request exec) {
+      this.client = exec.client();
+      this.session = exec.session();
+      this.pendingReply = exec.reply();
+      this.besides = List.copyOf(client.transaction().besides());
+      this.watched = client.transaction().watch();
+      this.ofSeveral = client.transaction().isWatchOfSeveral();
+      if (!besides.isEmpty()) {
+        client.blocked().block(true);
+      }
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (ofGroup != null) {
+        put(all, Arrays.copyOfRange(from, offset, offset + length));
+        placed++;
+        proceed();
+        return;
+      }
+      boolean failed = ReplyScan.isError(from, offset);
+      if (failed || ofSeveral) {
+        unwatch(client, watched); // a group may not have ended it
+      }
+      if (failed || from[offset] != '*' || ReplyScan.isNil(from, offset) || besides.isEmpty()) {
+        answer(from, offset, length);
+        return;
+      }
+      ofGroup = Arrays.copyOfRange(from, offset, offset + length);
+      at = ReplyScan.afterLine(ofGroup, 0);
+      int total = (int) ReplyScan.number(ofGroup, 0) + besides.size();
+      put(all, ("*" + total + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      proceed();
+    }
+
+    /**
+     * Runs the commands beside the group's until one has no reply yet. Most have theirs at once,
+     * and there may be very many: so this is a loop, and no call within a call.
+     */
+    private void proceed() {
+      if (runs) {
+        return;
+      }
+      runs = true;
+      int before;
+      do {
+        takeOfGroup();
+        before = placed;
+        if (next == besides.size()) {
+          answer(all.array(), 0, all.length());
+        } else {
+          Transaction.Beside beside = besides.get(next++);
+          PendingReply part = client.partOf(pendingReply, this);
+          routing.handle(new Request(client, session, beside.spec(), beside.args(), part));
+        }
+      } while (placed > before);
+      runs = false;
+    }
+
+    /** Adds the group's results up to the next command beside them. */
+    private void takeOfGroup() {
+      while (at < ofGroup.length
+          && (next == besides.size() || placed < besides.get(next).place())) {
+        int end = ReplyScan.after(ofGroup, at);
+        put(all, Arrays.copyOfRange(ofGroup, at, end));
+        at = end;
+        placed++;
+      }
+    }
+
+    private void answer(byte[] from, int offset, int length) {
+      client.answer(pendingReply, from, offset, length);
+      if (!besides.isEmpty()) {
+        client.loop().scheduler().execute(client.blocked()::unblock);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      byte[] line = failure.reply();
+      onReply(line, 0, line.length);
+    }
+  }
+}

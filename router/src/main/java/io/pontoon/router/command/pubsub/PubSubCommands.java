@@ -1,0 +1,222 @@
+package io.pontoon.router.command.pubsub;
+
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.message.MessageBus;
+import io.pontoon.router.message.Subscriber;
+import io.pontoon.router.message.Subscriptions;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.Handlers;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Pushes;
+import io.pontoon.router.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * SUBSCRIBE, PUBLISH, PUBSUB and their like: https://redis.io/docs/latest/develop/pubsub/. Each
+ * begins when the client's earlier commands have their replies, so that no message tells of a write
+ * that cannot be read yet. Only those that go through the same log follow each other without
+ * waiting. One for each loop.
+ */
+public final class PubSubCommands {
+  private static final int NAME_MAX = 1 << 20;
+
+  /** With more bytes of messages under way from this loop, publishers wait for their replies. */
+  private static final long PUBLISHING_MAX = 4 << 20;
+
+  private final MessageBus bus;
+  private long publishing;
+
+  public PubSubCommands(MessageBus bus) {
+    this.bus = bus;
+  }
+
+  public void register(Handlers handlers) {
+    handlers.bind("publish", request -> publish(request, ChannelKind.CHANNEL));
+    handlers.bind("spublish", request -> publish(request, ChannelKind.SHARD));
+    handlers.bind("subscribe", request -> change(request, ChannelKind.CHANNEL, true));
+    handlers.bind("psubscribe", request -> change(request, ChannelKind.PATTERN, true));
+    handlers.bind("ssubscribe", request -> change(request, ChannelKind.SHARD, true));
+    handlers.bind("unsubscribe", request -> change(request, ChannelKind.CHANNEL, false));
+    handlers.bind("punsubscribe", request -> change(request, ChannelKind.PATTERN, false));
+    handlers.bind("sunsubscribe", request -> change(request, ChannelKind.SHARD, false));
+    handlers.bind("pubsub|channels", request -> list(request, ChannelKind.CHANNEL));
+    handlers.bind("pubsub|shardchannels", request -> list(request, ChannelKind.SHARD));
+    handlers.bind("pubsub|numpat", request -> ask(request, "count_channels", ChannelKind.PATTERN));
+    handlers.bind(
+        "pubsub|numsub", request -> ask(request, "count_subscribers", ChannelKind.CHANNEL));
+    handlers.bind(
+        "pubsub|shardnumsub", request -> ask(request, "count_subscribers", ChannelKind.SHARD));
+  }
+
+  private static List<String> words(Args args) {
+    List<String> words = new ArrayList<>(args.count());
+    for (int i = 0; i < args.count(); i++) {
+      words.add(args.text(i));
+    }
+    return words;
+  }
+
+  private void list(Request request, ChannelKind kind) {
+    if (request.args().count() > 2) {
+      String name = request.args().text(0);
+      request.fail(
+          "ERR unknown subcommand or wrong number of arguments for '"
+              + name
+              + "'. Try PUBSUB HELP.");
+    } else {
+      ask(request, "list_channels", kind);
+    }
+  }
+
+  private void ask(Request request, String command, ChannelKind kind) {
+    List<String> words = words(request.args());
+    request.afterEarlier(
+        own -> bus.send(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
+  }
+
+  private void publish(Request request, ChannelKind kind) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
+    List<String> words = words(request.args());
+    Pushes pushes = client.pushes();
+    Runnable send =
+        () -> {
+          if (pendingReply.parts() != null && client.replied() + 1 == client.state().commands) {
+            pushes.awaitReply(); // as in Redis 7.2, its own message comes behind the reply to EXEC
+          }
+          ReplySink sink =
+              publishing > PUBLISHING_MAX ? client.blocked().until(pendingReply) : pendingReply;
+          bus.send(
+              "publish",
+              kind,
+              words,
+              new Publication(words.get(0).length() + words.get(1).length(), sink));
+        };
+    pushes.lastPublish = inTurn(client, pushes.lastPublish, pendingReply, send);
+  }
+
+  /** Counts a message while it is under way. */
+  private final class Publication implements ReplySink {
+    private final int bytes;
+    private final ReplySink sink;
+
+    Publication(int bytes, ReplySink sink) {
+      this.bytes = bytes;
+      this.sink = sink;
+      publishing += bytes;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      publishing -= bytes;
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      publishing -= bytes;
+      sink.onError(failure);
+    }
+  }
+
+  /**
+   * Runs a command at once when it directly follows one of its sort, else after all before it.
+   *
+   * @param last the number of the client's last command of this sort
+   * @return that number from now on
+   */
+  private static long inTurn(
+      ClientContext client, long last, PendingReply pendingReply, Runnable command) {
+    long number = pendingReply.parts() == null ? client.state().commands : -1;
+    if (number == last + 1) {
+      command.run();
+    } else {
+      client.afterAll(pendingReply, command);
+    }
+    return number;
+  }
+
+  private void change(Request request, ChannelKind kind, boolean subscribes) {
+    ClientContext client = request.client();
+    PendingReply pendingReply = request.reply();
+    List<String> names = words(request.args());
+    if (names.stream().anyMatch(name -> name.length() > NAME_MAX)) {
+      client.fail(pendingReply, "ERR the name of a channel or a pattern is longer than 1 MiB");
+      return;
+    }
+    if (subscribes && kind == ChannelKind.SHARD && pendingReply.parts() != null) {
+      client.fail(pendingReply, "ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
+      return;
+    }
+    Pushes pushes = client.pushes();
+    pendingReply.silent = false; // confirmations are pushes, which CLIENT REPLY does not turn off
+    Runnable command =
+        () -> {
+          if (pendingReply.parts() != null) {
+            pushes.awaitReply();
+          }
+          ReplySink sink = new Confirmation(client, pendingReply);
+          if (subscribes
+              && !bus.getsEvents()
+              && names.stream().anyMatch(name -> Subscriptions.mayGetEvents(kind, name))) {
+            ReplySink holding = client.blocked().until(sink);
+            bus.whenGettingEvents(
+                () -> begin(client, kind, true, names, holding),
+                error -> holding.onError(Failure.of(error)));
+          } else {
+            begin(client, kind, subscribes, names, sink);
+          }
+        };
+    pushes.lastChange = inTurn(client, pushes.lastChange, pendingReply, command);
+  }
+
+  private void begin(
+      ClientContext client,
+      ChannelKind kind,
+      boolean subscribes,
+      List<String> names,
+      ReplySink sink) {
+    Pushes pushes = client.pushes();
+    if (client.isClosed()) {
+      sink.onError(Failure.of("ERR the connection is closed"));
+      return;
+    }
+    if (pushes.subscriber == null) {
+      pushes.subscriber = new Subscriber(pushes);
+    }
+    bus.subscriptions().change(pushes.subscriber, kind, subscribes, names, sink);
+  }
+
+  /** Puts the confirmations of a change in their place among the messages. */
+  private static final class Confirmation implements ReplySink {
+    private final ClientContext client;
+    private final PendingReply pendingReply;
+
+    Confirmation(ClientContext client, PendingReply pendingReply) {
+      this.client = client;
+      this.pendingReply = pendingReply;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (pendingReply.parts() == null) {
+        byte[] all = client.pushes().before(from, offset, length);
+        pendingReply.onReply(all, 0, all.length);
+      } else {
+        pendingReply.onReply(from, offset, length);
+      }
+    }
+
+    /** Clients do not expect SUBSCRIBE to fail, but all subscribe again on a new connection. */
+    @Override
+    public void onError(Failure failure) {
+      pendingReply.onError(failure);
+      client.pushes().unsubscribe();
+      client.closeWhenWritten();
+    }
+  }
+}

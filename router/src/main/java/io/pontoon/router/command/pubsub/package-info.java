@@ -1,0 +1,2 @@
+/** The handlers of publish and subscribe, and of CLIENT TRACKING. */
+package io.pontoon.router.command.pubsub;

@@ -1,0 +1,171 @@
+package io.pontoon.router.command.script;
+
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.script.ScriptCaller;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Between a script and its client, whose next commands it blocks. When the script has committed it
+ * publishes the script's messages, and then passes on the reply.
+ */
+final class ScriptResult implements ScriptCaller, ReplySink {
+  /** So many messages leave together, so that those of a later script do not come between them. */
+  private static final int MESSAGES_AT_ONCE = 256;
+
+  private final CommandTable table;
+  private final Routing routing;
+  private final ClientContext client;
+  private final PendingReply pendingReply;
+  private final ReplySink sink;
+  private final boolean isExec;
+  private final long since;
+  private final Publications publications = new Publications();
+  private int attempts;
+
+  ScriptResult(CommandTable table, Routing routing, Request request, boolean isExec) {
+    this.table = table;
+    this.routing = routing;
+    this.client = request.client();
+    this.pendingReply = request.reply();
+    this.sink = request.holdUntilReply();
+    this.isExec = isExec;
+    this.since = pendingReply.since;
+  }
+
+  /** The transaction that runs the procedure for this client. */
+  PlannedTransaction transaction(
+      ClientSession session, CommandSpec spec, Args args, Procedure procedure) {
+    return new PlannedTransaction(
+        session,
+        spec,
+        args,
+        (planner, reply) -> {
+          publications.clear(); // those of an attempt that was given up
+          client.loop().counters().scriptPlanned(attempts++ > 0);
+          procedure.run(planner, reply);
+        },
+        this);
+  }
+
+  @Override
+  public boolean resp3() {
+    return client.state().resp3;
+  }
+
+  @Override
+  public long now() {
+    return client.now();
+  }
+
+  @Override
+  public Permissions permissions() {
+    return client.state().permissions();
+  }
+
+  @Override
+  public String denial(CommandSpec spec, Args args) {
+    return client.loop().authorization().refusalInScript(client, spec, args);
+  }
+
+  @Override
+  public String timeUp() {
+    return client.admission().quota().checkTime(client.loop().clockNow() - since);
+  }
+
+  @Override
+  public void reads(CommandSpec spec, Args args) {
+    if (client.tracking() != null) {
+      client.tracking().readByScript(spec, args);
+    }
+  }
+
+  @Override
+  public void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply) {
+    PendingReply part = client.partOf(pendingReply.whole(), new Copying(reply));
+    routing.handle(new Request(client, client.session(), spec, args, part));
+  }
+
+  @Override
+  public boolean publishLater(CommandSpec spec, Args args) {
+    publications.add(spec, args);
+    return publications.bytes() <= ClientBatch.COMMAND_MAX;
+  }
+
+  @Override
+  public void receivers(CommandSpec spec, Args args, LongConsumer then) {
+    client
+        .loop()
+        .bus()
+        .receivers(
+            args.bytes(0), spec.hasShardChannels(), count -> then.accept(Math.max(0, count)));
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    publications.read(from, offset);
+    boolean watchFailed = isExec && ReplyScan.isNil(from, offset);
+    if (publications.bytes() == 0 || watchFailed) {
+      sink.onReply(from, offset, length);
+      return;
+    }
+    byte[] reply =
+        Arrays.copyOfRange(from, offset + Publications.prefixLength(from, offset), offset + length);
+    List<Map.Entry<CommandSpec, Args>> commands = new ArrayList<>();
+    publications.forEach(table, (spec, args) -> commands.add(Map.entry(spec, args)));
+    publish(commands, reply);
+  }
+
+  private void publish(List<Map.Entry<CommandSpec, Args>> left, byte[] reply) {
+    if (left.isEmpty()) {
+      sink.onReply(reply, 0, reply.length);
+      return;
+    }
+    int count = Math.min(left.size(), MESSAGES_AT_ONCE);
+    Runnable published =
+        new Countdown(
+            count,
+            () -> client.loop().later(0, () -> publish(left.subList(count, left.size()), reply)));
+    for (Map.Entry<CommandSpec, Args> next : left.subList(0, count)) {
+      runAtRouter(next.getKey(), next.getValue(), receivers -> published.run());
+    }
+  }
+
+  @Override
+  public void onError(Failure failure) {
+    Failure error = isExec ? failure.ofExec() : failure;
+    sink.onError(new Failure(error.kind(), error.text().replace('\r', ' ').replace('\n', ' ')));
+  }
+
+  private record Copying(Consumer<byte[]> then) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      then.accept(Arrays.copyOfRange(from, offset, offset + length));
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      then.accept(failure.reply());
+    }
+  }
+}

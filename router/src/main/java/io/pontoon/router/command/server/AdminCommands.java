@@ -1,0 +1,333 @@
+package io.pontoon.router.command.server;
+
+import io.pontoon.common.acl.User;
+import io.pontoon.common.command.ArgumentNumbers;
+import io.pontoon.common.command.CommandReplies;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.auth.Account;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.cluster.ClusterCommands;
+import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.LocalCommand;
+import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.status.RouterFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Commands that the router executes itself. One for each loop. */
+public final class AdminCommands {
+  private static final String NO_PASSWORD =
+      "ERR AUTH <password> called without any password configured for the default user. Are you"
+          + " sure your configuration is correct?";
+  private static final String HELLO_NEEDS_AUTH =
+      "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
+          + " <proto> AUTH <user> <pass> option can be used to authenticate the client and select"
+          + " the RESP protocol version at the same time";
+
+  /** How Redis writes an integer, and the only way in which it reads one. */
+  private static final Pattern WHOLE_NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
+
+  private final RouterFacts facts;
+  private final CommandReplies commandReplies;
+  private final ConfigParameters config;
+  private final InfoReply info;
+  private final ClusterCommands cluster;
+
+  public AdminCommands(RouterFacts facts) {
+    this.facts = facts;
+    this.commandReplies = new CommandReplies(facts.table());
+    this.config = new ConfigParameters(facts);
+    this.info = new InfoReply(facts);
+    this.cluster = new ClusterCommands(facts);
+  }
+
+  /** What executes the command of this row; called once for each row, at the start. */
+  public LocalCommand handler(CommandSpec spec) {
+    if (CommandReplies.answers(spec)) {
+      return Writing.handler((args, client, to) -> commandReplies.reply(spec, args, to));
+    }
+    if (spec.group().equals("cluster")) {
+      return cluster.handler(spec);
+    }
+    if (spec.name().startsWith("acl") || spec.name().equals("signup")) {
+      return new AclCommands(facts).handler(spec);
+    }
+    return switch (spec.name()) {
+      case "ping" -> Writing.handler((args, client, to) -> ping(args, to));
+      case "echo" ->
+          Writing.handler(
+              (args, client, to) -> to.bulk(args.array(), args.offset(0), args.length(0)));
+      case "time" -> Writing.handler((args, client, to) -> time(to));
+      case "select" -> Writing.handler(AdminCommands::select);
+      case "auth" -> LocalCommand.inOrder(this::auth);
+      case "hello" -> this::hello;
+      case "quit" ->
+          Writing.handler(
+              (args, client, to) -> {
+                client.closeWhenWritten();
+                to.ok();
+              });
+      case "reset" ->
+          Writing.handler(
+              (args, client, to) -> {
+                client.state().reset();
+                to.simple("RESET");
+              });
+      case "config|get" -> Writing.handler((args, client, to) -> config.get(args, to));
+      case "config|set" -> config::set;
+      case "info" -> this::info;
+      case "debug" -> new DebugCommand(config);
+      case "memory|stats" -> memory(MemoryReport::stats);
+      case "memory|doctor" -> memory((report, to) -> to.verbatim("txt", report.doctor()));
+      case "memory|malloc-stats" -> memory((report, to) -> to.verbatim("txt", report.ofNodes()));
+      // Nodes give memory back by and by, without being asked.
+      case "memory|purge" -> Writing.handler((args, client, to) -> to.ok());
+      default ->
+          spec.name().startsWith("client|")
+              ? ClientCommands.handler(spec, facts)
+              : new ServerCommands(facts).handler(spec);
+    };
+  }
+
+  /** Asks all nodes first. */
+  private LocalCommand memory(BiConsumer<MemoryReport, RespWriter> reply) {
+    return (args, commandCaller, to, sink) -> {
+      boolean resp3 = commandCaller.state().resp3;
+      commandCaller
+          .clusterClient()
+          .askStatus(
+              cluster -> {
+                RespWriter own = new RespWriter(1024).protocol(resp3);
+                reply.accept(new MemoryReport(cluster, facts), own);
+                sink.onReply(own.array(), 0, own.length());
+              });
+      return false;
+    };
+  }
+
+  private static void ping(Args args, RespWriter to) {
+    if (args.count() > 1) {
+      to.error("ERR wrong number of arguments for 'ping' command");
+    } else if (args.count() == 1) {
+      to.bulk(args.array(), args.offset(0), args.length(0));
+    } else {
+      to.simple("PONG");
+    }
+  }
+
+  private void time(RespWriter to) {
+    long micros = facts.time().next();
+    to.array(2);
+    to.bulk(Long.toString(micros / 1_000_000));
+    to.bulk(Long.toString(micros % 1_000_000));
+  }
+
+  private static void select(Args args, CommandCaller client, RespWriter to) {
+    Integer database = ArgumentNumbers.database(args);
+    RouteTable routes = client.clusterClient().table();
+    String text = args.text(0);
+    if (integer(text) == null) {
+      to.error(
+          WHOLE_NUMBER.matcher(text).matches()
+              ? "ERR value is out of range, value must between -2147483648 and 2147483647"
+              : "ERR value is not an integer or out of range");
+    } else if (database == null) {
+      to.error("ERR DB index is out of range");
+    } else if (database != 0
+        && routes != null
+        && routes.map().version() < ClusterVersion.DATABASES) {
+      to.error(
+          "ERR databases beside number 0 are new, and some members of the cluster may not know"
+              + " them: upgrade all, then UPGRADE FINISH");
+    } else {
+      client.state().database = database;
+      to.ok();
+    }
+  }
+
+  private static Integer integer(String text) {
+    try {
+      return WHOLE_NUMBER.matcher(text).matches() ? Integer.valueOf(text) : null;
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  private boolean auth(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Account anonymous = facts.access().users().current().find(User.DEFAULT);
+    if (args.count() > 2) {
+      to.error("ERR syntax error");
+    } else if (args.count() == 1 && anonymous != null && anonymous.user().noPass()) {
+      to.error(NO_PASSWORD);
+    } else {
+      caller.logIn(
+          args.count() == 1 ? User.DEFAULT : args.text(0),
+          args.bytes(args.count() - 1),
+          error -> answer(error, RespWriter::ok, caller, sink));
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * https://redis.io/docs/latest/commands/hello/: nothing changes unless all arguments are valid.
+   */
+  private boolean hello(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Integer version = args.count() == 0 ? null : integer(args.text(0));
+    if (args.count() > 0 && (version == null || version < 2 || version > 3)) {
+      to.error(
+          version == null
+              ? "ERR Protocol version is not an integer or out of range"
+              : "NOPROTO unsupported protocol version");
+      return true;
+    }
+    String name = null;
+    int credentials = -1;
+    for (int next = 1; next < args.count(); ) {
+      int left = args.count() - next - 1;
+      if (args.is(next, "AUTH") && left >= 2) {
+        credentials = next + 1;
+        next += 3;
+      } else if (args.is(next, "SETNAME") && left >= 1) {
+        if (!ClientCommands.isPlain(args, next + 1)) {
+          to.error("ERR Client names cannot contain spaces, newlines or special characters.");
+          return true;
+        }
+        name = args.text(next + 1);
+        next += 2;
+      } else {
+        to.error("ERR Syntax error in HELLO option '" + args.text(next) + "'");
+        return true;
+      }
+    }
+    Consumer<RespWriter> greeting = greeting(caller.state(), version, name);
+    if (credentials >= 0) {
+      String user = args.text(credentials);
+      byte[] password = args.bytes(credentials + 1);
+      caller.alone(
+          sink,
+          reply -> caller.logIn(user, password, error -> answer(error, greeting, caller, reply)));
+    } else if (caller.state().standing() == ClientState.Standing.ANONYMOUS) {
+      to.error(HELLO_NEEDS_AUTH);
+    } else {
+      greeting.accept(to);
+    }
+    return credentials < 0;
+  }
+
+  /** What a HELLO does once it is accepted; {@code version} and {@code name} may be null. */
+  private Consumer<RespWriter> greeting(ClientState state, Integer version, String name) {
+    return to -> {
+      if (version != null) {
+        state.resp3 = version == 3;
+      }
+      if (name != null) {
+        state.name = name;
+      }
+      to.protocol(state.resp3);
+      to.map(7);
+      pair(to, "server", "redis");
+      pair(to, "version", RouterFacts.REDIS_VERSION);
+      to.bulk("proto");
+      to.integer(state.resp3 ? 3 : 2);
+      to.bulk("id");
+      to.integer(state.id());
+      pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
+      pair(to, "role", "master");
+      to.bulk("modules");
+      to.array(0);
+    };
+  }
+
+  static void pair(RespWriter to, String name, String value) {
+    to.bulk(name);
+    to.bulk(value);
+  }
+
+  private boolean info(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+    List<String> words = new ArrayList<>();
+    for (int i = 0; i < args.count(); i++) {
+      words.add(args.text(i));
+    }
+    Set<String> sections = InfoReply.sections(words);
+    LocalCommand report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
+    return (InfoReply.countsCommands(sections) ? LocalCommand.inOrder(report) : report)
+        .run(args, commandCaller, to, sink);
+  }
+
+  private boolean report(
+      Set<String> sections, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+    boolean resp3 = commandCaller.state().resp3;
+    boolean status = InfoReply.needsStatus(sections);
+    if (!sections.contains("keyspace")) {
+      if (!status) {
+        to.verbatim("txt", info.text(sections, null, null));
+        return true;
+      }
+      commandCaller
+          .clusterClient()
+          .askStatus(cluster -> answer(info.text(sections, null, cluster), resp3, sink));
+      return false;
+    }
+    if (!status) {
+      commandCaller.keyspace(keys -> answer(info.text(sections, keys, null), resp3, sink));
+      return false;
+    }
+    Both both = new Both();
+    commandCaller.keyspace(
+        keys -> {
+          both.keys = keys;
+          both.came(() -> answer(info.text(sections, keys, both.cluster), resp3, sink));
+        });
+    commandCaller
+        .clusterClient()
+        .askStatus(
+            cluster -> {
+              both.cluster = cluster;
+              both.came(() -> answer(info.text(sections, both.keys, cluster), resp3, sink));
+            });
+    return false;
+  }
+
+  /** Collects the status and the numbers of keys, which come in any order, for one reply. */
+  private static final class Both {
+    private long[] keys;
+    private ClusterStatus cluster;
+    private boolean oneIsHere;
+
+    void came(Runnable whenBothAreHere) {
+      if (oneIsHere) {
+        whenBothAreHere.run();
+      }
+      oneIsHere = true;
+    }
+  }
+
+  /** Replies with the error, or else with what {@code done} writes. */
+  static void answer(
+      String error, Consumer<RespWriter> done, CommandCaller caller, ReplySink sink) {
+    RespWriter own = new RespWriter(256).protocol(caller.state().resp3);
+    if (error == null) {
+      done.accept(own);
+    } else {
+      own.error(error);
+    }
+    sink.onReply(own.array(), 0, own.length());
+  }
+
+  static void answer(String text, boolean resp3, ReplySink sink) {
+    RespWriter own = new RespWriter(4096).protocol(resp3);
+    own.verbatim("txt", text);
+    sink.onReply(own.array(), 0, own.length());
+  }
+}

@@ -1,0 +1,235 @@
+package io.pontoon.router.command.server;
+
+import io.pontoon.common.command.ArgumentNumbers;
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.ClientState.ReplyMode;
+import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.LocalCommand;
+import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.status.RouterFacts;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** {@code CLIENT} and its subcommands. See https://redis.io/docs/latest/commands/client/. */
+final class ClientCommands {
+  /** Over a century, and as nanoseconds it can be added to a clock. */
+  private static final long PAUSE_MILLIS_MAX = 1L << 42;
+
+  private ClientCommands() {}
+
+  static LocalCommand handler(CommandSpec spec, RouterFacts facts) {
+    return switch (spec.name()) {
+      case "client|id" -> Writing.handler((args, client, to) -> to.integer(client.state().id()));
+      case "client|getname" -> Writing.handler((args, client, to) -> getName(client.state(), to));
+      case "client|setname" ->
+          Writing.handler((args, client, to) -> setName(args, 1, client.state(), to));
+      case "client|setinfo" ->
+          Writing.handler((args, client, to) -> setInfo(args, client.state(), to));
+      case "client|info" ->
+          Writing.handler(
+              (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
+      case "client|list" -> ClientCommands::list;
+      case "client|kill" ->
+          LocalCommand.inOrder((args, caller, to, sink) -> kill(args, caller, facts, to, sink));
+      case "client|pause" -> LocalCommand.inOrder(ClientCommands::pause);
+      case "client|unpause" -> LocalCommand.inOrder(ClientCommands::unpause);
+      case "client|unblock" -> ClientCommands::unblock;
+      case "client|no-evict" ->
+          Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noEvict = on));
+      case "client|no-touch" ->
+          Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noTouch = on));
+      case "client|reply" -> Writing.handler((args, client, to) -> reply(args, client.state(), to));
+      case "client|maint_notifications" ->
+          Writing.handler(
+              (args, client, to) -> moveNotices(args, client.state(), facts.isNodePort(), to));
+      default -> throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
+    };
+  }
+
+  private static void getName(ClientState state, RespWriter to) {
+    if (state.name.isEmpty()) {
+      to.nil();
+    } else {
+      to.bulk(state.name);
+    }
+  }
+
+  static void setName(Args args, int i, ClientState state, RespWriter to) {
+    if (isPlain(args, i)) {
+      state.name = args.text(i);
+      to.ok();
+    } else {
+      to.error("ERR Client names cannot contain spaces, newlines or special characters.");
+    }
+  }
+
+  static boolean isPlain(Args args, int i) {
+    for (int at = args.offset(i); at < args.offset(i) + args.length(i); at++) {
+      if (args.array()[at] < '!' || args.array()[at] > '~') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static void setInfo(Args args, ClientState state, RespWriter to) {
+    String attribute =
+        args.is(1, "LIB-NAME") ? "lib-name" : args.is(1, "LIB-VER") ? "lib-ver" : null;
+    if (attribute == null) {
+      to.error("ERR Unrecognized option '" + args.text(1) + "'");
+    } else if (!isPlain(args, 2)) {
+      to.error("ERR " + attribute + " cannot contain spaces, newlines or special characters.");
+    } else {
+      if (attribute.equals("lib-name")) {
+        state.libName = args.text(2);
+      } else {
+        state.libVersion = args.text(2);
+      }
+      to.ok();
+    }
+  }
+
+  private interface Switch {
+    void set(boolean on);
+  }
+
+  private static void onOff(Args args, RespWriter to, Switch target) {
+    if (args.is(1, "ON")) {
+      target.set(true);
+      to.ok();
+    } else if (args.is(1, "OFF")) {
+      target.set(false);
+      to.ok();
+    } else {
+      to.error("ERR syntax error");
+    }
+  }
+
+  /**
+   * With it a client asks to be told, by a push {@code MOVING}, that its server is about to go. It
+   * may say what kind of address it wants for the next one, but a router knows none that is better
+   * than the one the client has, behind which other routers stand. Clients of a Redis Cluster want
+   * notices of another kind, about slots, and do without when they get an error.
+   */
+  private static void moveNotices(Args args, ClientState state, boolean nodePort, RespWriter to) {
+    boolean typed = args.count() == 4 && args.is(2, "MOVING-ENDPOINT-TYPE");
+    if (nodePort) {
+      to.error("ERR unknown subcommand '" + args.text(0) + "'. Try CLIENT HELP.");
+    } else if (args.count() != 2 && !typed) {
+      to.error("ERR syntax error");
+    } else if (args.is(1, "ON") && !state.resp3) {
+      to.error("ERR maintenance notifications are pushes of RESP3: HELLO 3 comes first");
+    } else {
+      onOff(args, to, on -> state.moveNotices = on);
+    }
+  }
+
+  /** OFF and SKIP get no reply either: the connection drops it by the mode. */
+  private static void reply(Args args, ClientState state, RespWriter to) {
+    if (args.is(1, "ON")) {
+      state.replies = ReplyMode.ON;
+    } else if (args.is(1, "OFF")) {
+      state.replies = ReplyMode.OFF;
+    } else if (args.is(1, "SKIP")) {
+      if (state.replies == ReplyMode.ON) {
+        state.replies = ReplyMode.SKIP_NEXT;
+      }
+    } else {
+      to.error("ERR syntax error");
+      return;
+    }
+    state.choseReplies = true;
+    to.ok();
+  }
+
+  private static boolean unblock(
+      Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+    boolean error = args.count() == 3 && args.is(2, "ERROR");
+    if (args.count() > 3 || args.count() == 3 && !error && !args.is(2, "TIMEOUT")) {
+      to.error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+      return true;
+    }
+    if (!args.text(1).matches("-?[0-9]{1,18}")) {
+      to.error("ERR value is not an integer or out of range");
+      return true;
+    }
+    commandCaller.endWait(
+        Long.parseLong(args.text(1)),
+        error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null,
+        waited -> answer(waited ? ":1" : ":0", sink));
+    return false;
+  }
+
+  private static boolean list(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    Predicate<ClientState> wanted = filter(() -> ClientFilter.ofList(args), to);
+    boolean resp3 = caller.state().resp3;
+    if (wanted != null) {
+      caller.clientLines(
+          wanted, lines -> AdminCommands.answer(lines.isEmpty() ? "" : lines + "\n", resp3, sink));
+    }
+    return wanted == null;
+  }
+
+  private static boolean kill(
+      Args args, CommandCaller caller, RouterFacts facts, RespWriter to, ReplySink sink) {
+    Predicate<String> isUser = name -> facts.access().users().current().find(name) != null;
+    Predicate<ClientState> wanted =
+        filter(() -> ClientFilter.ofKill(args, caller.state(), isUser), to);
+    boolean counts = args.count() > 2;
+    if (wanted != null) {
+      caller.kill(
+          wanted,
+          killed ->
+              answer(counts ? ":" + killed : killed > 0 ? "+OK" : "-ERR No such client", sink));
+    }
+    return wanted == null;
+  }
+
+  /** Null when the error is the reply. */
+  private static Predicate<ClientState> filter(
+      Supplier<Predicate<ClientState>> parser, RespWriter to) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException wrong) {
+      to.error(wrong.getMessage());
+      return null;
+    }
+  }
+
+  private static boolean pause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    OptionalLong millis = ArgumentNumbers.number(args, 1);
+    boolean all = args.count() == 2 || args.is(2, "ALL");
+    if (args.count() > 3) {
+      to.error(CommandErrors.wrongSubcommand("CLIENT", args));
+    } else if (!all && !args.is(2, "WRITE")) {
+      to.error("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    } else if (millis.isEmpty()) {
+      to.error("ERR timeout is not an integer or out of range");
+    } else if (millis.getAsLong() < 0) {
+      to.error("ERR timeout is negative");
+    } else if (millis.getAsLong() > PAUSE_MILLIS_MAX) {
+      to.error("ERR timeout is out of range");
+    } else {
+      caller.pauseClients(millis.getAsLong(), all, () -> answer("+OK", sink));
+      return false;
+    }
+    return true;
+  }
+
+  private static boolean unpause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+    caller.unpauseClients(() -> answer("+OK", sink));
+    return false;
+  }
+
+  private static void answer(String line, ReplySink sink) {
+    byte[] reply = (line + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    sink.onReply(reply, 0, reply.length);
+  }
+}

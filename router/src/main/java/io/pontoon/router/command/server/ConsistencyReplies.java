@@ -1,0 +1,55 @@
+package io.pontoon.router.command.server;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.read.ConsistencySyntax;
+import io.pontoon.router.read.Level;
+import io.pontoon.router.read.SessionToken;
+import io.pontoon.router.request.ClientState;
+
+/** {@code CONSISTENCY} without a command to run. */
+public final class ConsistencyReplies {
+  private ConsistencyReplies() {}
+
+  /**
+   * Executes what {@code syntax} has parsed as {@code kind}, and writes the reply.
+   *
+   * @param cluster the cluster's id, which tokens contain
+   */
+  public static void reply(
+      ConsistencySyntax.Kind kind,
+      ConsistencySyntax syntax,
+      Args args,
+      ClientState state,
+      long cluster,
+      RespWriter to) {
+    switch (kind) {
+      case SHOW -> to.bulk(state.consistency + ": " + state.consistency.level().promise());
+      case SET -> {
+        state.consistency = syntax.consistency();
+        to.ok();
+      }
+      case TOKEN -> to.bulk(SessionToken.encode(state.sessionIndexes, cluster));
+      case TAKE_UP -> takeUp(args, syntax.at(), state, cluster, to);
+      case TRACE -> {
+        state.trace = syntax.on();
+        to.ok();
+      }
+      case ERROR -> to.error(syntax.error());
+      case RUN -> throw new IllegalArgumentException("a command is not answered here");
+    }
+  }
+
+  private static void takeUp(Args args, int i, ClientState state, long cluster, RespWriter to) {
+    String refused =
+        SessionToken.decode(
+            args.array(), args.offset(i), args.length(i), cluster, state.sessionIndexes);
+    if (refused != null) {
+      to.error(refused);
+      return;
+    }
+    state.consistency = Consistency.of(Level.SESSION);
+    to.ok();
+  }
+}

@@ -1,0 +1,177 @@
+package io.pontoon.router.command.server;
+
+import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.read.SessionIndexes;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.PendingReply;
+
+/**
+ * {@code WAIT} and {@code WAITAOF}: asks the leaders of the groups that a client has written to on
+ * how many voters its writes are durable, until there are enough or the timeout has passed. See
+ * https://redis.io/docs/latest/commands/wait/. An acknowledged write is always durable on a
+ * majority; this is for more.
+ */
+final class DurableWait {
+  private static final long AGAIN_NANOS = 5_000_000;
+  private static final Args NOTHING = new Args();
+
+  static {
+    NOTHING.reset(new byte[0]);
+  }
+
+  private final ClientContext client;
+  private final PendingReply pendingReply;
+  private final int command;
+  private final boolean aof;
+  private final long local;
+  private final long replicas;
+  private final long until;
+  private int missing;
+  private long leastLocal;
+  private long leastVoters;
+
+  /**
+   * @param aof whether it is WAITAOF, whose reply counts the leader and the others separately
+   * @param local 1 to wait for the leader's disk, else 0
+   * @param replicas to wait for: voters with the leader, or with {@code aof} without it
+   * @param millis timeout; 0 for none
+   */
+  DurableWait(
+      ClientContext client,
+      PendingReply pendingReply,
+      boolean aof,
+      long local,
+      long replicas,
+      long millis) {
+    this.client = client;
+    this.pendingReply = pendingReply;
+    this.command = pendingReply.command;
+    this.aof = aof;
+    this.local = local;
+    this.replicas = replicas;
+    this.until = millis == 0 ? Long.MAX_VALUE : client.now() + millis * 1_000_000L;
+  }
+
+  /** Blocks the connection until the reply. */
+  void begin() {
+    client.blocked().block(true);
+    ask();
+  }
+
+  private void ask() {
+    SessionIndexes written = client.state().written;
+    leastLocal = 1;
+    leastVoters = Long.MAX_VALUE;
+    missing = written.size();
+    if (missing == 0) {
+      nothingWritten();
+      return;
+    }
+    for (int i = written.size() - 1; i >= 0; i--) {
+      if (client.clusterClient().table().map().group(written.group(i)) == null) {
+        came(1, Long.MAX_VALUE); // removed: its slots are in the logs of other groups
+        continue;
+      }
+      boolean added =
+          client
+              .clusterClient()
+              .reads()
+              .add(
+                  written.group(i),
+                  ReadTerms.Mode.DURABLE,
+                  written.index(i),
+                  ReadTerms.NO_BOUND,
+                  command,
+                  0,
+                  NOTHING,
+                  new Answer(),
+                  client.now());
+      if (!added) {
+        came(0, 0);
+      }
+    }
+  }
+
+  /** Without writes the reply counts every voter. */
+  private void nothingWritten() {
+    ClusterClient clusterClient = client.clusterClient();
+    leastVoters =
+        clusterClient.table().map().groups().stream()
+            .filter(group -> group.id() != GroupInfo.META)
+            .mapToLong(group -> group.replicas().size())
+            .min()
+            .orElse(0);
+    answer();
+  }
+
+  private final class Answer implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      // *2, then 1 if durable at the leader, then the number of voters with the leader
+      int first = offset + 5;
+      int second = first;
+      while (from[second] != ':') {
+        second++;
+      }
+      came(number(from, first), number(from, second + 1));
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      came(0, 0);
+    }
+  }
+
+  private static long number(byte[] from, int at) {
+    long value = 0;
+    for (; from[at] >= '0' && from[at] <= '9'; at++) {
+      value = value * 10 + from[at] - '0';
+    }
+    return value;
+  }
+
+  private void came(long ownLog, long voters) {
+    leastLocal = Math.min(leastLocal, ownLog);
+    leastVoters = Math.min(leastVoters, voters);
+    if (--missing > 0) {
+      return;
+    }
+    long left = until - client.now();
+    boolean enough =
+        aof ? leastLocal >= local && leastVoters - leastLocal >= replicas : leastVoters >= replicas;
+    if (enough || left <= 0 || client.isClosed()) {
+      answer();
+    } else {
+      client.loop().scheduler().schedule(this::again, Math.min(AGAIN_NANOS, left));
+    }
+  }
+
+  private void again() {
+    client.loop().wake();
+    ask();
+  }
+
+  private void answer() {
+    if (leastVoters == Long.MAX_VALUE) {
+      nothingWritten();
+      return;
+    }
+    RespWriter reply = new RespWriter(64);
+    if (aof) {
+      reply.array(2);
+      reply.integer(leastLocal);
+      reply.integer(leastVoters - leastLocal);
+    } else {
+      reply.integer(leastVoters);
+    }
+    byte[] bytes = reply.toBytes();
+    client.answer(pendingReply, bytes, 0, bytes.length);
+    client.loop().scheduler().execute(client.blocked()::unblock);
+  }
+}

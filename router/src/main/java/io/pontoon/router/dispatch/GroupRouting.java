@@ -1,0 +1,278 @@
+package io.pontoon.router.dispatch;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.SlotBarrier;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.command.script.ScriptCommands;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.read.Level;
+import io.pontoon.router.request.CachedReads;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.ClientTracking;
+import io.pontoon.router.request.Handler;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.scatter.SnapshotReads;
+import io.pontoon.router.script.ScriptCatalog;
+import io.pontoon.router.status.RouterFacts;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sends commands that have passed the gate to the groups of their keys, in the order that their
+ * client needs. One for each loop.
+ */
+@NullMarked
+final class GroupRouting implements Routing {
+  private final CommandTable table;
+  private final RouterLoop loop;
+  private final Gate gate;
+  private final HandlerTable handlers;
+  private final FanOut fanOut;
+  private final TransactionCoordinator coordinator;
+  private final ScriptCommands scripts;
+  private final SnapshotReads snapshotReads;
+  private final boolean isNodePort;
+  private final KeyGroups keyGroups = new KeyGroups();
+
+  GroupRouting(
+      RouterFacts facts,
+      RouterLoop loop,
+      Gate gate,
+      HandlerTable handlers,
+      FanOut fanOut,
+      TransactionCoordinator coordinator,
+      Randomness randomness) {
+    this.table = facts.table();
+    this.isNodePort = facts.isNodePort();
+    this.loop = loop;
+    this.gate = gate;
+    this.handlers = handlers;
+    this.fanOut = fanOut;
+    this.coordinator = coordinator;
+    this.scripts = new ScriptCommands(table, loop, this, coordinator, randomness);
+    this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
+  }
+
+  /** Binds scripts, and the rows for groups that no other handler has taken. */
+  void register() {
+    scripts.register(handlers);
+    handlers.bindRest(
+        row ->
+            row.route() != CommandSpec.Route.ROUTER
+                && (row.route() != CommandSpec.Route.SPECIAL
+                    || row.isInternal()
+                    || row.across() != Across.NONE),
+        this::handlerOf);
+  }
+
+  private Handler handlerOf(CommandSpec row) {
+    return switch (row.across()) {
+      case PATTERNS -> this::byPatterns;
+      case SLOT -> this::bySlot;
+      case SCAN -> request -> fanOut.scan(row, request.args(), request.session(), request.reply());
+      case RANDOM_KEY -> request -> fanOut.randomKey(row, request.session(), request.reply());
+      default -> row.route() == CommandSpec.Route.EVERY_GROUP ? this::byEveryGroup : this::byKeys;
+    };
+  }
+
+  @Override
+  public void start(Request request) {
+    CommandSpec spec = request.spec();
+    if (spec.route() == CommandSpec.Route.ROUTER) {
+      handlers.run(request);
+      return;
+    }
+    if (spec.has(CommandSpec.Flag.READONLY)) {
+      request.reply().level = request.session().consistency().level();
+    }
+    if (request.session().mustWait(spec)) {
+      request.afterEarlier(this::startAtGroups);
+    } else {
+      startAtGroups(request);
+    }
+  }
+
+  private void startAtGroups(Request request) {
+    coordinator.endings().sendCommits();
+    handlers.run(request);
+  }
+
+  @Override
+  public void runInstead(Request request) {
+    String refusal = gate.refusalOfSubstitute(request);
+    if (refusal == null) {
+      start(request);
+    } else {
+      request.fail(refusal);
+    }
+  }
+
+  @Override
+  public void handle(Request request) {
+    handlers.run(request);
+  }
+
+  @Override
+  public void byKeys(Request request) {
+    RouteTable routes = loop.clusterClient().table();
+    SlotBarrier barrier = loop.clusterClient().slotBarrier();
+    if (!barrier.isEmpty() && keyGroups.anyHeld(request.spec(), request.args(), barrier, routes)) {
+      awaitSlots(request.keep());
+      return;
+    }
+    int group = keyGroups.of(request.spec(), request.args(), routes);
+    if (group == KeyGroups.SEVERAL) {
+      toSeveral(request, routes);
+    } else { // if the arguments name no keys, any group returns the error
+      send(request, group == KeyGroups.NONE ? routes.groupOf(0) : group);
+    }
+  }
+
+  private void toSeveral(Request request, RouteTable routes) {
+    CommandSpec spec = request.spec();
+    ClientSession session = request.session();
+    CrossGroupPath.Origin origin =
+        session.consistency().level() == Level.STRONG
+            ? CrossGroupPath.Origin.STRONG
+            : CrossGroupPath.Origin.RELAXED;
+    switch (CrossGroupPath.of(spec, origin, fanOut, routes)) {
+      case BOUNCE -> request.answer(CrossGroupPath.bounceReply(spec));
+      case TRANSACTION -> runAcross(request);
+      case SNAPSHOT_READ -> snapshotRead(request.keep());
+      case SNAPSHOT_GATHER ->
+          snapshotReads.runGathered(session, spec, request.args().copy(), request.reply());
+      case SPLIT -> fanOut.split(spec, request.args(), session, request.reply());
+      case REJECT -> request.fail(KeyGroups.crossSlot(table.byId(request.reply().command)));
+    }
+  }
+
+  private void snapshotRead(Request own) {
+    if (!snapshotReads.tryRun(own.session(), own.spec(), own.args(), own.reply())) {
+      runAcross(own);
+    }
+  }
+
+  /** Holds the client until earlier commands for these slots are done at their former group. */
+  private void awaitSlots(Request own) {
+    ClientContext client = own.client();
+    client.blocked().block(true);
+    loop.clusterClient()
+        .slotBarrier()
+        .await(
+            () -> {
+              client.blocked().block(false);
+              byKeys(own);
+              client.resume();
+            });
+  }
+
+  @Override
+  public void send(Request request, int group) {
+    ClientContext client = request.client();
+    CommandSpec spec = request.spec();
+    Args args = request.args();
+    PendingReply reply = request.reply();
+    CachedReads cachedReads = loop.cachedReads();
+    Consistency consistency = request.session().consistency();
+    if (cachedReads.answered(client, consistency, spec, args, reply, loop.now())) {
+      return;
+    }
+    ReplySink sink = cachedReads.sink(client, consistency, spec, args, reply, loop.now());
+    String refused = request.session().submit(group, spec, args, sink, 0);
+    if (refused != null) {
+      request.fail(refused);
+    } else if (spec.isWrite()) {
+      reply.writes = group;
+      ClientTracking tracking = client.tracking();
+      if (tracking != null) {
+        tracking.wrote(group);
+      }
+    }
+  }
+
+  @Override
+  public void runAcross(Request request) {
+    request.afterEarlier(this::runAsTransaction);
+  }
+
+  private void runAsTransaction(Request own) {
+    CommandSpec spec = own.spec();
+    if (scripts.mustPlan(spec, own.args())) {
+      loop.cachedReads().wrote(spec, own.args());
+      scripts.plan(own);
+      return;
+    }
+    ReplySink sink = own.holdUntilReply();
+    if (spec.isWrite()) {
+      loop.cachedReads().wrote(spec, own.args());
+      sink = loop.cachedReads().afterWrite(spec, own.args(), sink);
+    }
+    lock(own.session(), spec, own.args(), sink);
+  }
+
+  @Override
+  public void lock(Submitter session, CommandSpec spec, Args own, ReplySink sink) {
+    coordinator.run(session, spec, own, loop.now(), sink);
+  }
+
+  private void byPatterns(Request request) {
+    if (reachesFurther(request.spec(), request.args())) {
+      runAcross(request);
+    } else {
+      byKeys(request);
+    }
+  }
+
+  private void byEveryGroup(Request request) {
+    CommandSpec spec = request.spec();
+    if (spec.isWrite() && hasTransactions() && request.session().groups().length > 0) {
+      runAcross(request);
+    } else {
+      ReplySink sink = spec.isWrite() ? request.holdUntilReply() : request.reply();
+      fanOut.every(spec, request.args(), request.session(), sink);
+    }
+  }
+
+  private void bySlot(Request request) {
+    int group = keyGroups.of(request.spec(), request.args(), loop.clusterClient().table());
+    if (group == KeyGroups.NONE) {
+      request.fail("ERR Invalid slot");
+    } else {
+      send(request, group);
+    }
+  }
+
+  @Override
+  public boolean isAcross(CommandSpec spec, Args args) {
+    return hasTransactions()
+        && keyGroups.of(spec, args, loop.clusterClient().table()) == KeyGroups.SEVERAL;
+  }
+
+  @Override
+  public boolean reachesFurther(CommandSpec spec, Args args) {
+    return ScriptCatalog.isInvocation(spec)
+        || (spec.across() == Across.PATTERNS && servesAllKeys() && SortSyntax.leavesSlot(args));
+  }
+
+  @Override
+  public boolean servesAllKeys() {
+    return !isNodePort && hasTransactions();
+  }
+
+  private boolean hasTransactions() {
+    return loop.clusterClient().table().map().version() >= ClusterVersion.TRANSACTIONS;
+  }
+}

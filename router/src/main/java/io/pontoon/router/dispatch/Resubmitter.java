@@ -1,0 +1,141 @@
+package io.pontoon.router.dispatch;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.MovedCommand;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Rerouter;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.transaction.TransactionCoordinator;
+
+/**
+ * Sends commands of moved slots to the groups that have them now, split if their keys are in
+ * several. {@code router.cluster} keeps the order of each client's commands. One for each loop.
+ */
+final class Resubmitter implements Rerouter, Submitter {
+  private final CommandTable table;
+
+  private final ClusterClient clusterClient;
+  private final KeyGroups keyGroups = new KeyGroups();
+  private final FanOut fanOut;
+  private final TransactionCoordinator coordinator;
+  private final Args args = new Args();
+  private MovedCommand current;
+  private long now;
+
+  Resubmitter(
+      CommandTable table,
+      ClusterClient clusterClient,
+      FanOut fanOut,
+      TransactionCoordinator coordinator) {
+    this.table = table;
+
+    this.clusterClient = clusterClient;
+    this.fanOut = fanOut;
+    this.coordinator = coordinator;
+  }
+
+  @Override
+  public void reroute(MovedCommand command, long time) {
+    current = command;
+    now = time;
+    CommandSpec spec = table.byId(command.id());
+    command.args(args);
+    int group = keyGroups.of(spec, args, clusterClient.table());
+
+    if (group == KeyGroups.NONE || spec.across() == Across.PART) {
+      command.sink().onMoved();
+    } else if (group != KeyGroups.SEVERAL) {
+      String refused = submit(group, spec, args, command.sink(), 0);
+      if (refused != null) {
+        command.sink().onError(Failure.of(refused));
+      }
+    } else {
+      toSeveral(spec, command.sink());
+    }
+    current = null;
+  }
+
+  private void toSeveral(CommandSpec spec, ReplySink sink) {
+    CrossGroupPath.Origin origin =
+        current.mode() == null
+            ? CrossGroupPath.Origin.MOVED_FROM_LEADER
+            : CrossGroupPath.Origin.MOVED_FROM_REPLICA;
+    switch (CrossGroupPath.of(spec, origin, fanOut, clusterClient.table())) {
+      case BOUNCE -> {
+        byte[] reply = CrossGroupPath.bounceReply(spec);
+        sink.onReply(reply, 0, reply.length);
+      }
+      case TRANSACTION ->
+          coordinator.run(new Rerouted(clusterClient, resp3()), spec, args.copy(), now, sink);
+      case SPLIT -> fanOut.split(spec, args, this, sink);
+      case REJECT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
+      case SNAPSHOT_READ, SNAPSHOT_GATHER -> throw new AssertionError(origin);
+    }
+  }
+
+  /** Speaks for a client whose transaction has begun as a command for one group. */
+  private record Rerouted(ClusterClient clusterClient, boolean resp3) implements Submitter {
+    @Override
+    public String submit(int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
+      throw new IllegalStateException("only transactions are sent");
+    }
+
+    @Override
+    public void settled(int group) {
+      // the client counts the whole command
+    }
+  }
+
+  @Override
+  public String submit(int group, CommandSpec spec, Args parts, ReplySink sink, int flags) {
+    int all = current.flags() | flags;
+    GroupLink link = clusterClient.link(group);
+    boolean added;
+    if (current.mode() != null) {
+      added =
+          clusterClient
+              .reads()
+              .add(
+                  group,
+                  current.mode(),
+                  0,
+                  ReadTerms.NO_BOUND,
+                  spec.id(),
+                  all,
+                  parts,
+                  sink,
+                  now,
+                  current.deadline());
+    } else {
+      added =
+          link != null
+              && link.addMoved(
+                  spec.id(), all, current.ordered(), parts, sink, now, current.deadline());
+    }
+    return added ? null : Failure.busy(group).text();
+  }
+
+  @Override
+  public boolean resp3() {
+    return (current.flags() & CommandCodec.RESP3) != 0;
+  }
+
+  @Override
+  public void settled(int group) {
+    // the client counts the whole command
+  }
+
+  @Override
+  public ClusterClient clusterClient() {
+    return clusterClient;
+  }
+}

@@ -1,0 +1,76 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.limit.Limiter;
+import io.pontoon.router.limit.LoadShedder;
+import io.pontoon.router.limit.RateLimitReply;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Admission control of one loop: what the limits of {@code router.limit} need to know of commands
+ * and of all connections. Each connection has its {@link ClientAdmission}.
+ */
+public final class Admission {
+
+  private final Limiter.ForLoop limiter;
+  private final boolean hasQuotas;
+  private final List<ClientContext> connections;
+
+  private final CommandTable table;
+
+  /** {@code connections}: the loop's own list. */
+  Admission(Limiter.ForLoop limiter, CommandTable table, List<ClientContext> connections) {
+    this.limiter = limiter;
+    this.hasQuotas = limiter.hasQuotas();
+    this.connections = connections;
+    this.table = table;
+  }
+
+  public Limiter.ForLoop limiter() {
+    return limiter;
+  }
+
+  boolean hasQuotas() {
+    return hasQuotas;
+  }
+
+  boolean mayBlock(int command) {
+    return table.byId(command).has(CommandSpec.Flag.BLOCKING);
+  }
+
+  /** Every 100 ms. */
+  void onTimer(long now) {
+    LoadShedder shedder = limiter.shedder();
+    shedder.endInterval(now);
+    if (shedder.isOverloaded()) {
+      Map<LoadShedder.Flow, Integer> waiting = new HashMap<>();
+      connections.forEach(connection -> connection.admission().countIfWaiting(waiting));
+      shedder.divide(waiting);
+    }
+    if (hasQuotas) {
+      List.copyOf(connections).forEach(connection -> connection.admission().checkQuota(now));
+    }
+  }
+
+  /** {@code RATELIMIT}. */
+  public void report(ClientContext client, PendingReply pendingReply) {
+    long writes = 0;
+    long commands = -1; // not this one
+    for (ClientContext connection : connections) {
+      PendingReply first = connection.replies().firstUnanswered();
+      for (PendingReply each = first; each != null; each = each.next) {
+        commands += each.answered ? 0 : 1;
+        writes += !each.answered && each.writes >= 0 ? 1 : 0;
+      }
+    }
+    RespWriter to = new RespWriter(1024).protocol(client.state().resp3);
+    ClientQuota quota = client.admission().quota();
+    RateLimitReply.write(to, limiter.shedder(), writes, commands, quota, client.now());
+    client.answer(pendingReply, to.array(), 0, to.length());
+  }
+}

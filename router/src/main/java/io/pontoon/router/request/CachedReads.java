@@ -1,0 +1,197 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.ReplySource;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.read.LastRead;
+import io.pontoon.router.read.Level;
+import io.pontoon.router.read.NearCache;
+import io.pontoon.router.read.ReadMeters;
+import io.pontoon.router.read.ReadTrace;
+import io.pontoon.router.read.ServedBy;
+
+/** One loop's near cache of replies, and the counters and origin of its reads. */
+public final class CachedReads {
+  private final Consistency usual;
+  private final ReadMeters meters;
+  private final NearCache.ForLoop near;
+  private final KeyCursor keys = new KeyCursor();
+  private final RespWriter writer = new RespWriter(256);
+
+  /** {@code usual}: the consistency level of new clients. */
+  public CachedReads(Consistency usual, ReadMeters meters, NearCache.ForLoop near) {
+    this.usual = usual;
+    this.meters = meters;
+    this.near = near;
+  }
+
+  Consistency usual() {
+    return usual;
+  }
+
+  public ReadMeters meters() {
+    return meters;
+  }
+
+  private boolean mayKeep(Consistency consistency, CommandSpec spec, Args args) {
+    return consistency.isBounded() && near.isOn() && NearCache.mayKeep(spec, args);
+  }
+
+  /** Replies from the near cache if it has a reply that is new enough; returns whether it had. */
+  public boolean answered(
+      ClientContext client,
+      Consistency consistency,
+      CommandSpec spec,
+      Args args,
+      PendingReply pendingReply,
+      long now) {
+    if (!mayKeep(consistency, spec, args)) {
+      return false;
+    }
+    ClientState state = client.state();
+    byte[] reply = near.find(spec, args, state.resp3, now, consistency.maxLagMillis());
+    if (reply == null) {
+      return false;
+    }
+    state.lastRead.note(Level.ANY, 0, ServedBy.CACHE, 0);
+    client.answer(pendingReply, reply, 0, reply.length);
+    return true;
+  }
+
+  /**
+   * The sink for the reply to a read: the client and, if the reply may be cached, the near cache
+   * too.
+   */
+  public ReplySink sink(
+      ClientContext client,
+      Consistency consistency,
+      CommandSpec spec,
+      Args args,
+      PendingReply pendingReply,
+      long now) {
+    return mayKeep(consistency, spec, args)
+        ? new Keeping(client, spec.id(), args.bytes(0), pendingReply, now)
+        : pendingReply;
+  }
+
+  private final class Keeping implements ReplySink {
+    private final ClientContext client;
+    private final int command;
+    private final byte[] key;
+    private final PendingReply pendingReply;
+    private final boolean resp3;
+    private final long sentAt;
+
+    Keeping(ClientContext client, int command, byte[] key, PendingReply pendingReply, long sentAt) {
+      this.client = client;
+      this.command = command;
+      this.key = key;
+      this.pendingReply = pendingReply;
+      this.resp3 = client.state().resp3;
+      this.sentAt = sentAt;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      ReplySource replySource = client.clusterClient().replySource();
+      if (replySource.isNow() && replySource.isKnownCurrent()) {
+        long asOf = replySource.currentAsOf();
+        near.keep(command, resp3, key, 0, key.length, from, offset, length, sentAt, asOf);
+      }
+      pendingReply.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      pendingReply.onError(failure);
+    }
+  }
+
+  /**
+   * The sink for the reply to a write. Cached replies for its keys are removed when it is sent, and
+   * again when its reply comes: a replica that lags could have returned the old value meanwhile.
+   */
+  public ReplySink afterWrite(CommandSpec spec, Args args, ReplySink sink) {
+    return near.isUsed() ? new Forgetting(spec, args.copy(), sink) : sink;
+  }
+
+  private final class Forgetting implements ReplySink {
+    private final CommandSpec spec;
+    private final Args args;
+    private final ReplySink sink;
+
+    Forgetting(CommandSpec spec, Args args, ReplySink sink) {
+      this.spec = spec;
+      this.args = args;
+      this.sink = sink;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      wrote(spec, args);
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      sink.onError(failure);
+    }
+
+    @Override
+    public ReplySink onOverdue(Failure failure) {
+      return sink.onOverdue(failure);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink.isForClient();
+    }
+
+    @Override
+    public void onMoved() {
+      sink.onMoved();
+    }
+  }
+
+  /** A write is sent: removes the cached replies for its keys. */
+  public void wrote(CommandSpec spec, Args args) {
+    if (!near.isUsed()) {
+      return;
+    }
+    if (spec.route() == CommandSpec.Route.EVERY_GROUP) {
+      near.invalidateAll();
+      return;
+    }
+    for (keys.reset(spec, args); keys.next(); ) {
+      if (keys.spec().isWritten()) {
+        near.invalidate(args.array(), args.offset(keys.index()), args.length(keys.index()));
+      }
+    }
+  }
+
+  /** Records who served a read, for its client and in the counters. */
+  void note(ClientState state, Level level, ReplySource replySource, long nanos) {
+    LastRead last = state.lastRead;
+    if (replySource.isNow()) {
+      ServedBy by = replySource.leads() ? ServedBy.LEADER : ServedBy.FOLLOWER;
+      last.note(level, replySource.node(), by, replySource.index());
+    }
+    if (last.level() == level) {
+      meters.read(level, last.by(), Math.max(0, nanos));
+    }
+  }
+
+  /** The reply, preceded by an attribute with its origin. */
+  byte[] traced(ClientState state, byte[] from, int offset, int length) {
+    writer.truncate(0);
+    writer.protocol(state.resp3);
+    ReadTrace.write(state.lastRead, writer);
+    writer.raw(from, offset, length);
+    return writer.toBytes();
+  }
+}

@@ -1,0 +1,451 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.acl.Users;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.read.Consistency;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client as the gate and the handlers see it: its settings, its transaction and subscriptions,
+ * and its replies in the order of its commands. It knows no socket; a front drives it through a
+ * {@link ClientTransport}. Used on one loop.
+ */
+@NullMarked
+public final class ClientContext implements CommandCaller {
+  private static final Logger log = LoggerFactory.getLogger(ClientContext.class);
+
+  private final RouterLoop loop;
+  private final ClientTransport transport;
+  private final ClientState state;
+  private final ReplyQueue replies = new ReplyQueue();
+  private final PipelineLimit pipelineLimit;
+  private final ClientAdmission admission;
+  private final BlockedClient blocked;
+  private final Transaction transaction = new Transaction();
+
+  /** At the level that the client has set for its reads. */
+  private ClientSession session;
+
+  /** At the level of the last command that brought its own. */
+  private ClientSession sessionOnce;
+
+  /** Null when it does not number its writes. */
+  private @Nullable WriteSession numbers;
+
+  /** Null until it uses messages or tracking. */
+  private @Nullable Pushes pushes;
+
+  private boolean closed;
+
+  /** Index in the loop's list of clients. */
+  int place;
+
+  ClientContext(RouterLoop loop, ClientTransport transport, ClientState state, ClientQuota quota) {
+    this.loop = loop;
+    this.transport = transport;
+    this.state = state;
+    this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
+    this.session = new ClientSession(loop, state, pipelineLimit);
+    this.sessionOnce = session.at(Consistency.STRONG);
+    this.admission = new ClientAdmission(loop, this, quota);
+    this.blocked = new BlockedClient(loop, this);
+  }
+
+  /** The client has left: ends all that it has begun. Called once, by its front. */
+  public void close() {
+    closed = true;
+    loop.dispatcher().release(this);
+    endPushes();
+    if (blocked.waiting() != null) {
+      blocked.waiting().left();
+    }
+    admission.quota().close();
+    loop.left(this);
+  }
+
+  public ClientTransport transport() {
+    return transport;
+  }
+
+  /** After each command: whether the front must wait before it dispatches the next. */
+  public boolean mustPause() {
+    return admission.mustPause(replies.size())
+        || blocked.isHeld()
+        || pipelineLimit.isReached(replies.size())
+        || loop.isFull();
+  }
+
+  /** After a pause: whether the front may dispatch commands again. */
+  public boolean mayResume() {
+    return admission.mayResume(replies.size())
+        && replies.size() <= pipelineLimit.commands() / 2
+        && !loop.isFull();
+  }
+
+  /** Has the front dispatch the commands that it has kept back, if there is room. */
+  public void resume() {
+    transport.resume();
+  }
+
+  /** Closes the connection when all replies, including the current one, have been written. */
+  @Override
+  public void closeWhenWritten() {
+    transport.closeWhenWritten();
+  }
+
+  public boolean isClosing() {
+    return transport.isClosing();
+  }
+
+  /** A reply that is a part of {@code whole}; {@code sink} gets it instead of the client. */
+  public PendingReply partOf(PendingReply whole, ReplySink sink) {
+    PendingReply part = new PendingReply();
+    part.partOf(this, whole, sink);
+    return part;
+  }
+
+  /**
+   * Disconnects a client at {@code POST} or {@code Host:}, as Redis does against cross-protocol
+   * scripting; returns whether it has.
+   */
+  public boolean closesAtHttp(byte[] name, int offset, int length) {
+    String word = length > 5 ? "" : new String(name, offset, length, StandardCharsets.ISO_8859_1);
+    if (!word.equalsIgnoreCase("post") && !word.equalsIgnoreCase("host:")) {
+      return false;
+    }
+    disconnect("it speaks HTTP: somebody may want to trick a browser into sending commands");
+    return true;
+  }
+
+  /** Its user has lost the right to it: nothing more is executed, and nothing sent unasked. */
+  void dismiss() {
+    endPushes();
+    loop.clients().monitors().remove(this);
+    if (replies.size() == 0 || blocked.waiting() != null) {
+      transport.closeNow();
+    } else {
+      closeWhenWritten();
+    }
+  }
+
+  @Override
+  public void logIn(String user, byte[] password, Consumer<String> then) {
+    loop.logins().logIn(this, user, password, then);
+  }
+
+  @Override
+  public void changeUsers(Function<Users, UserChange> plan, Consumer<String> then) {
+    loop.logins().changeUsers(this, plan, then);
+  }
+
+  /** Closes at once, and logs why. */
+  public void disconnect(String why) {
+    log.warn("client {} at {} disconnected: {}", state.id(), state.address(), why);
+    transport.closeNow();
+  }
+
+  public ReplyQueue replies() {
+    return replies;
+  }
+
+  public ClientAdmission admission() {
+    return admission;
+  }
+
+  /** Ends the wait of its blocking command if the client has left. */
+  public void endWaitIfLeft() {
+    if (closed && blocked.waiting() != null) {
+      blocked.waiting().left();
+    } else if (transport.isInputEnded()) {
+      blocked.inputEnded();
+    }
+  }
+
+  /**
+   * A wait ends with nothing; if by {@link #endWaitIfLeft}, the connection ends before this reply.
+   */
+  public void waitedInVain(PendingReply pendingReply) {
+    if (!closed && transport.isInputEnded()) {
+      pendingReply.silent = true;
+      closeWhenWritten();
+    }
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** Blocks its next commands. */
+  public BlockedClient blocked() {
+    return blocked;
+  }
+
+  @Override
+  public void block(long millis, Runnable then) {
+    blocked.during(millis, then);
+  }
+
+  @Override
+  public void alone(ReplySink sink, Consumer<ReplySink> command) {
+    afterAll((PendingReply) sink, () -> command.accept(blocked.until(sink)));
+  }
+
+  @Override
+  public Submitter leaders() {
+    return session(Consistency.STRONG);
+  }
+
+  @Override
+  public void keyspace(Consumer<long[]> then) {
+    loop.dispatcher().keyspace(this, then);
+  }
+
+  @Override
+  public void endWait(long client, String error, Consumer<Boolean> then) {
+    loop.clients().endWait(loop, client, error, then);
+  }
+
+  @Override
+  public void clientLines(Predicate<ClientState> wanted, Consumer<String> then) {
+    loop.clients().lines(loop, wanted, then);
+  }
+
+  @Override
+  public void kill(Predicate<ClientState> wanted, IntConsumer then) {
+    AtomicInteger killed = new AtomicInteger();
+    loop.clients()
+        .onEachLoop(
+            loop,
+            each -> killed.addAndGet(each.kill(wanted, this)),
+            () -> then.accept(killed.get()));
+  }
+
+  @Override
+  public void pauseClients(long millis, boolean all, Runnable then) {
+    loop.clients().onEachLoop(loop, each -> each.pause().begin(millis, all), then);
+  }
+
+  @Override
+  public void unpauseClients(Runnable then) {
+    loop.clients().onEachLoop(loop, each -> each.pause().end(), then);
+  }
+
+  @Override
+  public long now() {
+    return loop.now();
+  }
+
+  /** Adds a pending reply for a command that is about to be executed. */
+  public PendingReply pendingReply(int command) {
+    PendingReply pendingReply = loop.newPendingReply();
+    pendingReply.owner = this;
+    pendingReply.command = command;
+    pendingReply.since = loop.now();
+    pendingReply.writes = -1;
+    pendingReply.level = null;
+    pendingReply.rendering = transport.rendering();
+    pendingReply.silent = state.replies != ClientState.ReplyMode.ON;
+    if (state.replies == ClientState.ReplyMode.SKIP_NEXT) {
+      state.replies = ClientState.ReplyMode.ON;
+    }
+    replies.add(pendingReply);
+    pendingReply.ahead = replies.size();
+    state.commands++;
+    return pendingReply;
+  }
+
+  /** The command, or part of one, no longer counts as in flight. */
+  void settle(PendingReply pendingReply) {
+    session.answered();
+    if (pendingReply.writes >= 0) {
+      session.settled(pendingReply.writes);
+    }
+  }
+
+  public void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
+    settle(pendingReply);
+    if (pendingReply.parts() != null) {
+      pendingReply.parts().onReply(from, offset, length);
+      return;
+    }
+    if (closed) {
+      return;
+    }
+    pipelineLimit.replied(length);
+    boolean failed = length > 0 && ReplyScan.isError(from, offset);
+    long took = Math.max(0, loop.now() - pendingReply.since);
+    if (pendingReply.writes >= 0 || pendingReply.level != null) {
+      pipelineLimit.took(took, pendingReply.ahead);
+    }
+    loop.counters().count(pendingReply.command, took, failed);
+    loop.slowCommands()
+        .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
+    if (failed) {
+      loop.counters().countFailure(from, offset, length);
+      admission.failed(pendingReply, took);
+    } else {
+      admission.succeeded(pendingReply, length, took);
+    }
+    if (pendingReply.rendering != null) {
+      byte[] shown =
+          pendingReply.rendering.apply(Arrays.copyOfRange(from, offset, offset + length));
+      deliver(pendingReply, shown, 0, shown.length, failed ? -1 : took);
+    } else {
+      deliver(pendingReply, from, offset, length, failed ? -1 : took);
+    }
+  }
+
+  /** {@code took}: nanoseconds; negative for a command that has failed. */
+  private void deliver(PendingReply pendingReply, byte[] from, int offset, int length, long took) {
+    if (pendingReply.level != null && took >= 0) {
+      loop.cachedReads().note(state, pendingReply.level, loop.clusterClient().replySource(), took);
+      if (state.trace && state.resp3) {
+        byte[] traced = loop.cachedReads().traced(state, from, offset, length);
+        replies.answer(pendingReply, traced, 0, traced.length);
+      }
+    }
+    if (!pendingReply.answered) {
+      replies.answer(pendingReply, from, offset, length);
+    }
+    blocked.answered(replies);
+    if (replies.isComplete()) {
+      admission.caughtUp();
+    }
+    if (replies.isReady()) {
+      transport.flushSoon();
+    }
+  }
+
+  public void answerError(PendingReply pendingReply, String text) {
+    byte[] line = ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+    answer(pendingReply, line, 0, line.length);
+  }
+
+  /**
+   * Replies with an error to a command that was not executed. Line ends become spaces, as in Redis.
+   */
+  public void fail(PendingReply pendingReply, String text) {
+    loop.counters().reject(pendingReply.command);
+    answerError(pendingReply, text.replace('\r', ' ').replace('\n', ' '));
+  }
+
+  /** See {@link BlockedClient#afterAll}. */
+  public void afterAll(PendingReply pendingReply, Runnable then) {
+    blocked.afterAll(pendingReply.whole(), replies, then);
+  }
+
+  @Override
+  public ClusterClient clusterClient() {
+    return loop.clusterClient();
+  }
+
+  /** Sends commands to groups at the level that the client has set for its reads. */
+  public ClientSession session() {
+    Consistency level = served(state.consistency);
+    if (session.consistency() != level || session.database() != state.database) {
+      session = session.at(level);
+    }
+    return session;
+  }
+
+  /** Sends a command to groups at a level of its own. */
+  public ClientSession session(Consistency asked) {
+    Consistency consistency = served(asked);
+    if (sessionOnce.consistency() != consistency || sessionOnce.database() != state.database) {
+      sessionOnce = session.at(consistency);
+    }
+    return sessionOnce;
+  }
+
+  private Consistency served(Consistency asked) {
+    return tracking() == null ? asked : ClientTracking.atLeastCurrent(asked);
+  }
+
+  @Override
+  public ClientState state() {
+    return state;
+  }
+
+  /** What the client has queued and watches. */
+  public Transaction transaction() {
+    return transaction;
+  }
+
+  /** The session in which it numbers its writes; null when it does not. */
+  public @Nullable WriteSession numbers() {
+    return numbers;
+  }
+
+  public void numbers(@Nullable WriteSession session) {
+    numbers = session;
+  }
+
+  /** What it is sent unasked. */
+  public Pushes pushes() {
+    if (pushes == null) {
+      pushes = new Pushes(this);
+    }
+    return pushes;
+  }
+
+  /** As {@link #pushes}; null while it has never used messages. */
+  public @Nullable Pushes pushesIfAny() {
+    return pushes;
+  }
+
+  /** Null while {@code CLIENT TRACKING} is off. */
+  public @Nullable ClientTracking tracking() {
+    return pushes == null ? null : pushes.tracking;
+  }
+
+  /** Ends its subscriptions and its tracking. */
+  public void endPushes() {
+    if (pushes != null) {
+      pushes.unsubscribe();
+      pushes.endTracking();
+    }
+  }
+
+  public boolean isSubscribed() {
+    return pushes != null && pushes.subscriber != null && pushes.subscriber.isSubscribed();
+  }
+
+  /** Whether it is a subscriber in RESP2, where replies cannot be told from messages. */
+  public boolean onlyListens() {
+    return isSubscribed() && !state.resp3;
+  }
+
+  /** How many of its commands have had their replies written. */
+  public long replied() {
+    return state.commands - replies.size();
+  }
+
+  public RouterLoop loop() {
+    return loop;
+  }
+
+  /** The client's state with current buffer sizes, for {@code CLIENT LIST}. */
+  ClientState currentState() {
+    state.outputBytes = transport.unsentBytes();
+    state.queryBytes = transport.queryBytes();
+    state.waiting = replies.size();
+    state.queued = transaction.queued();
+    state.blocked = blocked.waiting() != null;
+    return state;
+  }
+}

@@ -1,0 +1,276 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.read.Level;
+import java.util.Arrays;
+
+/**
+ * Sends one client's commands to groups, for one database and at one consistency level, and keeps
+ * their order. Reads below STRONG go to any replica that meets the level. Writes go to the leader,
+ * and so do reads behind a write of the same client without a reply: those take a place in the log,
+ * which is as strong as any level but ALL. Reads at ALL wait for the replies to the writes instead.
+ */
+public final class ClientSession implements Submitter {
+  private static final String TOO_LARGE =
+      "ERR the command is larger than 16 MiB, the most that one command may bring";
+
+  private final RouterLoop loop;
+  private final ClientState state;
+  private final Pending pending;
+  private final Consistency consistency;
+  private final int database;
+
+  ClientSession(RouterLoop loop, ClientState state, PipelineLimit pipelineLimit) {
+    this(loop, state, new Pending(pipelineLimit), state.consistency);
+  }
+
+  private ClientSession(
+      RouterLoop loop, ClientState state, Pending pending, Consistency consistency) {
+    this.loop = loop;
+    this.state = state;
+    this.pending = pending;
+    this.consistency = consistency;
+    this.database = state.database;
+  }
+
+  /** Commands of one client without a reply, shared by its sessions at all levels. */
+  private static final class Pending {
+    /** Groups whose ids differ by a multiple share a counter: some reads are ordered needlessly. */
+    private static final int COUNTERS = 64;
+
+    private short[] writesByGroup;
+    private int writes;
+
+    /** Plain reads at leaders, by the group's id. */
+    private ClientReads[] readsByGroup = {};
+
+    private final PipelineLimit pipelineLimit;
+
+    /** Whether a read went to a replica since the client last waited for all its replies. */
+    private boolean replicaRead;
+
+    Pending(PipelineLimit pipelineLimit) {
+      this.pipelineLimit = pipelineLimit;
+    }
+
+    boolean hasWrites(int group) {
+      return writes > 0 && writesByGroup[group & COUNTERS - 1] > 0;
+    }
+
+    void addWrite(int group) {
+      if (writesByGroup == null) {
+        writesByGroup = new short[COUNTERS];
+      }
+      writesByGroup[group & COUNTERS - 1]++;
+      writes++;
+    }
+
+    void removeWrite(int group) {
+      writesByGroup[group & COUNTERS - 1]--;
+      writes--;
+    }
+
+    ClientReads readsOf(int group) {
+      if (group >= readsByGroup.length) {
+        readsByGroup = Arrays.copyOf(readsByGroup, group + 1);
+      }
+      if (readsByGroup[group] == null) {
+        readsByGroup[group] = new ClientReads();
+      }
+      readsByGroup[group].areShort(pipelineLimit.areRepliesShort());
+      return readsByGroup[group];
+    }
+  }
+
+  /** The same client at another level. */
+  ClientSession at(Consistency other) {
+    return new ClientSession(loop, state, pending, other);
+  }
+
+  public Consistency consistency() {
+    return consistency;
+  }
+
+  /** That of the client when this began. */
+  @Override
+  public int database() {
+    return database;
+  }
+
+  /**
+   * Whether this command must wait for the replies to all before it: a read at ALL behind a write,
+   * or a write behind a read at a replica, which could otherwise return what was written after it.
+   * The caller then does wait.
+   */
+  public boolean mustWait(CommandSpec spec) {
+    if (consistency.level() == Level.ALL && isRead(spec) && pending.writes > 0) {
+      return true;
+    }
+    if (!spec.isWrite() || !pending.replicaRead) {
+      return false;
+    }
+    pending.replicaRead = false;
+    return true;
+  }
+
+  /**
+   * A read has begun that may be sent more than once: the client's next write waits for the replies
+   * to all before it.
+   */
+  @Override
+  public void readsAgain() {
+    pending.replicaRead = true;
+  }
+
+  /** Whether any replica may serve this command. */
+  public boolean takesReplica(CommandSpec spec) {
+    return consistency.level() != Level.STRONG && isRead(spec);
+  }
+
+  private static boolean isRead(CommandSpec spec) {
+    return spec.has(CommandSpec.Flag.READONLY);
+  }
+
+  @Override
+  public String submit(int group, CommandSpec spec, Args args, ReplySink sink, int more) {
+    int flags =
+        more | (state.resp3 ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
+    if (state.noTouch
+        && !spec.has(Trait.TOUCHES)
+        && clusterClient().table().map().version() >= ClusterVersion.SETTINGS) {
+      flags |= CommandCodec.NO_TOUCH;
+    }
+    boolean behindWrites = !spec.isWrite() && mayFollowWrites(group);
+    return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
+        ? toReplica(group, spec, args, sink, flags)
+        : toLeader(group, spec, args, sink, flags, behindWrites);
+  }
+
+  /** Sends a write whose reply nobody waits for. */
+  public void submitUnheard(int group, CommandSpec spec, Args args) {
+    submit(group, spec, args, new Unheard(this, group), 0);
+  }
+
+  private record Unheard(ClientSession session, int group) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      session.settled(group);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      session.settled(group);
+    }
+  }
+
+  /** Whether a write of this client to the group is in flight, or may have been sent on to it. */
+  private boolean mayFollowWrites(int group) {
+    return pending.writes > 0
+        && (pending.hasWrites(group) || loop.clusterClient().slotBarrier().hasRerouted(loop.now()));
+  }
+
+  private String toLeader(
+      int group, CommandSpec spec, Args args, ReplySink sink, int flags, boolean behindWrites) {
+    GroupLink link = loop.clusterClient().link(group);
+    if (link == null) {
+      return "CLUSTERDOWN Hash slot not served";
+    }
+    if (isTooLarge(args)) {
+      return TOO_LARGE;
+    }
+    boolean write = spec.isWrite();
+    int all = behindWrites ? flags | CommandCodec.ORDERED_READ : flags;
+    ReplySink to = write ? loop.cachedReads().afterWrite(spec, args, sink) : sink;
+    boolean ordered = write || behindWrites;
+    if (!link.add(spec.id(), all, ordered, pending.readsOf(group), args, to, loop.now())) {
+      return busy(group);
+    }
+    if (write) {
+      loop.cachedReads().wrote(spec, args);
+      pending.addWrite(group);
+    }
+    return null;
+  }
+
+  private String toReplica(int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
+    if (isTooLarge(args)) {
+      return TOO_LARGE;
+    }
+    Level level = consistency.level();
+    long atLeast = level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
+    int maxLag = consistency.maxLagMillis();
+    pending.replicaRead = true;
+    return clusterClient()
+            .reads()
+            .add(group, mode(level), atLeast, maxLag, spec.id(), flags, args, sink, loop.now())
+        ? null
+        : busy(group);
+  }
+
+  private ReadTerms.Mode mode(Level level) {
+    return switch (level) {
+      case STRONG -> ReadTerms.Mode.LEASE;
+      case QUORUM -> ReadTerms.Mode.INDEX;
+      case ALL -> ReadTerms.Mode.ALL;
+      case SESSION ->
+          // A token may know of slots that have moved since our map.
+          state.sessionIndexes.epoch() > clusterClient().epoch()
+              ? ReadTerms.Mode.INDEX
+              : ReadTerms.Mode.LOCAL;
+      case ANY -> ReadTerms.Mode.LOCAL;
+    };
+  }
+
+  private static boolean isTooLarge(Args args) {
+    return CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX;
+  }
+
+  private static String busy(int group) {
+    return Failure.busy(group).text();
+  }
+
+  @Override
+  public boolean resp3() {
+    return state.resp3;
+  }
+
+  @Override
+  public void settled(int group) {
+    pending.removeWrite(group);
+    loop.clusterClient().replySource().showTo(state.written);
+  }
+
+  @Override
+  public void granted() {
+    loop.clusterClient().replySource().showTo(state.written);
+    answered();
+  }
+
+  @Override
+  public void answered() {
+    loop.clusterClient().replySource().showTo(state.sessionIndexes);
+  }
+
+  @Override
+  public ClusterClient clusterClient() {
+    return loop.clusterClient();
+  }
+
+  @Override
+  public int[] groups() {
+    return loop.dispatcher().groups();
+  }
+}

@@ -1,0 +1,56 @@
+package io.pontoon.router.request;
+
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link ClientContext} needs from the front that reads its commands and writes its replies.
+ */
+@NullMarked
+public interface ClientTransport {
+  /** How long a half-closed client is assumed to wait for its next reply. */
+  long HALF_CLOSE_PATIENCE_NANOS = 1_000_000_000;
+
+  /** Replies or pushes are ready: write them at the end of this tick. */
+  void flushSoon();
+
+  /** The client is no longer held: dispatch its waiting commands if there is room. */
+  void resume();
+
+  /** Call {@link #resume} again after each tick, while commands are still waiting. */
+  void resumeLater();
+
+  /** Stops reading, and closes when the replies so far have been written. */
+  void closeWhenWritten();
+
+  /** Closes at once and drops unexecuted commands. */
+  void closeNow();
+
+  /** Whether it is closing or closed: no further command is dispatched. */
+  boolean isClosing();
+
+  /** Whether replies can still be written. */
+  boolean isConnected();
+
+  /** Whether the client has closed its output; it may still read. */
+  boolean isInputEnded();
+
+  /** Whether it has left, or its input has ended and it probably reads no more replies. */
+  boolean hasGivenUp();
+
+  /** Whether it comes from this machine by loopback, or by no network at all. */
+  boolean isLocal();
+
+  /** A client that has yet to log in must not make the router hold large commands. */
+  void limitInput(boolean anonymous);
+
+  /** Bytes of replies that the client has not read. */
+  long unsentBytes();
+
+  /** Bytes of commands that were received and not yet dispatched. */
+  long queryBytes();
+
+  /** Converts the reply to the next command; null when it is written as RESP. */
+  @Nullable UnaryOperator<byte[]> rendering();
+}

@@ -1,0 +1,57 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.ReplySink;
+import org.jspecify.annotations.NullMarked;
+
+/** Executes one of the router's own commands, with the right number of arguments. */
+@NullMarked
+@FunctionalInterface
+public interface LocalCommand {
+  /** Returns true when the reply was written to {@code to}, false when {@code sink} gets it. */
+  boolean run(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink);
+
+  /** The same when all earlier commands of the client have their replies; later ones wait. */
+  static LocalCommand inOrder(LocalCommand command) {
+    return (args, caller, to, sink) -> {
+      Args own = args.copy();
+      caller.alone(
+          sink,
+          reply -> {
+            RespWriter written = new RespWriter(256).protocol(caller.state().resp3);
+            if (command.run(own, caller, written, reply)) {
+              reply.onReply(written.array(), 0, written.length());
+            }
+          });
+      return false;
+    };
+  }
+
+  /** For a command that has no meaning without a subcommand. */
+  static LocalCommand withoutSubcommand(CommandSpec spec) {
+    if (!spec.hasSubcommands()) {
+      throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
+    }
+    return Writing.handler((args, client, to) -> to.error(CommandErrors.wrongArity(spec)));
+  }
+
+  /** Writes its reply at once. */
+  @FunctionalInterface
+  interface Writing {
+    void run(Args args, CommandCaller commandCaller, RespWriter to);
+
+    static LocalCommand inOrder(Writing command) {
+      return LocalCommand.inOrder(handler(command));
+    }
+
+    static LocalCommand handler(Writing command) {
+      return (args, commandCaller, to, sink) -> {
+        command.run(args, commandCaller, to);
+        return true;
+      };
+    }
+  }
+}

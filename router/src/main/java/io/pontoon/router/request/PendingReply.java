@@ -1,0 +1,97 @@
+package io.pontoon.router.request;
+
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.read.Level;
+import io.pontoon.router.status.CommandExcerpt;
+import java.util.function.UnaryOperator;
+
+/**
+ * A command's entry in its client's {@link ReplyQueue}. Pooled: reused when its reply has been
+ * written.
+ */
+public final class PendingReply implements ReplySink {
+  /** A sink for parts that is told when a write is overdue, instead of getting the error reply. */
+  public interface Follower extends ReplySink {}
+
+  public PendingReply next;
+  ClientContext owner;
+
+  public byte[] reply;
+  public int offset;
+  public int length;
+  boolean answered;
+
+  /** No reply is written: {@code CLIENT REPLY OFF} or {@code SKIP}. */
+  public boolean silent;
+
+  /** Makes of the reply what the client is to see; null when that is the reply itself. */
+  public UnaryOperator<byte[]> rendering;
+
+  /** The command's id, for the counters. */
+  public int command;
+
+  /** Empty for a command that was refused. */
+  public final CommandExcerpt excerpt = new CommandExcerpt();
+
+  /** When the command arrived, monotonic nanoseconds. */
+  public long since;
+
+  /** Commands of the client without a reply then, this one included. */
+  int ahead;
+
+  /** Consistency level of a read that groups serve; null for all else. */
+  public Level level;
+
+  /** The group that a write goes to; -1 for all else. */
+  public int writes;
+
+  /** The reply that this one is a part of, and who puts that together; null for a whole one. */
+  private PendingReply whole;
+
+  private ReplySink parts;
+
+  /** Makes it a part of another reply, to be given to {@code sink}. */
+  void partOf(ClientContext client, PendingReply another, ReplySink sink) {
+    owner = client;
+    command = another.command;
+    since = another.since;
+    writes = -1;
+    whole = another;
+    parts = sink;
+  }
+
+  /** Who gets a part of another reply; null when this is a whole one. */
+  public ReplySink parts() {
+    return parts;
+  }
+
+  /** The reply in the client's queue. */
+  public PendingReply whole() {
+    return whole == null ? this : whole;
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    owner.answer(this, from, offset, length);
+  }
+
+  @Override
+  public void onError(Failure failure) {
+    owner.answerError(this, failure.text());
+  }
+
+  @Override
+  public ReplySink onOverdue(Failure failure) {
+    if (!(parts instanceof Follower follower)) {
+      return ReplySink.super.onOverdue(failure);
+    }
+    owner.settle(this);
+    return follower.onOverdue(failure);
+  }
+
+  @Override
+  public boolean isForClient() {
+    return parts == null || parts.isForClient();
+  }
+}

@@ -1,0 +1,179 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.message.OutputLimit;
+import io.pontoon.router.message.Recipient;
+import io.pontoon.router.message.Subscriber;
+import io.pontoon.router.message.TrackingOptions;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+
+/**
+ * What one client is sent unasked: messages and invalidations. They leave with the replies of the
+ * tick, behind them, and do not wait for commands that are still under way. Made when the client
+ * first uses messages; used on its loop.
+ */
+public final class Pushes implements Recipient {
+  private static final int QUEUE_KEPT = 1024;
+
+  /** Null before its first subscription, and after RESET. */
+  public Subscriber subscriber;
+
+  /** Null while tracking is off. */
+  public ClientTracking tracking;
+
+  /** The number of its last PUBLISH among its commands; -1 for none. */
+  public long lastPublish = -1;
+
+  /** That of its last change of subscriptions. */
+  public long lastChange = -1;
+
+  private final ClientContext client;
+  private final RouterLoop loop;
+  private final ArrayList<byte[]> queue = new ArrayList<>();
+  private long bytes;
+
+  /** Nothing leaves before the reply to the command of this number. */
+  private long notBefore;
+
+  private boolean aboveSoftLimit;
+  private long aboveSince;
+
+  /** Why it is disconnected at the end of the tick; null when it is not. */
+  private String doomed;
+
+  Pushes(ClientContext client) {
+    this.client = client;
+    this.loop = client.loop();
+    client.state().listening = this::listening;
+  }
+
+  private ClientState.Listening listening() {
+    Subscriber of = subscriber == null ? new Subscriber(this) : subscriber;
+    String flags =
+        tracking == null
+            ? ""
+            : "t"
+                + (tracking.broken ? "R" : "")
+                + (tracking.options.has(TrackingOptions.Flag.BCAST) ? "B" : "");
+    return new ClientState.Listening(
+        of.count(ChannelKind.CHANNEL),
+        of.count(ChannelKind.PATTERN),
+        of.count(ChannelKind.SHARD),
+        flags,
+        ClientTracking.redirect(tracking));
+  }
+
+  @Override
+  public boolean resp3() {
+    return client.state().resp3;
+  }
+
+  @Override
+  public void push(byte[] value) {
+    if (doomed == null && !client.isClosing()) {
+      queue.add(value);
+      bytes += value.length;
+      client.transport().flushSoon();
+    }
+  }
+
+  /**
+   * Not at once: the caller may be going through a table that the client leaves when it is closed.
+   */
+  @Override
+  public void disconnect(String why) {
+    doomed = why;
+    client.transport().flushSoon();
+  }
+
+  /** What is pushed from now on waits for the reply to the client's current command. */
+  public void awaitReply() {
+    notBefore = client.state().commands;
+  }
+
+  /** Takes what is queued, and returns it with a reply that must not overtake it. */
+  public byte[] before(byte[] reply, int offset, int length) {
+    RespWriter all = new RespWriter(length + 2);
+    if (admit()) {
+      queue.forEach(all::raw);
+    }
+    clear();
+    all.raw(reply, offset, length);
+    return all.toBytes();
+  }
+
+  void clear() {
+    boolean large = queue.size() > QUEUE_KEPT;
+    queue.clear();
+    if (large) {
+      queue.trimToSize();
+    }
+    bytes = 0;
+  }
+
+  /** Ends its subscriptions and drops what is queued. */
+  public void unsubscribe() {
+    if (subscriber != null) {
+      loop.bus().subscriptions().remove(subscriber);
+      subscriber = null;
+    }
+    clear();
+  }
+
+  /** Turns tracking off. */
+  public void endTracking() {
+    if (tracking != null) {
+      loop.bus().tracking().remove(tracking);
+      tracking = null;
+    }
+  }
+
+  /** Bytes that are queued. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Checks the output limits; returns whether the client may stay. */
+  public boolean admit() {
+    if (doomed == null && bytes > 0 && isOverLimit(bytes + client.transport().unsentBytes())) {
+      loop.clients().messageMeters().tooSlow();
+      disconnect("the messages that it has not read are more than its output limit");
+    }
+    return doomed == null;
+  }
+
+  /** Why it may not stay. */
+  public String whyDisconnected() {
+    return doomed;
+  }
+
+  private boolean isOverLimit(long unread) {
+    long all = loop.clients().unsentBytes();
+    if (unread > loop.limits().outputMax()
+        || all > loop.limits().unsentBytes() && unread >= all / loop.clients().count()) {
+      return true;
+    }
+    if (!client.isSubscribed()) {
+      return false;
+    }
+    OutputLimit limit = loop.bus().outputLimit();
+    aboveSince = aboveSoftLimit ? aboveSince : loop.now();
+    aboveSoftLimit = unread >= limit.soft();
+    return unread >= limit.hard() || aboveSoftLimit && loop.now() - aboveSince > limit.softNanos();
+  }
+
+  /** Passes on what may leave, now that the replies that were ready have been written. */
+  public void writeTo(Consumer<byte[]> out) {
+    if (tracking != null) {
+      tracking.replied(client.replied());
+    }
+    if (client.replied() >= notBefore) {
+      for (int i = 0; i < queue.size(); i++) {
+        out.accept(queue.get(i));
+      }
+      clear();
+    }
+  }
+}

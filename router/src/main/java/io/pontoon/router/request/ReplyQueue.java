@@ -1,0 +1,118 @@
+package io.pontoon.router.request;
+
+import java.util.Arrays;
+
+/**
+ * The replies of one client, in the order of its commands. A reply that is next in order is written
+ * from the receive buffer at the end of the tick; one that came early is copied, since that buffer
+ * is reused.
+ */
+public final class ReplyQueue {
+  private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
+
+  private PendingReply head;
+  private PendingReply tail;
+
+  /** The first without a reply; all before it can be written. */
+  private PendingReply frontier;
+
+  private int size;
+  private long readyBytes;
+
+  void add(PendingReply pendingReply) {
+    pendingReply.next = null;
+    pendingReply.answered = false;
+    if (tail == null) {
+      head = pendingReply;
+    } else {
+      tail.next = pendingReply;
+    }
+    tail = pendingReply;
+    if (frontier == null) {
+      frontier = pendingReply;
+    }
+    size++;
+  }
+
+  void answer(PendingReply pendingReply, byte[] from, int offset, int length) {
+    assert !pendingReply.answered;
+    pendingReply.answered = true;
+    pendingReply.length = length;
+    if (pendingReply == frontier) {
+      pendingReply.reply = from;
+      pendingReply.offset = offset;
+      advance();
+    } else if (length == OK.length
+        && from[offset] == '+'
+        && Arrays.equals(from, offset, offset + length, OK, 0, length)) {
+      pendingReply.reply = OK;
+      pendingReply.offset = 0;
+    } else {
+      pendingReply.reply = Arrays.copyOfRange(from, offset, offset + length);
+      pendingReply.offset = 0;
+    }
+  }
+
+  private void advance() {
+    PendingReply at = frontier;
+    while (at != null && at.answered) {
+      if (!at.silent) {
+        readyBytes += at.length;
+      }
+      at = at.next;
+    }
+    frontier = at;
+  }
+
+  /** Whether it is the first without a reply. */
+  public boolean isNext(PendingReply pendingReply) {
+    return pendingReply == frontier;
+  }
+
+  /** Null when all have their replies. */
+  PendingReply firstUnanswered() {
+    return frontier;
+  }
+
+  /** That of the newest command; null when there is none. */
+  PendingReply last() {
+    return tail;
+  }
+
+  /** Bytes of the replies that can be written now. */
+  public long readyBytes() {
+    return readyBytes;
+  }
+
+  /** Whether {@link #poll} would return a reply. */
+  public boolean isReady() {
+    return head != frontier;
+  }
+
+  /** Whether there are replies, and {@link #poll} would return all. */
+  public boolean isComplete() {
+    return head != null && frontier == null;
+  }
+
+  /** Removes the next reply that can be written; null when there is none. */
+  public PendingReply poll() {
+    PendingReply first = head;
+    if (first == frontier) {
+      return null;
+    }
+    head = first.next;
+    if (head == null) {
+      tail = null;
+    }
+    size--;
+    if (!first.silent) {
+      readyBytes -= first.length;
+    }
+    return first;
+  }
+
+  /** Commands without a written reply. */
+  public int size() {
+    return size;
+  }
+}

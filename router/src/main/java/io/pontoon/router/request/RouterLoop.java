@@ -1,0 +1,400 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.metrics.Metrics;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.limit.Limiter;
+import io.pontoon.router.message.MessageBus;
+import io.pontoon.router.message.MessageLoop;
+import io.pontoon.router.status.CommandCounters;
+import io.pontoon.router.status.RouterFacts;
+import io.pontoon.router.transaction.TransactionLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * State that the clients of one event loop share, and the loop's tick. Whatever happens in one turn
+ * of the loop is followed by one tick: batches are sent to the nodes and replies to the clients,
+ * with one write for each socket. Used on the loop's thread only.
+ */
+public final class RouterLoop implements TransactionLoop, MessageLoop {
+  /** A way by which clients come, such as RESP sockets. It takes part in the loop's ticks. */
+  public interface Front {
+    /**
+     * Writes the replies that are ready; they may point into buffers that are reused afterwards.
+     */
+    void writeReplies();
+
+    /** The tick has ended: paused clients may have room again. */
+    void afterTick();
+
+    /** Called every 100 ms. */
+    void onTimer(long now);
+
+    /** The cluster's settings, and with them {@link RouterLoop#limits}, have changed. */
+    void configure(ClusterSettings settings);
+  }
+
+  private static final int REPLIES_POOLED = 8192;
+  private static final long TIMER_NANOS = 10_000_000;
+  private static final long SLOW_TIMER_NANOS = 100_000_000;
+
+  private final Scheduler loop;
+  private final Clock clock;
+  private final ClientLimits ownLimits;
+  private final Clients clients;
+  private final CachedReads cachedReads;
+  private final CommandCounters counters;
+  private final Admission admission;
+  private ClusterClient clusterClient;
+  private MessageBus bus;
+  private Authorization authorization;
+  private Logins logins;
+  private CommandDispatcher dispatcher;
+  private SlowCommands slowCommands;
+  private ClientLimits limits;
+  private long settingsRevision;
+
+  private final List<Front> fronts = new ArrayList<>();
+  private final List<ClientContext> connections = new ArrayList<>();
+  private final ClientPause pause = new ClientPause(this);
+
+  private final PendingReply[] pool = new PendingReply[REPLIES_POOLED];
+  private int pooled;
+
+  private boolean full;
+  private boolean tickPlanned;
+
+  private boolean timerArmed;
+  private boolean stopping;
+
+  /** Whether the links to the nodes are closed; until then timers go on. */
+  private boolean disconnected;
+
+  private long now;
+
+  public RouterLoop(
+      Scheduler loop,
+      Clock clock,
+      ClientLimits limits,
+      CommandTable table,
+      Clients clients,
+      CachedReads cachedReads,
+      Limiter limiter,
+      Metrics metrics) {
+    this.loop = loop;
+    this.clock = clock;
+    this.ownLimits = limits;
+    this.limits = limits;
+    this.clients = clients;
+    this.cachedReads = cachedReads;
+    this.counters = new CommandCounters(metrics, table);
+    this.now = clock.monotonicNanos();
+    this.admission = new Admission(limiter.forLoop(now), table, connections);
+  }
+
+  /** Called once, on the loop, before the first client. */
+  public void start(
+      ClusterClient clusterClient,
+      RouterFacts facts,
+      Randomness randomness,
+      CommandDispatcher.Factory dispatchers) {
+    this.clusterClient = clusterClient;
+    this.slowCommands = new SlowCommands(facts);
+    this.bus =
+        new MessageBus(
+            facts.table(),
+            clusterClient,
+            this,
+            randomness,
+            clients.messageMeters(),
+            ownLimits.waitingBytes());
+    this.authorization = new Authorization(this, facts.access(), facts.table(), facts.isNodePort());
+    this.logins = new Logins(this, facts.access(), authorization);
+    this.dispatcher = dispatchers.create(this, facts, randomness);
+    facts.access().users().onChange(() -> loop.execute(this::followUsers));
+    loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
+  }
+
+  public void add(Front front) {
+    fronts.add(front);
+  }
+
+  @Override
+  public void wake() {
+    if (!tickPlanned) {
+      tickPlanned = true;
+      now = clock.monotonicNanos();
+      loop.execute(this::tick);
+    }
+  }
+
+  private void tick() {
+    tickPlanned = false;
+    dispatcher.flush();
+    bus.tick();
+    clusterClient.flush(now);
+    for (int i = 0; i < fronts.size(); i++) {
+      fronts.get(i).writeReplies();
+    }
+    clusterClient.endTick();
+    full = clusterClient.waitingBytes() > limits.waitingBytes();
+    for (int i = 0; i < fronts.size(); i++) {
+      fronts.get(i).afterTick();
+    }
+    if (!timerArmed && !disconnected) {
+      timerArmed = true;
+      loop.schedule(this::timer, TIMER_NANOS);
+    }
+  }
+
+  private void timer() {
+    timerArmed = false;
+    now = clock.monotonicNanos();
+    if (clusterClient.onTimer(now) && !disconnected) {
+      timerArmed = true;
+      loop.schedule(this::timer, TIMER_NANOS);
+    }
+  }
+
+  private void slowTimer() {
+    if (!disconnected) {
+      now = clock.monotonicNanos();
+      dispatcher.onTimer(now);
+      bus.onTimer();
+      clusterClient.onTimer(now);
+      admission.onTimer(now);
+      counters.sample(now);
+      fronts.forEach(front -> front.onTimer(now));
+      loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
+    }
+  }
+
+  /**
+   * Adds a client, which {@link Clients#enter} and {@code quota} have counted. Its front then has
+   * {@link Logins#admit} choose its user.
+   */
+  public ClientContext join(
+      ClientTransport transport, String address, String localAddress, ClientQuota quota) {
+    counters.accepted().increment();
+    now = clock.monotonicNanos();
+    ClientState state = new ClientState(clients.nextId(), address, localAddress, now);
+    state.usual(cachedReads.usual());
+    ClientContext client = new ClientContext(this, transport, state, quota);
+    client.place = connections.size();
+    connections.add(client);
+    return client;
+  }
+
+  void left(ClientContext connection) {
+    ClientContext last = connections.removeLast();
+    if (last != connection) {
+      connections.set(connection.place, last);
+      last.place = connection.place;
+    }
+    clients.monitors().remove(connection);
+    pause.left(connection);
+    clients.left();
+  }
+
+  /** Whether so much waits for the groups that no client's socket should be read. */
+  boolean isFull() {
+    return full;
+  }
+
+  PendingReply newPendingReply() {
+    return pooled > 0 ? pool[--pooled] : new PendingReply();
+  }
+
+  public void recycle(PendingReply pendingReply) {
+    pendingReply.reply = null;
+    pendingReply.rendering = null;
+    pendingReply.excerpt.clear();
+    pendingReply.owner = null;
+    pendingReply.next = null;
+    if (pooled < REPLIES_POOLED) {
+      pool[pooled++] = pendingReply;
+    }
+  }
+
+  /** The time at this moment, monotonic nanoseconds. */
+  @Override
+  public long clockNow() {
+    return clock.monotonicNanos();
+  }
+
+  @Override
+  public void later(long nanos, Runnable work) {
+    loop.schedule(
+        () -> {
+          wake();
+          work.run();
+        },
+        nanos);
+  }
+
+  /** This loop, for work that may answer a client or ask a node: a tick follows it. */
+  public Scheduler waking() {
+    return new Scheduler() {
+      @Override
+      public void execute(Runnable work) {
+        later(0, work);
+      }
+
+      @Override
+      public void schedule(Runnable work, long delayNanos) {
+        later(delayNanos, work);
+      }
+    };
+  }
+
+  /** The router's users have changed. */
+  private void followUsers() {
+    List.copyOf(connections).forEach(logins::follow);
+  }
+
+  @Override
+  public long now() {
+    return now;
+  }
+
+  public Scheduler scheduler() {
+    return loop;
+  }
+
+  public ClientLimits limits() {
+    return limits;
+  }
+
+  public Clients clients() {
+    return clients;
+  }
+
+  public CachedReads cachedReads() {
+    return cachedReads;
+  }
+
+  public CommandCounters counters() {
+    return counters;
+  }
+
+  @Override
+  public ClusterClient clusterClient() {
+    return clusterClient;
+  }
+
+  public MessageBus bus() {
+    return bus;
+  }
+
+  public Authorization authorization() {
+    return authorization;
+  }
+
+  public Logins logins() {
+    return logins;
+  }
+
+  public CommandDispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  /** Adds a line of CLIENT LIST for each client of this loop, by the client's id. */
+  void describeClients(Predicate<ClientState> wanted, Map<Long, String> lines) {
+    long time = clock.monotonicNanos();
+    for (ClientContext connection : connections) {
+      if (wanted.test(connection.state())) {
+        lines.put(connection.state().id(), connection.currentState().line(time));
+      }
+    }
+  }
+
+  Optional<ClientContext> find(long client) {
+    return connections.stream().filter(each -> each.state().id() == client).findAny();
+  }
+
+  /** Ends the wait of a client of this loop; returns whether it waited for a key. */
+  boolean endWait(long client, String error) {
+    for (ClientContext connection : connections) {
+      BlockedClient.Waiting waiting = connection.blocked().waiting();
+      if (connection.state().id() == client && waiting != null) {
+        waiting.end(error);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Closes connections of this loop, that of {@code caller} behind its reply; returns how many. */
+  int kill(Predicate<ClientState> wanted, ClientContext caller) {
+    List<ClientContext> found =
+        connections.stream().filter(each -> wanted.test(each.state())).toList();
+    for (ClientContext connection : found) {
+      if (connection == caller) {
+        connection.closeWhenWritten();
+      } else {
+        connection.transport().closeNow();
+      }
+    }
+    return found.size();
+  }
+
+  /** Follows the settings of a new map. */
+  public void configure(ClusterSettings settings) {
+    if (settings.revision() != settingsRevision) {
+      settingsRevision = settings.revision();
+      clients.configure(settings);
+      slowCommands.configure(settings);
+      limits = ownLimits.loweredBy(settings);
+      fronts.forEach(front -> front.configure(settings));
+    }
+  }
+
+  public Admission admission() {
+    return admission;
+  }
+
+  public ClientPause pause() {
+    return pause;
+  }
+
+  SlowCommands slowCommands() {
+    return slowCommands;
+  }
+
+  /** Unix time, ms. */
+  long wallMillis() {
+    return clock.wallMillis();
+  }
+
+  /** Unix time, microseconds. */
+  public long wallMicros() {
+    return clock.wallMicros();
+  }
+
+  /** The router is about to stop. */
+  public void stopSoon() {
+    now = clock.monotonicNanos();
+    stopping = true;
+  }
+
+  /** Whether the router is about to stop. */
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /** After the last client has left: closes the connections to the nodes. */
+  public void disconnect() {
+    disconnected = true;
+    dispatcher.stop();
+    clusterClient.close();
+  }
+}

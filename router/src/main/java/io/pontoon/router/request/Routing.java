@@ -1,0 +1,50 @@
+package io.pontoon.router.request;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
+import org.jspecify.annotations.NullMarked;
+
+/** What handlers call to have a command executed, by groups or by another handler. */
+@NullMarked
+public interface Routing {
+  String NO_MAP =
+      "CLUSTERDOWN The cluster is down: none of cluster.nodes has told this router the"
+          + " map yet; not executed";
+
+  /** Starts a command that has passed the gate, as soon as the client's earlier commands allow. */
+  void start(Request request);
+
+  /**
+   * As {@link #start}, for a command that a handler has built; checks the cluster's state first.
+   */
+  void runInstead(Request request);
+
+  /** Calls the handler of the request's row at once. */
+  void handle(Request request);
+
+  /** Sends a command to the group of its keys, or by its {@code Across} strategy to several. */
+  void byKeys(Request request);
+
+  /** Sends a command to the group that has all its keys. */
+  void send(Request request, int group);
+
+  /**
+   * Executes a command as a transaction over several groups. It begins when the client's earlier
+   * commands have their replies, and the later ones wait for its own.
+   */
+  void runAcross(Request request);
+
+  /** Executes a command as a transaction at once; the client has nothing else in flight. */
+  void lock(Submitter session, CommandSpec spec, Args own, ReplySink sink);
+
+  /** Whether the command has keys in several groups, and the cluster supports transactions. */
+  boolean isAcross(CommandSpec spec, Args args);
+
+  /** Whether the command needs keys that it does not name, of any group. */
+  boolean reachesFurther(CommandSpec spec, Args args);
+
+  /** Whether commands may need keys of any group; not so at a node's own client port. */
+  boolean servesAllKeys();
+}

@@ -1,0 +1,117 @@
+package io.pontoon.router.status;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * {@code LATENCY}: of each kind of event the last seconds in which it took long at one router.
+ * Thread-safe.
+ */
+public final class LatencyMonitor {
+  /** As many as Redis keeps. */
+  private static final int SPIKES_MAX = 160;
+
+  private static final int GRAPH_ROWS = 4;
+
+  /** The longest event within a second of Unix time. */
+  private record Spike(long second, long millis) {}
+
+  /** {@code highest}: ms, also of spikes that are forgotten. */
+  private record Series(List<Spike> spikes, long highest) {
+    Series with(Spike spike) {
+      List<Spike> next = new ArrayList<>(spikes);
+      long before = next.getLast().second == spike.second ? next.removeLast().millis : 0;
+      next.add(new Spike(spike.second, Math.max(before, spike.millis)));
+      if (next.size() > SPIKES_MAX) {
+        next.removeFirst();
+      }
+      return new Series(next, Math.max(highest, spike.millis));
+    }
+
+    LongSummaryStatistics summary() {
+      return spikes.stream().mapToLong(Spike::millis).summaryStatistics();
+    }
+  }
+
+  private final Map<String, Series> events = new ConcurrentSkipListMap<>();
+
+  public void add(String event, long second, long millis) {
+    Spike spike = new Spike(second, millis);
+    events.merge(event, new Series(List.of(spike), millis), (known, first) -> known.with(spike));
+  }
+
+  /** Carries out a subcommand other than HISTOGRAM. */
+  public void run(CommandSpec spec, Args args, RespWriter to) {
+    Series named = args.count() > 1 ? events.get(args.text(1)) : null;
+    switch (spec.name()) {
+      case "latency|latest" -> latest(to);
+      case "latency|history" ->
+          ReplyValue.write(
+              to,
+              named == null
+                  ? List.of()
+                  : named.spikes.stream()
+                      .map(spike -> List.of(spike.second, spike.millis))
+                      .toList());
+      case "latency|graph" -> graph(args.text(1), named, to);
+      case "latency|reset" -> {
+        Stream<String> names =
+            args.count() == 1
+                ? events.keySet().stream()
+                : IntStream.range(1, args.count()).mapToObj(args::text);
+        to.integer(names.filter(name -> events.remove(name) != null).count());
+      }
+      default -> to.verbatim("txt", doctor());
+    }
+  }
+
+  private void latest(RespWriter to) {
+    List<Object> all = new ArrayList<>();
+    events.forEach(
+        (event, series) -> {
+          Spike last = series.spikes.getLast();
+          all.add(List.of(event, last.second, last.millis, series.highest));
+        });
+    ReplyValue.write(to, all);
+  }
+
+  private static void graph(String event, Series series, RespWriter to) {
+    if (series == null) {
+      to.error("ERR No samples available for event '" + event + "'");
+      return;
+    }
+    long high = series.summary().getMax();
+    StringBuilder text =
+        new StringBuilder(event + " - high " + high + " ms, low " + series.summary().getMin());
+    text.append(" ms (all time high " + series.highest + " ms)\n").append("-".repeat(80));
+    for (int row = GRAPH_ROWS - 1; row >= 0; row--) {
+      text.append('\n');
+      for (Spike spike : series.spikes) {
+        text.append(spike.millis * GRAPH_ROWS > high * row ? '#' : ' ');
+      }
+    }
+    to.verbatim("txt", text + "\n");
+  }
+
+  private String doctor() {
+    if (events.isEmpty()) {
+      return "No spikes were noted. They are when CONFIG SET latency-monitor-threshold has named"
+          + " milliseconds above 0.\n";
+    }
+    StringBuilder text = new StringBuilder();
+    events.forEach(
+        (event, series) ->
+            text.append(event + ": " + series.spikes.size() + " latency spikes, ")
+                .append(Math.round(series.summary().getAverage()) + " ms on average, ")
+                .append(series.highest + " ms at worst.\n"));
+    return text + "These times include replication and disks: see SLOWLOG GET and INFO raft.\n";
+  }
+}

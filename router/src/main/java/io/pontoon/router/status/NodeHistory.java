@@ -1,0 +1,76 @@
+package io.pontoon.router.status;
+
+import io.pontoon.common.protocol.NodeData;
+import io.pontoon.router.cluster.ClusterStatus;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the nodes have last reported to this router. Sums over the nodes that reply would fall
+ * whenever one is paused, dead, restarted or removed, and exporters take that for a reset. It has
+ * one entry for each node and group that has ever reported. Thread-safe: the loops' reports come in
+ * any order.
+ */
+@NullMarked
+public final class NodeHistory {
+  private final Map<Integer, Reports> nodes = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> lastIndexes = new ConcurrentHashMap<>();
+
+  /** Those of one node. */
+  private record Reports(NodeData earlierRuns, long previousRun, NodeData thisRun) {
+    static final Reports NONE = new Reports(NodeData.NONE, -1, NodeData.NONE);
+
+    Reports with(NodeData data) {
+      if (data.run() == previousRun) {
+        return this; // another loop has already heard from the restarted node
+      }
+      if (data.run() != thisRun.run()) {
+        long ended = thisRun.run() == 0 ? previousRun : thisRun.run();
+        return new Reports(earlierRuns.and(thisRun), ended, data);
+      }
+      return new Reports(
+          earlierRuns,
+          previousRun,
+          new NodeData(
+              Math.max(thisRun.hits(), data.hits()),
+              Math.max(thisRun.misses(), data.misses()),
+              Math.max(thisRun.expired(), data.expired()),
+              Math.max(thisRun.evicted(), data.evicted()),
+              data.usedBytes(),
+              data.maxBytes(),
+              data.run(),
+              data.machineBytes()));
+    }
+  }
+
+  /** The counters of all runs of all nodes, with this status; its bytes have no meaning. */
+  NodeData counters(ClusterStatus cluster) {
+    cluster.nodes().forEach(this::latest);
+    NodeData sum = NodeData.NONE;
+    for (Reports node : nodes.values()) {
+      sum = sum.and(node.earlierRuns()).and(node.thisRun());
+    }
+    return sum;
+  }
+
+  /** Notes a node's answer; returns its latest data, {@link NodeData#NONE} when it has none. */
+  public NodeData latest(ClusterStatus.Answer answer) {
+    return nodes
+        .compute(
+            answer.node().id(),
+            (id, known) -> {
+              Reports before = known == null ? Reports.NONE : known;
+              return answer.status() == null ? before : before.with(answer.status().data());
+            })
+        .thisRun();
+  }
+
+  /** The replication offset: the sum of the highest log index that was seen of each group. */
+  public long offset(ClusterStatus cluster) {
+    for (GroupView group : GroupView.of(cluster)) {
+      lastIndexes.merge(group.info().id(), group.last(), Math::max);
+    }
+    return lastIndexes.values().stream().mapToLong(Long::longValue).sum();
+  }
+}

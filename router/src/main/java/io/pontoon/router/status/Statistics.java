@@ -1,0 +1,117 @@
+package io.pontoon.router.status;
+
+import io.pontoon.common.acl.Denial.Reason;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.protocol.NodeData;
+import io.pontoon.router.cluster.ClusterStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+
+/**
+ * What a router tells of its past, over all loops. Metrics never go back, so {@code CONFIG
+ * RESETSTAT} notes where they stand, and INFO tells what has come since. Thread-safe.
+ */
+public final class Statistics {
+  private record Baseline(
+      Map<String, Long> totals, Map<String, Long> errors, Map<String, CommandStats> commands) {}
+
+  public final SlowLog slowLog = new SlowLog();
+  public final LatencyMonitor latency = new LatencyMonitor();
+
+  public final NodeHistory history = new NodeHistory();
+  private final CommandTable table;
+  private final List<CommandCounters> loops;
+  private final AtomicLong peakBytes = new AtomicLong();
+  private volatile Baseline baseline = new Baseline(Map.of(), Map.of(), Map.of());
+
+  public Statistics(CommandTable table, List<CommandCounters> loops) {
+    this.table = table;
+    this.loops = loops;
+  }
+
+  public void reset(ClusterStatus cluster) {
+    baseline = new Baseline(allTotals(cluster), allErrors(), allCommands());
+    peakBytes.set(0);
+  }
+
+  /** The most memory that anybody was told of, this included. */
+  public long peakBytes(long used) {
+    return peakBytes.accumulateAndGet(used, Math::max);
+  }
+
+  /** Over all loops. */
+  public long sum(ToLongFunction<CommandCounters> figure) {
+    return loops.stream().mapToLong(figure).sum();
+  }
+
+  /** The counters of {@code INFO stats}, by their names there. */
+  public Map<String, Long> totals(ClusterStatus cluster) {
+    return since(baseline.totals, allTotals(cluster));
+  }
+
+  /** Errors by their first words. */
+  public Map<String, Long> errors() {
+    Map<String, Long> errors = since(baseline.errors, allErrors());
+    errors.values().removeIf(count -> count == 0);
+    return errors;
+  }
+
+  /** Commands that were called, by name. */
+  public Map<String, CommandStats> commands() {
+    Map<String, CommandStats> before = baseline.commands;
+    Map<String, CommandStats> commands = allCommands();
+    commands.replaceAll((name, all) -> all.minus(before.getOrDefault(name, CommandStats.NONE)));
+    commands.values().removeIf(stats -> stats.replies() == 0);
+    return commands;
+  }
+
+  private static Map<String, Long> since(Map<String, Long> before, Map<String, Long> now) {
+    now.replaceAll((name, count) -> count - before.getOrDefault(name, 0L));
+    return now;
+  }
+
+  private Map<String, Long> allTotals(ClusterStatus cluster) {
+    NodeData nodes = history.counters(cluster);
+    Map<String, Long> totals = new LinkedHashMap<>();
+    totals.put("total_connections_received", sum(loop -> loop.accepted().value()));
+    totals.put("total_commands_processed", sum(CommandCounters::allCalls));
+    totals.put("total_net_input_bytes", sum(loop -> loop.bytesIn().value()));
+    totals.put("total_net_output_bytes", sum(loop -> loop.bytesOut().value()));
+    totals.put("rejected_connections", sum(loop -> loop.refused().value()));
+    totals.put("expired_keys", nodes.expired());
+    totals.put("evicted_keys", nodes.evicted());
+    totals.put("evicted_clients", sum(loop -> loop.evictedClients().sum()));
+    totals.put("keyspace_hits", nodes.hits());
+    totals.put("keyspace_misses", nodes.misses());
+    totals.put(
+        "total_error_replies", allErrors().values().stream().mapToLong(count -> count).sum());
+    totals.put("acl_access_denied_auth", sum(loop -> loop.loginsFailed().value()));
+    totals.put("acl_access_denied_cmd", sum(loop -> loop.denied(Reason.COMMAND).value()));
+    totals.put("acl_access_denied_key", sum(loop -> loop.denied(Reason.KEY).value()));
+    totals.put("acl_access_denied_channel", sum(loop -> loop.denied(Reason.CHANNEL).value()));
+    return totals;
+  }
+
+  private Map<String, Long> allErrors() {
+    Map<String, Long> errors = new TreeMap<>();
+    loops.forEach(
+        loop -> loop.errors().forEach((word, count) -> errors.merge(word, count, Long::sum)));
+    return errors;
+  }
+
+  private Map<String, CommandStats> allCommands() {
+    Map<String, CommandStats> commands = new TreeMap<>();
+    for (CommandSpec spec : table.rows()) {
+      for (CommandCounters loop : loops) {
+        loop.stats(spec.id())
+            .ifPresent(stats -> commands.merge(spec.name(), stats, CommandStats::plus));
+      }
+    }
+    return commands;
+  }
+}

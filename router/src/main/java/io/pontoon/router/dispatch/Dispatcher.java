@@ -34,7 +34,6 @@ import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Takes each command of a loop's clients: finds its row, passes it through the {@link Gate}, and
@@ -47,7 +46,7 @@ public final class Dispatcher implements CommandDispatcher {
   private final Gate gate;
   private final HandlerTable handlers;
   private final GroupRouting routing;
-  private final FanOut fanOut;
+
   private final ConsistencyCommand levels;
   private final BlockingCommands blocking;
   private final NumberedWrites numberedWrites;
@@ -79,7 +78,7 @@ public final class Dispatcher implements CommandDispatcher {
             : null;
     this.gate = new Gate(table, loop, redirects);
     this.handlers = new HandlerTable(table);
-    this.fanOut = new FanOut(table, randomness);
+    FanOut fanOut = new FanOut(table, randomness);
     TransactionCoordinator coordinator = new TransactionCoordinator(table, loop, randomness);
     this.routing = new GroupRouting(facts, loop, gate, handlers, fanOut, coordinator, randomness);
     BackupCommands backups = new BackupCommands(table, loop, coordinator.endings());
@@ -99,7 +98,7 @@ public final class Dispatcher implements CommandDispatcher {
     new PubSubCommands(loop.bus()).register(handlers);
     new TrackingCommands(loop.bus()).register(handlers);
     routing.register();
-    new RouterCommands(facts, loop, routing).register(handlers);
+    new RouterCommands(facts, loop, routing, fanOut).register(handlers);
     handlers.checkComplete();
 
     cluster.rerouter(new Resubmitter(table, cluster, fanOut, coordinator));
@@ -240,15 +239,6 @@ public final class Dispatcher implements CommandDispatcher {
   @Override
   public int[] groups() {
     return redirects == null ? loop.clusterClient().table().groups() : redirects.groups();
-  }
-
-  @Override
-  public void keyspace(ClientContext client, Consumer<long[]> then) {
-    if (loop.clusterClient().table() == null) {
-      then.accept(null);
-    } else {
-      fanOut.keyspace(client.session(Consistency.STRONG), then);
-    }
   }
 
   @Override

@@ -183,7 +183,7 @@ public final class BlockedClient {
   }
 
   /** Blocks the connection for a time, then runs {@code then}. */
-  void during(long millis, Runnable then) {
+  public void during(long millis, Runnable then) {
     held = true;
     loop.scheduler().schedule(() -> resume(then, false), TimeUnit.MILLISECONDS.toNanos(millis));
   }

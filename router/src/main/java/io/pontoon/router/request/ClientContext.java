@@ -1,20 +1,13 @@
 package io.pontoon.router.request;
 
-import io.pontoon.common.acl.UserChange;
-import io.pontoon.common.acl.Users;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * {@link ClientTransport}. Used on one loop.
  */
 @NullMarked
-public final class ClientContext implements CommandCaller {
+public final class ClientContext {
   private static final Logger log = LoggerFactory.getLogger(ClientContext.class);
 
   private final RouterLoop loop;
@@ -103,7 +96,6 @@ public final class ClientContext implements CommandCaller {
   }
 
   /** Closes the connection when all replies, including the current one, have been written. */
-  @Override
   public void closeWhenWritten() {
     transport.closeWhenWritten();
   }
@@ -141,16 +133,6 @@ public final class ClientContext implements CommandCaller {
     } else {
       closeWhenWritten();
     }
-  }
-
-  @Override
-  public void logIn(String user, byte[] password, Consumer<String> then) {
-    loop.logins().logIn(this, user, password, then);
-  }
-
-  @Override
-  public void changeUsers(Function<Users, UserChange> plan, Consumer<String> then) {
-    loop.logins().changeUsers(this, plan, then);
   }
 
   /** Closes at once, and logs why. */
@@ -195,57 +177,17 @@ public final class ClientContext implements CommandCaller {
     return blocked;
   }
 
-  @Override
-  public void block(long millis, Runnable then) {
-    blocked.during(millis, then);
-  }
-
-  @Override
+  /**
+   * Runs a command when all before it have their replies, and none behind it until it has its own.
+   *
+   * @param sink the one that the {@link LocalCommand} was given
+   * @param command gets the sink for its reply
+   */
   public void alone(ReplySink sink, Consumer<ReplySink> command) {
     afterAll((PendingReply) sink, () -> command.accept(blocked.until(sink)));
   }
 
-  @Override
-  public Submitter leaders() {
-    return session(Consistency.STRONG);
-  }
-
-  @Override
-  public void keyspace(Consumer<long[]> then) {
-    loop.dispatcher().keyspace(this, then);
-  }
-
-  @Override
-  public void endWait(long client, String error, Consumer<Boolean> then) {
-    loop.clients().endWait(loop, client, error, then);
-  }
-
-  @Override
-  public void clientLines(Predicate<ClientState> wanted, Consumer<String> then) {
-    loop.clients().lines(loop, wanted, then);
-  }
-
-  @Override
-  public void kill(Predicate<ClientState> wanted, IntConsumer then) {
-    AtomicInteger killed = new AtomicInteger();
-    loop.clients()
-        .onEachLoop(
-            loop,
-            each -> killed.addAndGet(each.kill(wanted, this)),
-            () -> then.accept(killed.get()));
-  }
-
-  @Override
-  public void pauseClients(long millis, boolean all, Runnable then) {
-    loop.clients().onEachLoop(loop, each -> each.pause().begin(millis, all), then);
-  }
-
-  @Override
-  public void unpauseClients(Runnable then) {
-    loop.clients().onEachLoop(loop, each -> each.pause().end(), then);
-  }
-
-  @Override
+  /** Monotonic nanoseconds of this turn of the loop. */
   public long now() {
     return loop.now();
   }
@@ -349,7 +291,6 @@ public final class ClientContext implements CommandCaller {
     blocked.afterAll(pendingReply.whole(), replies, then);
   }
 
-  @Override
   public ClusterClient clusterClient() {
     return loop.clusterClient();
   }
@@ -376,7 +317,6 @@ public final class ClientContext implements CommandCaller {
     return tracking() == null ? asked : ClientTracking.atLeastCurrent(asked);
   }
 
-  @Override
   public ClientState state() {
     return state;
   }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /** The clients of all loops: their number, ids, unread replies and descriptions. Any thread. */
@@ -128,12 +129,33 @@ public final class Clients {
   }
 
   /** Calls {@code then} on the loop {@code caller} with the lines of CLIENT LIST, ordered by id. */
-  void lines(RouterLoop caller, Predicate<ClientState> wanted, Consumer<String> then) {
+  public void lines(RouterLoop caller, Predicate<ClientState> wanted, Consumer<String> then) {
     Map<Long, String> lines = new ConcurrentSkipListMap<>();
     onEachLoop(
         caller,
         loop -> loop.describeClients(wanted, lines),
         () -> then.accept(String.join("\n", lines.values())));
+  }
+
+  /**
+   * Closes connections, that of {@code caller} behind its reply, and tells {@code then} how many.
+   */
+  public void kill(ClientContext caller, Predicate<ClientState> wanted, IntConsumer then) {
+    AtomicInteger killed = new AtomicInteger();
+    onEachLoop(
+        caller.loop(),
+        each -> killed.addAndGet(each.kill(wanted, caller)),
+        () -> then.accept(killed.get()));
+  }
+
+  /** Holds back all commands of this router's clients for a time, or only their writes. */
+  public void pause(RouterLoop caller, long millis, boolean all, Runnable then) {
+    onEachLoop(caller, each -> each.pause().begin(millis, all), then);
+  }
+
+  /** Ends a pause before its time. */
+  public void unpause(RouterLoop caller, Runnable then) {
+    onEachLoop(caller, each -> each.pause().end(), then);
   }
 
   /** Has each loop do something on its own thread; then {@code caller} goes on. */
@@ -159,7 +181,7 @@ public final class Clients {
    * Ends the wait of a client for a key, and tells {@code then} on the loop {@code caller} whether
    * it waited.
    */
-  void endWait(RouterLoop caller, long client, String error, Consumer<Boolean> then) {
+  public void endWait(RouterLoop caller, long client, String error, Consumer<Boolean> then) {
     AtomicInteger ended = new AtomicInteger();
     onEachLoop(
         caller,

@@ -3,7 +3,6 @@ package io.pontoon.router.request;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.status.RouterFacts;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** The dispatcher of one loop, as a front (RESP, text) and the loop see it. */
@@ -27,8 +26,6 @@ public interface CommandDispatcher {
 
   /** The groups for commands without keys. */
   int[] groups();
-
-  void keyspace(ClientContext client, Consumer<long[]> then);
 
   /** Called at the start of each tick, before batches are sent. */
   void flush();

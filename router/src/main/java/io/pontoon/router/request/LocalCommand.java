@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @FunctionalInterface
 public interface LocalCommand {
   /** Returns true when the reply was written to {@code to}, false when {@code sink} gets it. */
-  boolean run(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink);
+  boolean run(Args args, ClientContext client, RespWriter to, ReplySink sink);
 
   /** The same when all earlier commands of the client have their replies; later ones wait. */
   static LocalCommand inOrder(LocalCommand command) {
@@ -41,15 +41,15 @@ public interface LocalCommand {
   /** Writes its reply at once. */
   @FunctionalInterface
   interface Writing {
-    void run(Args args, CommandCaller commandCaller, RespWriter to);
+    void run(Args args, ClientContext client, RespWriter to);
 
     static LocalCommand inOrder(Writing command) {
       return LocalCommand.inOrder(handler(command));
     }
 
     static LocalCommand handler(Writing command) {
-      return (args, commandCaller, to, sink) -> {
-        command.run(args, commandCaller, to);
+      return (args, client, to, sink) -> {
+        command.run(args, client, to);
         return true;
       };
     }

@@ -69,7 +69,7 @@ public final class Logins {
   }
 
   /** {@code AUTH}: {@code then} gets null or the error. After an error the client is who it was. */
-  void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
+  public void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
     Consumer<Account> accepted =
         account -> {
           boolean agreed = access.users().current().isAgreed() || !account.user().noPass();
@@ -92,7 +92,8 @@ public final class Logins {
   }
 
   /** See {@link UsersUpdate}. */
-  void changeUsers(ClientContext client, Function<Users, UserChange> plan, Consumer<String> then) {
+  public void changeUsers(
+      ClientContext client, Function<Users, UserChange> plan, Consumer<String> then) {
     String host = client.state().host();
     whenKnown(
         new UsersUpdate(access, loop.clusterClient(), loop.waking(), host, plan, then)::begin,

@@ -6,7 +6,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
 import io.pontoon.router.status.RouterFacts;
@@ -108,15 +108,15 @@ public final class ClusterCommands {
   }
 
   private static boolean change(
-      CommandSpec spec, Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
-    ClusterClient clusterClient = commandCaller.clusterClient();
+      CommandSpec spec, Args args, ClientContext client, RespWriter to, ReplySink sink) {
+    ClusterClient clusterClient = client.clusterClient();
     ControllerCommands.Request request =
         ControllerCommands.request(spec, args, clusterClient.table().map());
     if (request.error() != null) {
       to.error(request.error());
       return true;
     }
-    boolean resp3 = commandCaller.state().resp3;
+    boolean resp3 = client.state().resp3;
     clusterClient.askForChange(
         request.words(),
         ControllerCommands.isHarmless(spec),

@@ -21,7 +21,7 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
 import io.pontoon.router.status.RouterFacts;
@@ -96,15 +96,18 @@ final class AclCommands {
 
   /** Has the change made, and then the reply written. Returns as a {@link LocalCommand} does. */
   private static boolean change(
-      CommandCaller caller,
+      ClientContext caller,
       Function<Users, UserChange> plan,
       Consumer<RespWriter> done,
       ReplySink sink) {
-    caller.changeUsers(plan, error -> AdminCommands.answer(error, done, caller, sink));
+    caller
+        .loop()
+        .logins()
+        .changeUsers(caller, plan, error -> AdminCommands.answer(error, done, caller, sink));
     return false;
   }
 
-  private boolean setUser(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private boolean setUser(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     return change(caller, setting(args.text(1), words(args, 2)), RespWriter::ok, sink);
   }
 
@@ -131,7 +134,7 @@ final class AclCommands {
   }
 
   /** {@code CONFIG SET requirepass}; returns as a {@link LocalCommand} does. */
-  boolean requirePassword(String password, CommandCaller caller, ReplySink sink) {
+  boolean requirePassword(String password, ClientContext caller, ReplySink sink) {
     List<String> rules = List.of("resetpass", password.isEmpty() ? "nopass" : ">" + password);
     caller.alone(
         sink, reply -> change(caller, setting(User.DEFAULT, rules), RespWriter::ok, reply));
@@ -139,7 +142,7 @@ final class AclCommands {
   }
 
   private static boolean deleteUsers(
-      Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+      Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     List<String> names = words(args, 1).stream().distinct().toList();
     if (names.contains(User.DEFAULT) || names.size() > Users.COUNT_MAX) {
       to.error(
@@ -161,7 +164,7 @@ final class AclCommands {
     return change(caller, plan, reply -> reply.integer(found.get()), sink);
   }
 
-  private boolean load(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private boolean load(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     if (!StartValues.hasFile(facts.config())) {
       to.error(NO_FILE);
       return true;
@@ -179,7 +182,7 @@ final class AclCommands {
   }
 
   /** Makes a user with a new private keyspace, and logs the client in as that. */
-  private boolean signUp(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private boolean signUp(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     String name = args.text(0);
     if (facts.config().get(AuthConfig.SIGNUP) == Switch.OFF) {
       to.error("ERR SIGNUP is turned off; see the setting signup");
@@ -208,15 +211,19 @@ final class AclCommands {
           return UserChange.setting(users, User.named(name, defaults).with(rules, defaults));
         };
     Consumer<String> answer = error -> AdminCommands.answer(error, RespWriter::ok, caller, sink);
-    caller.changeUsers(
-        plan,
-        error -> {
-          if (error == null) {
-            caller.logIn(name, args.bytes(1), answer);
-          } else {
-            answer.accept(error);
-          }
-        });
+    caller
+        .loop()
+        .logins()
+        .changeUsers(
+            caller,
+            plan,
+            error -> {
+              if (error == null) {
+                caller.loop().logins().logIn(caller, name, args.bytes(1), answer);
+              } else {
+                answer.accept(error);
+              }
+            });
     return false;
   }
 

@@ -12,10 +12,12 @@ import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.cluster.ClusterCommands;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientState;
-import io.pontoon.router.request.CommandCaller;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +43,11 @@ public final class AdminCommands {
   private final CommandReplies commandReplies;
   private final ConfigParameters config;
   private final InfoReply info;
+  private final FanOut fanOut;
   private final ClusterCommands cluster;
 
-  public AdminCommands(RouterFacts facts) {
+  public AdminCommands(RouterFacts facts, FanOut fanOut) {
+    this.fanOut = fanOut;
     this.facts = facts;
     this.commandReplies = new CommandReplies(facts.table());
     this.config = new ConfigParameters(facts);
@@ -101,9 +105,9 @@ public final class AdminCommands {
 
   /** Asks all nodes first. */
   private LocalCommand memory(BiConsumer<MemoryReport, RespWriter> reply) {
-    return (args, commandCaller, to, sink) -> {
-      boolean resp3 = commandCaller.state().resp3;
-      commandCaller
+    return (args, client, to, sink) -> {
+      boolean resp3 = client.state().resp3;
+      client
           .clusterClient()
           .askStatus(
               cluster -> {
@@ -132,7 +136,7 @@ public final class AdminCommands {
     to.bulk(Long.toString(micros % 1_000_000));
   }
 
-  private static void select(Args args, CommandCaller client, RespWriter to) {
+  private static void select(Args args, ClientContext client, RespWriter to) {
     Integer database = ArgumentNumbers.database(args);
     RouteTable routes = client.clusterClient().table();
     String text = args.text(0);
@@ -163,17 +167,21 @@ public final class AdminCommands {
     }
   }
 
-  private boolean auth(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private boolean auth(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     Account anonymous = facts.access().users().current().find(User.DEFAULT);
     if (args.count() > 2) {
       to.error("ERR syntax error");
     } else if (args.count() == 1 && anonymous != null && anonymous.user().noPass()) {
       to.error(NO_PASSWORD);
     } else {
-      caller.logIn(
-          args.count() == 1 ? User.DEFAULT : args.text(0),
-          args.bytes(args.count() - 1),
-          error -> answer(error, RespWriter::ok, caller, sink));
+      caller
+          .loop()
+          .logins()
+          .logIn(
+              caller,
+              args.count() == 1 ? User.DEFAULT : args.text(0),
+              args.bytes(args.count() - 1),
+              error -> answer(error, RespWriter::ok, caller, sink));
       return false;
     }
     return true;
@@ -182,7 +190,7 @@ public final class AdminCommands {
   /**
    * https://redis.io/docs/latest/commands/hello/: nothing changes unless all arguments are valid.
    */
-  private boolean hello(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private boolean hello(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     Integer version = args.count() == 0 ? null : integer(args.text(0));
     if (args.count() > 0 && (version == null || version < 2 || version > 3)) {
       to.error(
@@ -216,7 +224,11 @@ public final class AdminCommands {
       byte[] password = args.bytes(credentials + 1);
       caller.alone(
           sink,
-          reply -> caller.logIn(user, password, error -> answer(error, greeting, caller, reply)));
+          reply ->
+              caller
+                  .loop()
+                  .logins()
+                  .logIn(caller, user, password, error -> answer(error, greeting, caller, reply)));
     } else if (caller.state().standing() == ClientState.Standing.ANONYMOUS) {
       to.error(HELLO_NEEDS_AUTH);
     } else {
@@ -254,7 +266,7 @@ public final class AdminCommands {
     to.bulk(value);
   }
 
-  private boolean info(Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+  private boolean info(Args args, ClientContext client, RespWriter to, ReplySink sink) {
     List<String> words = new ArrayList<>();
     for (int i = 0; i < args.count(); i++) {
       words.add(args.text(i));
@@ -262,34 +274,35 @@ public final class AdminCommands {
     Set<String> sections = InfoReply.sections(words);
     LocalCommand report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
     return (InfoReply.countsCommands(sections) ? LocalCommand.inOrder(report) : report)
-        .run(args, commandCaller, to, sink);
+        .run(args, client, to, sink);
   }
 
   private boolean report(
-      Set<String> sections, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
-    boolean resp3 = commandCaller.state().resp3;
+      Set<String> sections, ClientContext client, RespWriter to, ReplySink sink) {
+    boolean resp3 = client.state().resp3;
     boolean status = InfoReply.needsStatus(sections);
     if (!sections.contains("keyspace")) {
       if (!status) {
         to.verbatim("txt", info.text(sections, null, null));
         return true;
       }
-      commandCaller
+      client
           .clusterClient()
           .askStatus(cluster -> answer(info.text(sections, null, cluster), resp3, sink));
       return false;
     }
     if (!status) {
-      commandCaller.keyspace(keys -> answer(info.text(sections, keys, null), resp3, sink));
+      keyspace(client, keys -> answer(info.text(sections, keys, null), resp3, sink));
       return false;
     }
     Both both = new Both();
-    commandCaller.keyspace(
+    keyspace(
+        client,
         keys -> {
           both.keys = keys;
           both.came(() -> answer(info.text(sections, keys, both.cluster), resp3, sink));
         });
-    commandCaller
+    client
         .clusterClient()
         .askStatus(
             cluster -> {
@@ -297,6 +310,18 @@ public final class AdminCommands {
               both.came(() -> answer(info.text(sections, both.keys, cluster), resp3, sink));
             });
     return false;
+  }
+
+  /**
+   * Passes on, for each database, how many keys it has in all groups and how many of them expire;
+   * null when a group did not reply.
+   */
+  private void keyspace(ClientContext client, Consumer<long[]> then) {
+    if (client.clusterClient().table() == null) {
+      then.accept(null);
+    } else {
+      fanOut.keyspace(client.session(Consistency.STRONG), then);
+    }
   }
 
   /** Collects the status and the numbers of keys, which come in any order, for one reply. */
@@ -315,7 +340,7 @@ public final class AdminCommands {
 
   /** Replies with the error, or else with what {@code done} writes. */
   static void answer(
-      String error, Consumer<RespWriter> done, CommandCaller caller, ReplySink sink) {
+      String error, Consumer<RespWriter> done, ClientContext caller, ReplySink sink) {
     RespWriter own = new RespWriter(256).protocol(caller.state().resp3);
     if (error == null) {
       done.accept(own);

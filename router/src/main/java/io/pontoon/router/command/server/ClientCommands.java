@@ -6,9 +6,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.ClientState.ReplyMode;
-import io.pontoon.router.request.CommandCaller;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
 import io.pontoon.router.status.RouterFacts;
@@ -149,8 +149,7 @@ final class ClientCommands {
     to.ok();
   }
 
-  private static boolean unblock(
-      Args args, CommandCaller commandCaller, RespWriter to, ReplySink sink) {
+  private static boolean unblock(Args args, ClientContext client, RespWriter to, ReplySink sink) {
     boolean error = args.count() == 3 && args.is(2, "ERROR");
     if (args.count() > 3 || args.count() == 3 && !error && !args.is(2, "TIMEOUT")) {
       to.error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
@@ -160,34 +159,47 @@ final class ClientCommands {
       to.error("ERR value is not an integer or out of range");
       return true;
     }
-    commandCaller.endWait(
-        Long.parseLong(args.text(1)),
-        error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null,
-        waited -> answer(waited ? ":1" : ":0", sink));
+    client
+        .loop()
+        .clients()
+        .endWait(
+            client.loop(),
+            Long.parseLong(args.text(1)),
+            error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null,
+            waited -> answer(waited ? ":1" : ":0", sink));
     return false;
   }
 
-  private static boolean list(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private static boolean list(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     Predicate<ClientState> wanted = filter(() -> ClientFilter.ofList(args), to);
     boolean resp3 = caller.state().resp3;
     if (wanted != null) {
-      caller.clientLines(
-          wanted, lines -> AdminCommands.answer(lines.isEmpty() ? "" : lines + "\n", resp3, sink));
+      caller
+          .loop()
+          .clients()
+          .lines(
+              caller.loop(),
+              wanted,
+              lines -> AdminCommands.answer(lines.isEmpty() ? "" : lines + "\n", resp3, sink));
     }
     return wanted == null;
   }
 
   private static boolean kill(
-      Args args, CommandCaller caller, RouterFacts facts, RespWriter to, ReplySink sink) {
+      Args args, ClientContext caller, RouterFacts facts, RespWriter to, ReplySink sink) {
     Predicate<String> isUser = name -> facts.access().users().current().find(name) != null;
     Predicate<ClientState> wanted =
         filter(() -> ClientFilter.ofKill(args, caller.state(), isUser), to);
     boolean counts = args.count() > 2;
     if (wanted != null) {
-      caller.kill(
-          wanted,
-          killed ->
-              answer(counts ? ":" + killed : killed > 0 ? "+OK" : "-ERR No such client", sink));
+      caller
+          .loop()
+          .clients()
+          .kill(
+              caller,
+              wanted,
+              killed ->
+                  answer(counts ? ":" + killed : killed > 0 ? "+OK" : "-ERR No such client", sink));
     }
     return wanted == null;
   }
@@ -203,7 +215,7 @@ final class ClientCommands {
     }
   }
 
-  private static boolean pause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  private static boolean pause(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     OptionalLong millis = ArgumentNumbers.number(args, 1);
     boolean all = args.count() == 2 || args.is(2, "ALL");
     if (args.count() > 3) {
@@ -217,14 +229,17 @@ final class ClientCommands {
     } else if (millis.getAsLong() > PAUSE_MILLIS_MAX) {
       to.error("ERR timeout is out of range");
     } else {
-      caller.pauseClients(millis.getAsLong(), all, () -> answer("+OK", sink));
+      caller
+          .loop()
+          .clients()
+          .pause(caller.loop(), millis.getAsLong(), all, () -> answer("+OK", sink));
       return false;
     }
     return true;
   }
 
-  private static boolean unpause(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
-    caller.unpauseClients(() -> answer("+OK", sink));
+  private static boolean unpause(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
+    caller.loop().clients().unpause(caller.loop(), () -> answer("+OK", sink));
     return false;
   }
 

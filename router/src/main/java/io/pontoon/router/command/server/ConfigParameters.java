@@ -13,7 +13,8 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.command.cluster.ClusterCommands;
-import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.status.RouterFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -123,7 +124,7 @@ final class ConfigParameters {
   }
 
   /** Sets all of the options or none; an {@link LocalCommand}. */
-  boolean set(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  boolean set(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     if (args.count() == 3 && args.is(1, "REQUIREPASS") && !args.text(2).equals(REDACTED)) {
       return new AclCommands(facts).requirePassword(args.text(2), caller, sink);
     }
@@ -137,7 +138,7 @@ final class ConfigParameters {
   }
 
   /** As above; {@code values}: normalized, by the options' names. */
-  boolean set(Map<String, String> values, CommandCaller caller, RespWriter to, ReplySink sink) {
+  boolean set(Map<String, String> values, ClientContext caller, RespWriter to, ReplySink sink) {
     RouteTable routes = caller.clusterClient().table();
     SortedMap<String, String> shared = new TreeMap<>(values);
     String error = null;
@@ -159,7 +160,12 @@ final class ConfigParameters {
       caller.alone(
           sink,
           reply ->
-              new SettingsChange(shared, caller.leaders(), facts, () -> setOwn(values), reply)
+              new SettingsChange(
+                      shared,
+                      caller.session(Consistency.STRONG),
+                      facts,
+                      () -> setOwn(values),
+                      reply)
                   .request());
       return false;
     }

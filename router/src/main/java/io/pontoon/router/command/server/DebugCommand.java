@@ -5,7 +5,7 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.request.CommandCaller;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.status.ReplyValue;
 import java.nio.charset.StandardCharsets;
@@ -47,9 +47,9 @@ final class DebugCommand implements LocalCommand {
   }
 
   @Override
-  public boolean run(Args args, CommandCaller caller, RespWriter to, ReplySink sink) {
+  public boolean run(Args args, ClientContext caller, RespWriter to, ReplySink sink) {
     if (is(args, "SLEEP", 1)) {
-      caller.block(millis(args.text(1)), () -> sink.onReply(OK, 0, OK.length));
+      caller.blocked().during(millis(args.text(1)), () -> sink.onReply(OK, 0, OK.length));
       return false;
     } else if (is(args, "SET-ACTIVE-EXPIRE", 1)) {
       String on = ArgumentNumbers.number(args, 1).orElse(0) == 0 ? "no" : "yes";
@@ -133,8 +133,8 @@ final class DebugCommand implements LocalCommand {
   }
 
   /** Pontoon's own command. INFO raft shows the checksums when they have been computed. */
-  private static void checksum(CommandCaller commandCaller, RespWriter to) {
-    if (commandCaller.clusterClient().askForChecksums() == 0) {
+  private static void checksum(ClientContext client, RespWriter to) {
+    if (client.clusterClient().askForChecksums() == 0) {
       to.error("CLUSTERDOWN no node is connected; not executed");
     } else {
       to.ok();

@@ -89,7 +89,7 @@ final class InfoReply {
   }
 
   /**
-   * @param keys as {@link CommandCaller#keyspace} passes them; null when not known or not needed
+   * @param keys as {@link ClientContext#keyspace} passes them; null when not known or not needed
    * @param cluster null when not needed
    */
   String text(Set<String> sections, long[] keys, ClusterStatus cluster) {

@@ -12,6 +12,7 @@ import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.status.RouterFacts;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,11 +31,11 @@ public final class RouterCommands {
   private final KeyNames keyNames = new KeyNames();
   private final RespWriter writer = new RespWriter(4096);
 
-  public RouterCommands(RouterFacts facts, RouterLoop loop, Routing routing) {
+  public RouterCommands(RouterFacts facts, RouterLoop loop, Routing routing, FanOut fanOut) {
     this.table = facts.table();
     this.loop = loop;
     this.routing = routing;
-    this.admin = new AdminCommands(facts);
+    this.admin = new AdminCommands(facts, fanOut);
   }
 
   /** Call it after the other handlers: it takes all of the router's rows that are left. */

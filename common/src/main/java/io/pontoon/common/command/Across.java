@@ -36,7 +36,7 @@ public enum Across {
   TRANSACTION,
   /** A script for one group; the router executes it instead. */
   SCRIPT,
-  /** A blocked command in one group; the router registers it in each group instead. */
+  /** It waits for keys of one group, or probes them; the router asks each group instead. */
   WAIT,
   /** The watched keys of one group; the transaction checks them at EXEC instead. */
   WATCH,

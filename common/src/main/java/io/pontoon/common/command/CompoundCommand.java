@@ -119,11 +119,6 @@ public final class CompoundCommand {
     return write ? transaction : ofReads;
   }
 
-  /** Whether the row waits for keys, or probes them for a client that will: no transaction does. */
-  public boolean isWait(CommandSpec spec) {
-    return spec == block || spec == await;
-  }
-
   /** The row for a command that may wait. */
   public CommandSpec block() {
     return block;

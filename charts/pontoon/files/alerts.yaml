@@ -88,6 +88,14 @@ groups:
     annotations:
       summary: Router {{ $labels.instance }} of cluster {{ $labels.cluster }} is at its limit and refuses clients.
       runbook_url: ops/docs/runbooks/ClientsRefused.md
+  - alert: PontoonCrossGroupCommands
+    expr: ((sum by (cluster) (rate(pontoon_cross_group_commands_total[5m])) / sum by (cluster) (rate(pontoon_commands_total[5m]))) > 0.1) and on (cluster) ((sum by (cluster) (rate(pontoon_cross_group_commands_total[5m]))) > 100)
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} span shard groups and are slow; add a prefix rule or a hash tag for their keys.'
+      runbook_url: ops/docs/runbooks/CrossGroupCommands.md
   - alert: PontoonLogSyncSlow
     expr: (histogram_quantile(0.99, sum by (cluster, node, le) (rate(pontoon_wal_fsync_seconds_bucket[5m])))) > 0.5
     for: 10m

@@ -17,6 +17,25 @@ tests:
         summary: Replicas of a group of cluster c hold different data; the nodes' logs name it.
         runbook_url: ops/docs/runbooks/ReplicasDiffer.md
 
+# A high share of commands that span groups matters only at a substantial rate.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_commands_total{cluster="c",command="evalsha"}', values: '0+60000x30'}
+  - {series: 'pontoon_cross_group_commands_total{cluster="c"}', values: '0+15000x30'}
+  - {series: 'pontoon_commands_total{cluster="quiet",command="mset"}', values: '0+600x30'}
+  - {series: 'pontoon_cross_group_commands_total{cluster="quiet"}', values: '0+600x30'}
+  - {series: 'pontoon_commands_total{cluster="local",command="get"}', values: '0+600000x30'}
+  - {series: 'pontoon_cross_group_commands_total{cluster="local"}', values: '0+15000x30'}
+  alert_rule_test:
+  - {alertname: PontoonCrossGroupCommands, eval_time: 14m}
+  - alertname: PontoonCrossGroupCommands
+    eval_time: 25m
+    exp_alerts:
+    - exp_labels: {cluster: c, severity: warning}
+      exp_annotations:
+        summary: 25% of the commands to cluster c span shard groups and are slow; add a prefix rule or a hash tag for their keys.
+        runbook_url: ops/docs/runbooks/CrossGroupCommands.md
+
 # An upgrade takes its time; one that was forgotten is told of.
 - interval: 1m
   input_series:

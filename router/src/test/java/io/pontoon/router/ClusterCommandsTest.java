@@ -131,7 +131,7 @@ class ClusterCommandsTest {
         foo.matches(
             "\\[key foo slot :12182 group :([123]) primary_owner node[123] address"
                 + " 127.0.0.1:710[123] replicas \\[node[123] node[123]\\] healthy_replicas \\[.*\\]"
-                + " is_local :0 is_primary :0\\]"),
+                + " is_local :0 is_primary :0 placement ring\\]"),
         foo);
     assertTrue(
         client

@@ -4,11 +4,18 @@ import static io.pontoon.common.config.ValueKind.duration;
 import static io.pontoon.common.config.ValueKind.integer;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The settings of placement; those of the node that leads the meta group count. In milliseconds.
  */
 public final class PlacementConfig {
+  /** Who creates pins. */
+  public enum PinMode {
+    AUTO,
+    MANUAL
+  }
+
   public static final Setting<Integer> DEAD_AFTER =
       Setting.of(
           "placement.dead-after",
@@ -27,6 +34,13 @@ public final class PlacementConfig {
           integer("groups", 1, 100),
           "2",
           "replicas that one node receives at the same time");
+  public static final Setting<PinMode> PINS =
+      Setting.of(
+          "placement.pins",
+          ValueKind.choice(PinMode.class, Map.of("on", PinMode.AUTO, "off", PinMode.MANUAL)),
+          "auto",
+          "whether slots that commands often use together are pinned to one group automatically, or"
+              + " only by LOCALITY PIN");
   public static final Setting<Integer> SLOT_MOVES =
       Setting.of(
           "rebalance.slots",
@@ -58,6 +72,7 @@ public final class PlacementConfig {
           DEAD_AFTER,
           REPLICA_MOVES,
           REPLICA_MOVES_PER_NODE,
+          PINS,
           SLOT_MOVES,
           SLOT_MOVES_PER_GROUP,
           SLOTS_PER_SECOND,

@@ -15,6 +15,12 @@ public enum MetricName {
   SLOT_FREEZE(Of.NODE, "pontoon_slot_freeze_seconds", Kind.NANOS, "", "A slot frozen until moved"),
   SLOTS_MIGRATED(
       Of.NODE, "pontoon_slots_migrated_total", Kind.COUNT, "", "Slots migrated to other groups"),
+  PINNED_SLOTS(
+      Of.NODE,
+      "pontoon_pinned_slots",
+      Kind.GAUGE,
+      "",
+      "Slots that are pinned to a group, of at most 256"),
   SLOT_BYTES(Of.NODE, "pontoon_slot_bytes_total", Kind.COUNT, "", "Bytes of slots sent elsewhere"),
   REPLICA_READS(
       Of.NODE,
@@ -412,6 +418,12 @@ public enum MetricName {
       "run",
       "Runs of scripts: sent to a group, planned in the router, or replanned there after a"
           + " conflict"),
+  CROSS_GROUP_COMMANDS(
+      Of.ROUTER,
+      "pontoon_cross_group_commands_total",
+      Kind.COUNT,
+      "",
+      "Commands, MULTI blocks and scripts whose keys were in several shard groups"),
   SLOW_COMMANDS(
       Of.ROUTER,
       "pontoon_slow_commands_total",

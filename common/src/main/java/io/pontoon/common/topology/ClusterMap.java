@@ -51,14 +51,40 @@ public record ClusterMap(
    * @param replication how many voters each group should have, as far as there are nodes
    * @param rebalancing whether slots that are not where the ring wants them set out; those under
    *     way arrive in any case
-   * @param wanted which group should own each slot
+   * @param wanted which group should own each slot that is not pinned
+   * @param pins slots that are kept together
    */
-  public record Ring(int virtualNodes, int replication, boolean rebalancing, SlotOwners wanted) {
+  public record Ring(
+      int virtualNodes, int replication, boolean rebalancing, SlotOwners wanted, Pins pins) {
     public Ring {
       if (virtualNodes < 1 || replication < 1) {
         throw new IllegalArgumentException(
             "not a ring: " + virtualNodes + " virtual nodes, " + replication + " replicas");
       }
+    }
+
+    /** A ring without pins. */
+    public Ring(int virtualNodes, int replication, boolean rebalancing, SlotOwners wanted) {
+      this(virtualNodes, replication, rebalancing, wanted, Pins.NONE);
+    }
+
+    /** The same ring with other pins. */
+    public Ring with(Pins changed) {
+      return new Ring(virtualNodes, replication, rebalancing, wanted, changed);
+    }
+
+    /** The group that should own a slot, pinned or not. */
+    public int target(int slot) {
+      int anchor = pins.anchorOf(slot);
+      return wanted.of(anchor == Pins.NO_ANCHOR ? slot : anchor);
+    }
+
+    /** The {@link #target} of every slot. */
+    public SlotOwners targets() {
+      return wanted.with(
+          pins.entries().stream()
+              .map(each -> new MapPatch.Owner(each.slot(), wanted.of(each.anchor())))
+              .toList());
     }
   }
 
@@ -74,7 +100,11 @@ public record ClusterMap(
   static Ring ring(Ring before, List<GroupInfo> groups) {
     int[] wanted = HashRing.next(before.wanted.toArray(), members(groups), before.virtualNodes);
     return new Ring(
-        before.virtualNodes, before.replication, before.rebalancing, new SlotOwners(wanted));
+        before.virtualNodes,
+        before.replication,
+        before.rebalancing,
+        new SlotOwners(wanted),
+        before.pins);
   }
 
   /** The epoch of an encoded map, whose first field it is: most maps that come are known. */
@@ -195,7 +225,7 @@ public record ClusterMap(
 
   /** The next map, in which slots set out to where the ring wants them, or do not. */
   public ClusterMap rebalancing(boolean on) {
-    return next(new Ring(ring.virtualNodes, ring.replication, on, ring.wanted));
+    return next(new Ring(ring.virtualNodes, ring.replication, on, ring.wanted, ring.pins));
   }
 
   /** The next map, in which nodes and groups are others and every slot is where it was. */

@@ -15,7 +15,7 @@ package io.pontoon.common.topology;
  * 4  transactions over several groups
  * 5  scripts, messages, settings of the whole cluster, users
  * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
- *    has microseconds, prefix rules
+ *    has microseconds, pins, prefix rules
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -62,6 +62,9 @@ public final class ClusterVersion {
 
   /** From here on pipelines travel as runs, and leaders reserve keys for runs over groups. */
   public static final int RUNS = 6;
+
+  /** From here on the ring may hold pins, and routers report slots that are used together. */
+  public static final int PINS = 6;
 
   private ClusterVersion() {}
 

@@ -31,11 +31,13 @@ final class AdminRequests {
   private final ClusterMap map;
   private final Liveness liveness;
   private final UpgradeStatus upgrade;
+  private final PinControl pins;
 
-  AdminRequests(ClusterMap map, Liveness liveness, UpgradeStatus upgrade) {
+  AdminRequests(ClusterMap map, Liveness liveness, UpgradeStatus upgrade, PinControl pins) {
     this.map = map;
     this.liveness = liveness;
     this.upgrade = upgrade;
+    this.pins = pins;
   }
 
   /** {@code words}: the fixed ones in capitals, numbers as digits. */
@@ -50,6 +52,8 @@ final class AdminRequests {
         case "SHARDS WEIGHT" -> weigh(number(words, 2), number(words, 3));
         case "REBALANCE START" -> rebalance(true);
         case "REBALANCE PAUSE" -> rebalance(false);
+        case "LOCALITY PIN" -> pins.pin(map, words.subList(2, words.size()));
+        case "LOCALITY UNPIN" -> pins.unpin(map, words.get(2));
         case "UPGRADE FINISH" -> finishUpgrade();
         case "CONFIG SET" ->
             configure(Long.parseLong(words.get(2)), words.subList(3, words.size()));

@@ -6,6 +6,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
+import io.pontoon.common.protocol.SlotUsage;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
@@ -81,6 +82,7 @@ public final class Controller {
   private final List<Waiting> waiting = new ArrayList<>();
   private final PendingChanges pendingChanges = new PendingChanges();
   private final ArrayDeque<MapChange.Depart> ready = new ArrayDeque<>();
+  private PinControl pins;
   private ClusterMap planned;
   private long plannedAt;
 
@@ -109,6 +111,12 @@ public final class Controller {
     this.alive = alive;
     this.clusterId = clusterId;
     this.around = around;
+    this.pins = new PinControl(true, clock::monotonicNanos);
+  }
+
+  /** Whether slots that are used together are pinned automatically; before the first tick. */
+  public void automaticPins(boolean on) {
+    pins = new PinControl(on, clock::monotonicNanos);
   }
 
   /** How many slots may set out in a second; before the first tick. */
@@ -133,6 +141,7 @@ public final class Controller {
       emptySince.clear();
       pendingChanges.clear();
       ready.clear();
+      pins.reset();
       planned = null;
       giveUp();
       return;
@@ -142,6 +151,7 @@ public final class Controller {
     if (map.clusterId() == 0) {
       around.request(new MapChange.Named(clusterId));
     }
+    pins.tick(map.ring().pins(), () -> pendingChanges.on(map, now)).forEach(this::request);
     boolean nothingNew =
         planned == map
             && settled
@@ -164,14 +174,18 @@ public final class Controller {
       if (change instanceof MapChange.Depart depart) {
         ready.add(depart);
       } else {
-        log.info("placement: {}", change);
-        pendingChanges.add(change, now);
-        around.request(change);
+        request(change);
       }
     }
     planned = map;
     plannedAt = now;
     settled = plan.isEmpty() && pendingChanges.isEmpty() && deadSince.isEmpty();
+  }
+
+  private void request(MapChange change) {
+    log.info("placement: {}", change);
+    pendingChanges.add(change, now);
+    around.request(change);
   }
 
   /** Whether slots wait to set out, so that {@link #startMoves} is worth calling. */
@@ -308,10 +322,12 @@ public final class Controller {
       adminOutcome = AdminOutcome.told(upgrade.text());
     } else if (words.size() == 2 && words.getLast().equals("STATUS")) {
       adminOutcome = AdminOutcome.told(rebalanceProgress.text(map));
+    } else if (SlotUsage.isReport(words)) {
+      adminOutcome = pins.report(words, map.ring().pins());
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are under way; try again");
     } else {
-      AdminRequests requests = new AdminRequests(map, this::deadMillis, upgrade);
+      AdminRequests requests = new AdminRequests(map, this::deadMillis, upgrade, pins);
       boolean ofUsers = words.equals(AdminRequest.CHANGE_USERS);
       adminOutcome = ofUsers ? requests.judge(request.users()) : requests.judge(words);
       log.info(

@@ -47,7 +47,7 @@ final class RebalanceProgress {
       return left;
     }
     counted = map;
-    left = map.slots().differentFrom(map.ring().wanted()).length;
+    left = map.slots().differentFrom(map.ring().targets()).length;
     return left;
   }
 

@@ -107,6 +107,12 @@ public sealed interface MapChange {
   /** Whether slots set out by themselves to where the ring wants them. */
   record Rebalance(boolean on) implements MapChange {}
 
+  /** Slots, and the pins that they are in, become one pin; unless that exceeds a limit. */
+  record Pin(int anchor, List<Integer> slots) implements MapChange {}
+
+  /** Slots follow the ring again. */
+  record Unpin(List<Integer> slots) implements MapChange {}
+
   /** All members of the cluster know this {@link ClusterVersion}; it never falls. */
   record Upgraded(int version) implements MapChange {}
 
@@ -142,6 +148,8 @@ public sealed interface MapChange {
       case RemoveGroup gone -> SlotChanges.removeGroup(map, gone);
       case Depart depart -> SlotChanges.depart(map, depart);
       case Arrived arrived -> SlotChanges.arrived(map, arrived.move);
+      case Pin pin -> SlotChanges.pinned(map, map.ring().pins().with(pin.anchor, pin.slots));
+      case Unpin unpin -> SlotChanges.pinned(map, map.ring().pins().without(unpin.slots));
       case Upgraded(int version) -> version > map.version() ? map.upgraded(version) : map;
       case Configured set ->
           set.isOver(map) ? map : map.configured(map.settings().with(set.values));

@@ -1,8 +1,10 @@
 package io.pontoon.node.meta;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
+import io.pontoon.common.topology.Pins;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
 import java.util.ArrayList;
@@ -82,6 +84,11 @@ final class SlotChanges {
     moves.add(new SlotMove(slot, depart.from(), depart.to(), map.epoch() + 1));
     moves.sort(Comparator.comparingInt(SlotMove::slot));
     return map.moving(moves);
+  }
+
+  static ClusterMap pinned(ClusterMap map, Pins pins) {
+    boolean allowed = map.version() >= ClusterVersion.PINS && pins.isWithinLimits();
+    return allowed && !pins.equals(map.ring().pins()) ? map.next(map.ring().with(pins)) : map;
   }
 
   static ClusterMap arrived(ClusterMap map, SlotMove move) {

@@ -40,7 +40,7 @@ public final class Planner {
     }
     SlotRebalancer slotRebalancer = new SlotRebalancer(planBuilder);
     if (map.ring().rebalancing()) {
-      slotRebalancer.send(map.ring().wanted().toArray());
+      slotRebalancer.send(map.ring().targets().toArray());
     }
     slotRebalancer.forgetEmpty();
     return List.copyOf(planBuilder.changes());

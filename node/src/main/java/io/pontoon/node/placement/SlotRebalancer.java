@@ -1,6 +1,7 @@
 package io.pontoon.node.placement;
 
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.Pins;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
@@ -87,7 +88,7 @@ final class SlotRebalancer {
     return clusterLayout.group(clusterLayout.map.slots().of(slot));
   }
 
-  /** The slots that can set out, each owner's together and in order. */
+  /** The slots that can set out, each owner's together: pinned ones first, then in order. */
   private int[] inOrderOfOwner(int[] desired) {
     boolean[] underWay = new boolean[SlotOwners.SLOTS];
     for (SlotMove move : clusterLayout.map.moves()) {
@@ -103,7 +104,8 @@ final class SlotRebalancer {
       int from = owner(slot);
       int to = clusterLayout.group(desired[slot]);
       if (!underWay[slot] && from >= 0 && to >= 0 && from != to && able[from] && able[to]) {
-        keys[count++] = (long) from << 32 | slot;
+        boolean pinned = clusterLayout.map.ring().pins().anchorOf(slot) != Pins.NO_ANCHOR;
+        keys[count++] = (long) from << 33 | (pinned ? 0 : 1L << 32) | slot;
       }
     }
     Arrays.sort(keys, 0, count);

@@ -262,6 +262,7 @@ public final class NodeCore {
             membership::isAlive,
             ports.randomness().nextLong() | 1,
             around);
+    controller.automaticPins(config.get(PlacementConfig.PINS) == PlacementConfig.PinMode.AUTO);
     controller.slotsPerSecond(config.get(PlacementConfig.SLOTS_PER_SECOND));
     return new ControllerEndpoint(controller, around, ports.files(), nodeIdentity::isThere);
   }

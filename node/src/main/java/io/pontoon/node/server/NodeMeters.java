@@ -99,7 +99,8 @@ final class NodeMeters {
     metrics.gauge(
         MetricName.PLACEMENT_PENDING,
         "slot",
-        () -> map.get().slots().differentFrom(map.get().ring().wanted()).length);
+        () -> map.get().slots().differentFrom(map.get().ring().targets()).length);
+    metrics.gauge(MetricName.PINNED_SLOTS, () -> map.get().ring().pins().entries().size());
   }
 
   private static void sum(

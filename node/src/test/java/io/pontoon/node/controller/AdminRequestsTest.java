@@ -26,7 +26,8 @@ class AdminRequestsTest {
   }
 
   private AdminOutcome judge(String words) {
-    return new AdminRequests(map, node -> dead.contains(node) ? 5_000 : 0, upgrade)
+    return new AdminRequests(
+            map, node -> dead.contains(node) ? 5_000 : 0, upgrade, new PinControl(true, () -> 0))
         .judge(List.of(words.split(" ")));
   }
 

@@ -48,6 +48,7 @@ final class Alerts {
     alerts.leaders();
     alerts.members();
     alerts.commands();
+    alerts.locality();
     alerts.machines();
     alerts.replicas();
     alerts.versions();
@@ -275,6 +276,19 @@ final class Alerts {
             .and(Condition.of(moved, "== 0")),
         "Cluster {{ $labels.cluster }} has {{ $value }} slots and replicas to move, and none"
             + " moves.");
+  }
+
+  /** Pins take seconds, so what still spans groups after minutes needs an operator. */
+  private void locality() {
+    String spanning = sum(CLUSTER, Q.rate(MetricName.CROSS_GROUP_COMMANDS, window(5)));
+    warning(
+        "CrossGroupCommands",
+        15,
+        Condition.of(
+                spanning + " / " + sum(CLUSTER, Q.rate(MetricName.COMMANDS, window(5))), "> 0.1")
+            .and(Condition.of(spanning, "> 100")),
+        "{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} span"
+            + " shard groups and are slow; add a prefix rule or a hash tag for their keys.");
   }
 
   private void versions() {

@@ -149,6 +149,16 @@ final class Dashboards {
                           + " for keys: a hash tag helps.")
                   .with(rates("run", MetricName.SCRIPTS), "{{run}}"),
               graph(
+                      "Commands that span groups",
+                      Unit.SHARE,
+                      "Their share of all commands; each costs many times more than one within a"
+                          + " group. LOCALITY shows what keeps keys together.")
+                  .with(
+                      rates(CLUSTER, MetricName.CROSS_GROUP_COMMANDS)
+                          + " / "
+                          + rates(CLUSTER, MetricName.COMMANDS),
+                      "{{cluster}}"),
+              graph(
                       "Slow commands",
                       Unit.PER_SECOND,
                       "Those that took more than 10 ms, by command.")
@@ -339,6 +349,11 @@ final class Dashboards {
                   .with(
                       max("cluster, kind", Q.gauge(MetricName.PLACEMENT_PENDING)),
                       "{{cluster}} {{kind}}"),
+              graph(
+                      "Pinned slots",
+                      Unit.COUNT,
+                      "Slots kept in one group because commands use them together; at most 256.")
+                  .with(max(CLUSTER, Q.gauge(MetricName.PINNED_SLOTS)), "{{cluster}}"),
               graph("Slots moved", Unit.PER_SECOND, "By the node that gave them away.")
                   .with(rates(NODE, MetricName.SLOTS_MIGRATED), "node {{node}}"),
               graph("Data of slots moved", Unit.BYTES_PER_SECOND, "By the node that sends it.")

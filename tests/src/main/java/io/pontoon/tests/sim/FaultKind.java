@@ -76,7 +76,7 @@ public enum FaultKind {
   HAND_OVER,
   /** A group's replica moves to another node: its configuration changes, jointly. */
   MOVE,
-  /** Slots move from group to group. */
+  /** Slots move from group to group, and are pinned and unpinned. */
   SLOTS,
   /** Groups are added, sent away, or take another share of the slots. */
   GROUPS,

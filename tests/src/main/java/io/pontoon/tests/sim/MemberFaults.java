@@ -8,6 +8,7 @@ import io.pontoon.node.meta.MapChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What users do to a cluster: slots, groups and nodes come and go. No fault, but a trial. */
 final class MemberFaults {
@@ -35,7 +36,10 @@ final class MemberFaults {
       return;
     }
     switch (fault.kind()) {
-      case SLOTS -> slots(map, chance);
+      case SLOTS -> {
+        slots(map, chance);
+        pins(map, chance);
+      }
       case GROUPS -> groups(map, chance);
       case LEAVE -> leave(map, chance);
       default -> throw new IllegalArgumentException(fault.kind() + " is not done here");
@@ -60,6 +64,24 @@ final class MemberFaults {
       if (from != to && to != GroupInfo.META) {
         nemesis.request(new MapChange.Depart(slot, from, to));
       }
+    }
+  }
+
+  /** Pins a few keys that are used together, or releases pinned slots. */
+  private void pins(ClusterMap map, SimRandom chance) {
+    List<String> together = world.keysUsedTogether();
+    List<Integer> pinned = map.ring().pins().slots();
+    if (!pinned.isEmpty() && chance.chance(0.5)) {
+      nemesis.request(
+          new MapChange.Unpin(chance.chance(0.5) ? pinned : List.of(chance.pick(pinned))));
+    } else if (!together.isEmpty()) {
+      List<Integer> slots =
+          Stream.generate(
+                  () -> map.slotOf(chance.pick(together).getBytes(StandardCharsets.US_ASCII)))
+              .limit(chance.between(2, 4))
+              .distinct()
+              .toList();
+      nemesis.request(new MapChange.Pin(chance.below(Slots.COUNT), slots));
     }
   }
 

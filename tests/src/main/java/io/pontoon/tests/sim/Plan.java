@@ -75,7 +75,13 @@ record Plan(
         .with(PlacementConfig.GROUP_LINGERS, (int) chance.magnitude(6_000, 20_000))
         .with(PlacementConfig.SLOT_MOVES, (int) chance.magnitude(1, 64))
         .with(PlacementConfig.SLOTS_PER_SECOND, (int) chance.magnitude(20, 5_000))
-        .with(PlacementConfig.SLOT_MOVES_PER_GROUP, (int) chance.magnitude(1, 32));
+        .with(PlacementConfig.SLOT_MOVES_PER_GROUP, (int) chance.magnitude(1, 32))
+        // Mostly manual: pins would soon leave few commands that span groups.
+        .with(
+            PlacementConfig.PINS,
+            chance.stream("pins").chance(0.2)
+                ? PlacementConfig.PinMode.AUTO
+                : PlacementConfig.PinMode.MANUAL);
   }
 
   private static RouterConfig router(List<NodeAddress> nodes, SimRandom chance, Settings settings) {

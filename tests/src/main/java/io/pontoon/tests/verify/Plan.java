@@ -90,6 +90,8 @@ public record Plan(
     if (kinds.contains(Fault.Kind.MEMBER)) {
       all.putAll(HASTY);
     }
+    // Pins leave few transactions that span groups, so they are tried with the other slot moves.
+    all.put("placement.pins", kinds.contains(Fault.Kind.MEMBER) ? "auto" : "manual");
     all.putAll(settings);
     settings = java.util.Collections.unmodifiableMap(all);
   }

@@ -61,7 +61,13 @@ public final class TargetExtension
   private static Target start(int groups) {
     return CONTROL
         ? new RedisServer()
-        : TestCluster.start(groups == 1 ? 1 : 3, groups, "--set", "router.deadline=" + DEADLINE);
+        : TestCluster.start(
+            groups == 1 ? 1 : 3,
+            groups,
+            "--set",
+            "router.deadline=" + DEADLINE,
+            "--set",
+            "placement.pins=manual");
   }
 
   @Override

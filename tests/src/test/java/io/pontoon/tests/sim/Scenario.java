@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.meta.MapChange;
@@ -40,7 +41,11 @@ abstract class Scenario {
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
     world =
         new SimWorld(
-            plan.with(settings.apply(plan.nodeConfig().with(NodeConfig.SESSION_EXPIRY, 3_600_000))),
+            plan.with(
+                settings.apply(
+                    plan.nodeConfig()
+                        .with(NodeConfig.SESSION_EXPIRY, 3_600_000)
+                        .with(PlacementConfig.PINS, PlacementConfig.PinMode.MANUAL))),
             new Trace(false));
     chance = world.chance().stream("rounds");
     world.nodes().forEach(SimNode::start);

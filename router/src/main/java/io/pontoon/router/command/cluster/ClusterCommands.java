@@ -65,6 +65,8 @@ public final class ClusterCommands {
                   .run(args, client, to, sink);
       case "ring" -> local(places::ring);
       case "route" -> local(places::route);
+      case "locality", "locality|list" -> local(LocalityCommands::list);
+      case "locality|pins" -> local(LocalityCommands::pins);
       case "replicas" -> local(places::replicas);
       case "leader" -> local(places::leader);
       default -> {

@@ -46,6 +46,8 @@ final class ControllerCommands {
         || name.startsWith("rebalance")
         || name.startsWith("upgrade|")
         || name.equals("migrate|status")
+        || name.equals("locality|pin")
+        || name.equals("locality|unpin")
         || name.equals("failover");
   }
 
@@ -68,6 +70,8 @@ final class ControllerCommands {
         yield group < 1 ? noGroup(args.text(1)) : Request.of("SHARDS", "REMOVE", group);
       }
       case "shards|weight" -> weight(args, map);
+      case "locality|pin" -> LocalityCommands.pin(args, map);
+      case "locality|unpin" -> LocalityCommands.unpin(args);
       case "failover" -> failover(args, map);
       case "rebalance" -> Request.of("REBALANCE", "START");
       default -> Request.of((Object[]) spec.name().toUpperCase(Locale.ROOT).split("\\|"));

@@ -36,13 +36,14 @@ final class PlacementReplies {
     }
     ClusterMap map = cluster.map();
     SlotOwners wanted = map.ring().wanted();
+    SlotOwners targets = map.ring().targets();
     List<Map<String, Object>> groups = new ArrayList<>();
     for (GroupInfo group : cluster.groups()) {
       Map<String, Object> fields = ReplyValue.map();
       fields.put("group", group.id());
       fields.put("weight", group.weight());
       fields.put("owned", map.slots().count(group.id()));
-      fields.put("wanted", wanted.count(group.id()));
+      fields.put("wanted", targets.count(group.id()));
       groups.add(fields);
     }
     List<Map<String, Object>> points = new ArrayList<>();
@@ -116,6 +117,7 @@ final class PlacementReplies {
     fields.put("healthy_replicas", healthy);
     fields.put("is_local", isHere(group));
     fields.put("is_primary", leader != null && leader.id() == facts.node());
+    fields.put("placement", LocalityCommands.placement(cluster.map(), slot));
     String rule = cluster.map().rules().current().ruleOf(args.bytes(0));
     if (rule != null) {
       fields.put("rule", rule);

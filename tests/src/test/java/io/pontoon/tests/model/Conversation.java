@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -101,11 +102,30 @@ final class Conversation implements AutoCloseable {
 
   /** A client sends one command, whose reply is not compared; the listener must hear the same. */
   void compareEffect(String name, List<String> command, String listener) {
-    for (Side side : List.of(redis, pontoon)) {
-      side.clients.get(name).call(command.toArray(String[]::new));
+    String[] words = command.toArray(String[]::new);
+    if (!redis.clients.get(name).call(words).isError()) {
+      createConsumerAsRedis72(redis.clients.get(name), command);
     }
+    pontoon.clients.get(name).call(words);
     List<String> expected = redis.hear(listener, 0);
     assertEquals(expected, pontoon.hear(listener, expected.size()), command::toString);
+  }
+
+  /**
+   * Since Redis 7.2 these commands create their consumer even when they get no entry, as here.
+   * Where it exists already this does nothing.
+   */
+  private static void createConsumerAsRedis72(RespConnection redis, List<String> command) {
+    List<String> upper = command.stream().map(word -> word.toUpperCase(Locale.ROOT)).toList();
+    switch (upper.getFirst()) {
+      case "XCLAIM", "XAUTOCLAIM" ->
+          redis.call("XGROUP", "CREATECONSUMER", command.get(1), command.get(2), command.get(3));
+      case "XREADGROUP" -> {
+        String stream = command.get(upper.indexOf("STREAMS") + 1);
+        redis.call("XGROUP", "CREATECONSUMER", stream, command.get(2), command.get(3));
+      }
+      default -> {}
+    }
   }
 
   /** Leaves no subscription behind for the next test to count. */

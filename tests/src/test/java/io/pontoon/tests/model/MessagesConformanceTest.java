@@ -155,8 +155,6 @@ class MessagesConformanceTest {
     try (RedisServer redis = new RedisServer();
         Conversation conversation = new Conversation(redis, target.port())) {
       conversation.compare("w: CONFIG SET notify-keyspace-events KAn\ns: PSUBSCRIBE __key*");
-      // A fixed stream: in others an XAUTOCLAIM that claims nothing creates its consumer here, and
-      // does not in Redis 7.0.
       CommandStream stream = new CommandStream(17);
       for (int i = 0; i < 20_000; i++) {
         conversation.compareEffect("w", stream.next(), "s");

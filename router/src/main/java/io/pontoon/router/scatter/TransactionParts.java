@@ -201,7 +201,8 @@ public final class TransactionParts {
     }
   }
 
-  private Part part(int group) {
+  /** The part of this group, which is added if there is none. */
+  public Part part(int group) {
     return parts.computeIfAbsent(group, Part::new);
   }
 
@@ -310,9 +311,9 @@ public final class TransactionParts {
     return needsAllKeys;
   }
 
-  /** Whether a slot may have moved since it was found out which group has what. */
-  public boolean isOutdated(RouteTable newest) {
-    return newest.slotsEpoch() != table.slotsEpoch();
+  /** Of the map by which it was split. */
+  public int clusterVersion() {
+    return table.map().version();
   }
 
   private void addOfAllKeys(AllKeysCommand command) {

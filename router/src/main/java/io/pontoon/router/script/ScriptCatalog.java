@@ -18,8 +18,8 @@ import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionLoop;
-import io.pontoon.router.transaction.plan.PlannedQueue;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ public final class ScriptCatalog {
 
   private final CommandTable table;
   private final TransactionLoop loop;
-  private final PlannedQueue planned;
+  private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
   private Libraries libraries = Libraries.NONE;
 
@@ -65,7 +65,8 @@ public final class ScriptCatalog {
 
   private record Waiter(long since, Runnable then, Consumer<String> failed) {}
 
-  public ScriptCatalog(CommandTable table, TransactionLoop loop, PlannedQueue planned) {
+  public ScriptCatalog(
+      CommandTable table, TransactionLoop loop, RetryDriver<PlannedTransaction> planned) {
     this.table = table;
     this.loop = loop;
     this.planned = planned;

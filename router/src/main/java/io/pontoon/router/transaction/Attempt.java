@@ -1,499 +1,354 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.CommandCodec;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
-import io.pontoon.router.transaction.transfer.StagingPlan;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import io.pontoon.router.transaction.PrepareRound.Order;
+import io.pontoon.router.transaction.transfer.Transfer;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * One attempt of a transaction, with a number of its own. Each group is asked to prepare its part;
- * when all have granted theirs, it is committed and its clients are answered. When one refuses, the
- * others are told to give up.
- *
- * <p>At first all groups are asked at once, and only the last one may let its part wait for keys:
- * so nobody who waits holds what another one in a lower group waits for. When that is refused they
- * are asked one after the other in their order, and all may wait.
+ * One attempt of a batch of {@link ClientTransaction}s. It decides what the parts of a {@link
+ * PrepareRound} contain in each {@link Stage}, and replies to the clients or has the batch retried.
  */
-final class Attempt implements Endings.Listener {
-  private static final long PAUSE_NANOS = 2_000_000;
+final class Attempt implements PrepareRound.Owner, Endings.Listener {
+  private static final Failure TOO_LARGE =
+      new Failure(
+          Failure.Kind.TOO_LARGE,
+          "ERR the transaction is larger than 16 MiB in one shard group, the most that one may"
+              + " bring");
+
+  /** How often parts are sent again between two staged pieces. */
   private static final int REPEATS_MAX = 20;
+
+  /** What the parts are for. Most transactions only {@link #EXECUTE}. */
+  private enum Stage {
+    /** The groups hold the keys, and answer what the {@link Transfer} asks. */
+    TRANSFER,
+    /**
+     * The reply to a numbered write is not known yet, so its session's part only holds its keys.
+     */
+    LEARN_REPLY,
+    /** Follows {@link #LEARN_REPLY}: the session's part alone, with the reply to keep. */
+    KEEP_REPLY,
+    /** All parts are final. */
+    EXECUTE
+  }
 
   private final TransactionContext context;
   private final Endings endings;
-  private final JointTransaction of;
+  private final CommandBatch history;
+  private final TransactionBatch<ClientTransaction> batch;
+  private final ClientTransaction first;
   private final TransactionParts parts;
-  private final List<Integer> groups = new ArrayList<>();
-  private final long number;
+  private final PrepareRound round;
+  private Stage stage;
 
-  /** Those that were not asked yet. */
-  private final ArrayDeque<Part> left = new ArrayDeque<>();
+  /** Null when no command needs in one group what another holds. */
+  private Transfer transfer;
 
-  /**
-   * Of each group an index of its log from before any was asked. A leader may have it give up the
-   * attempt before its part is sent; by this it refuses the part though it has forgotten that.
-   */
-  private final List<Long> known = new ArrayList<>();
-
-  /** Those that were, and have not refused. */
-  private final List<Integer> asked = new ArrayList<>();
-
-  private int askedFirst;
-  private int granted;
-  private boolean over;
-
-  /** Whether the groups hold their keys until it is known what is to be done to them. */
-  private boolean holds;
-
-  /** Whether that was so at first: then a group that refuses may hold its keys still. */
-  private final boolean held;
-
-  /** The reply, when it is known before all has been granted. */
+  /** The reply, when it is known before all parts are granted. */
   private byte[] reply;
 
-  /**
-   * Whether the client's session, if it has one, will keep the reply. Until it is known, the part
-   * that has the session only holds its keys.
-   */
-  private boolean remembers;
-
-  /** Whether that part alone is still to be granted. */
-  private boolean finishes;
-
-  /** Null when no values are staged. */
-  private final StagingPlan staging;
-
-  /** How often a group was asked again since the last piece. */
   private int repeats;
 
-  Attempt(
-      TransactionContext context, Endings endings, JointTransaction of, TransactionParts parts) {
-    this.context = context;
+  /** After a commit that executes the commands: the groups whose replies are awaited. */
+  private int unanswered;
+
+  Attempt(Endings endings, CommandBatch history, TransactionParts parts) {
+    this.context = endings.context();
     this.endings = endings;
-    this.number = endings.open();
-    this.of = of;
+    this.history = history;
+    this.batch = history.batch;
+    this.first = batch.first();
     this.parts = parts;
-    this.staging = of.first().staging;
-    left.addAll(parts.parts());
-    for (Part part : left) {
-      GroupLink link = context.link(part.group);
-      groups.add(part.group);
-      known.add(link == null ? 0 : link.knownIndex());
-    }
-    holds = parts.carriesData();
-    held = holds || isNumbered();
-    remembers = !isNumbered();
+    this.round = new PrepareRound(endings, this);
   }
 
-  private boolean isNumbered() {
-    return of.first().numbered != null;
+  void begin() {
+    if (parts.carriesData()) {
+      transfer = first.transfers.choose(parts, () -> endings.name(round.number()).bytes(0));
+      transfer.ask();
+    }
+    first.remember(parts);
+    if (!parts.fits()) {
+      first.sink.onError(TOO_LARGE);
+      batch.release();
+      return;
+    }
+    parts.parts().forEach(part -> round.enlist(part.group));
+    ask(
+        transfer != null
+            ? Stage.TRANSFER
+            : first.numbered != null ? Stage.LEARN_REPLY : Stage.EXECUTE,
+        history.contended ? Order.ASCENDING : Order.LEADERLESS_FIRST);
+  }
+
+  /** Asks again; the groups hold the keys. */
+  private void ask(Stage next) {
+    ask(next, history.contended ? Order.ALREADY_LOCKED : Order.PARALLEL);
+  }
+
+  private void ask(Stage next, Order order) {
+    stage = next;
+    switch (next) {
+      case TRANSFER -> round.lock(order, () -> take(transfer.next()));
+      case LEARN_REPLY -> round.lock(order, this::keepReply);
+      case KEEP_REPLY ->
+          round.prepare(List.of(parts.partOf(first.numbered.session()).group), order, this::commit);
+      case EXECUTE -> round.prepare(round.groups(), order, this::commit);
+    }
+  }
+
+  @Override
+  public PartRequest partFor(int group) {
+    Part part = parts.part(group);
+    int flags =
+        stage == Stage.TRANSFER
+            ? PartHeader.HOLDS | (transfer.expectsErrors() ? 0 : PartHeader.NO_ERRORS)
+            : first.flags();
+    if (parts.needsAllKeys() && (stage == Stage.TRANSFER || first.numbered == null)) {
+      flags |= PartHeader.ALL_KEYS; // a session has to agree, so the rest is tried with it
+    }
+    if (part.hasSession() && stage != Stage.EXECUTE) {
+      flags |= stage == Stage.KEEP_REPLY ? PartHeader.AS_HELD : PartHeader.HOLDS;
+    }
+    return new PartRequest(
+        flags, part.commands, List.of(), first.watch(), part.watched, first.session.resp3());
+  }
+
+  @Override
+  public void onGranted(int group, byte[] replies) {
+    batch.members().forEach(each -> each.session.granted());
+    Part part = parts.part(group);
+    part.replies = replies;
+    Failure ended = round.isPreparing() ? null : part.sessionError();
+    if (ended != null) {
+      fail(ended);
+    }
+  }
+
+  private void take(Transfer.Step step) {
+    if (transfer.isStreaming() && !(step instanceof Transfer.Stage)) {
+      first.staged();
+      repeats = 0;
+    }
+    switch (step) {
+      case Transfer.AskAgain _ -> ask(Stage.TRANSFER);
+      case Transfer.NeedsKeys _ -> fetchMoreKeys();
+      case Transfer.Decided decided -> execute(decided.reply());
+      case Transfer.Evaluate evaluate -> {
+        int group = round.groups().getFirst();
+        context.evaluate(
+            group, first.session.resp3(), evaluate.command(), new StepReply(group, true));
+      }
+      case Transfer.Stage(int group, Args piece) -> {
+        GroupLink link = context.link(group);
+        if (link == null
+            || !context.send(
+                link, context.rows.stage(), false, piece, new StepReply(group, false))) {
+          fail(Failure.busy(group));
+        }
+      }
+    }
+  }
+
+  private void fetchMoreKeys() {
+    if (parts.needsAllKeys()) {
+      transfer.ask();
+      first.remember(parts);
+      ask(Stage.TRANSFER);
+    } else {
+      retry(0, "BUSY the command needs other keys each time; not executed");
+    }
   }
 
   /**
-   * A group that has no leader is asked before the others, so that nobody waits there for keys that
-   * are held for as long as it has none.
+   * The parts now hold what is to be done. {@code result}: null when it is made of their replies.
    */
-  void begin() {
-    if (of.isInOrder()) {
-      ask(left.poll());
-      return;
-    }
-    List<Part> lost = left.stream().filter(part -> context.isLeaderless(part.group)).toList();
-    if (lost.isEmpty()) {
-      askAll();
+  private void execute(byte[] result) {
+    reply = result;
+    if (!parts.fits()) {
+      fail(TOO_LARGE);
+    } else if (!parts.changes()) {
+      endUnchanged(result);
+    } else if (first.numbered == null) {
+      ask(Stage.EXECUTE);
+    } else if (result == null) {
+      first.remember(parts);
+      ask(Stage.LEARN_REPLY);
     } else {
-      left.removeAll(lost);
-      askedFirst = lost.size();
-      lost.forEach(this::ask);
+      parts.remember(context.compound.remember(), first.numbered.remember(result));
+      ask(Stage.EXECUTE);
     }
   }
 
-  private void askAll() {
-    while (!left.isEmpty()) {
-      ask(left.poll());
-    }
-  }
-
-  private void ask(Part part) {
-    if (over) {
-      return; // the one before was refused at once
-    }
-    if (parts.needsAllKeys() && (holds || !held) && parts.isOutdated(context.routes())) {
-      refused(part, Refusal.MOVED); // a slot could be counted in two groups, or in none
-      return;
-    }
-    GroupLink link = context.link(part.group);
-    boolean waits = of.isInOrder() || part.group == groups.getLast();
-    int flags = of.first().flags(holds) | (waits ? PartHeader.WAITS : 0);
-    if (parts.needsAllKeys() && (holds || !isNumbered())) {
-      flags |= PartHeader.ALL_KEYS; // a session has to agree, so the rest is tried with it
-    }
-    if (part.commands.changesReadKeys()
-        && context.routes().map().version() >= ClusterVersion.QUEUES) {
-      flags |= PartHeader.EXCLUSIVE;
-    }
-    if (part.hasSession()) {
-      flags |= finishes ? PartHeader.AS_HELD : remembers ? 0 : PartHeader.HOLDS;
-    }
-    long index = known.get(groups.indexOf(part.group));
-    long watch = part.watched.isEmpty() ? 0 : of.first().watch();
-    PartHeader header =
-        new PartHeader(flags, endings.self(), number, index, watch, part.watched.size(), groups);
-    part.commands.write(context.compound, header.encode(), part.watched, context.args);
-    boolean resp3 = of.first().session.resp3();
-    if (!asked.contains(part.group)) {
-      asked.add(part.group);
-    }
-    if (link == null) {
-      refused(part, Failure.of("CLUSTERDOWN Hash slot not served"));
-    } else if (!context.send(
-        link, context.compound.part(), resp3, context.args, new Vote(this, part))) {
-      refused(part, Failure.busy(part.group));
-    }
-  }
-
-  private void granted(Part part, byte[] replies) {
-    of.granted();
-    part.replies = replies;
-    Failure ended = remembers ? null : part.sessionError();
-    if (ended != null) {
-      failed(ended);
-    } else if (++granted < groups.size()) {
-      if (of.isInOrder() && !left.isEmpty()) {
-        ask(left.poll());
-      } else if (granted == askedFirst) {
-        askAll();
-      }
-    } else if (holds && staging != null) {
-      stage();
-    } else if (holds) {
-      evaluate();
-    } else if (!remembers) {
-      RespWriter writer = context.writer(of.first().session.resp3());
-      parts.write(of.first().isExec(), context.randomness, writer);
-      finish(writer.toBytes());
+  /** All but the client's session have granted their parts: it gets the reply to keep. */
+  private void keepReply() {
+    RespWriter writer = context.writer(first.session.resp3());
+    parts.write(first.isExec(), context.randomness, writer);
+    byte[] result = writer.toBytes();
+    if (first.findsNothing(result)) {
+      endUnchanged(result);
     } else {
-      over = true;
-      if (parts.needsAllKeys() && parts.areAnswered()) {
-        endings.commit(number, asked, parts.eventOrder(), this);
-        return;
-      }
-      endings.commitSoon(number, asked, parts.eventOrder(), this::answer);
-      of.end();
+      reply = result;
+      parts.remember(context.compound.remember(), first.numbered.remember(result));
+      ask(Stage.KEEP_REPLY);
+    }
+  }
+
+  private void endUnchanged(byte[] result) {
+    round.abort();
+    first.changedNothing(result);
+    batch.release();
+  }
+
+  private void commit() {
+    if (parts.needsAllKeys() && parts.areAnswered()) {
+      unanswered = parts.parts().size();
+      round.commitForReplies(parts.eventOrder(), this);
+    } else {
+      round.commit(parts.eventOrder(), this::answer);
+      batch.release();
     }
   }
 
   private void answer() {
     if (reply == null) {
-      of.members().forEach(each -> each.committed(parts, null));
+      batch.members().forEach(each -> each.committed(parts, null));
     } else {
-      of.first().sink.onReply(reply, 0, reply.length);
+      first.sink.onReply(reply, 0, reply.length);
     }
   }
 
   @Override
   public void carriedOut(int group, byte[] replies) {
-    for (Part part : parts.parts()) {
-      if (part.group == group) {
-        part.replies = replies;
-      }
-    }
-    if (--granted == 0) {
-      of.first().committed(parts, reply);
-      of.end();
+    parts.part(group).replies = replies;
+    if (--unanswered == 0) {
+      first.committed(parts, reply);
+      batch.release();
     }
   }
 
   @Override
   public void isSilent(int group) {
-    if (granted > 0) {
-      granted = 0;
-      of.first()
-          .sink
-          .onError(
-              Failure.of(
-                  "INDETERMINATE the transaction is carried out, but group "
-                      + group
-                      + " does not tell the replies"));
-      of.end();
+    if (unanswered > 0) {
+      unanswered = 0;
+      first.sink.onError(
+          Failure.of(
+              "INDETERMINATE the transaction is carried out, but group "
+                  + group
+                  + " does not tell the replies"));
+      batch.release();
     }
   }
 
-  /** All but the client's session have granted their parts: it gets the reply to keep. */
-  private void finish(byte[] result) {
-    if (of.first().findsNothing(result)) {
-      over = true;
-      endings.abort(number, asked);
-      of.first().changedNothing(result);
-      of.end();
-      return;
-    }
-    reply = result;
-    remembers = true;
-    finishes = true;
-    granted = groups.size() - 1;
-    ask(parts.remember(context.compound.remember(), of.first().numbered.remember(result)));
+  /** Held keys do not move: the part was turned away behind a command for another slot. */
+  @Override
+  public boolean repeatsMovedPart() {
+    return transfer != null && transfer.isStreaming() && repeats++ < REPEATS_MAX;
   }
 
-  /** All groups hold the keys and have told what is in them: what does the command do to that? */
-  private void evaluate() {
-    ClientTransaction first = of.first();
-    if (context.plan.takes(first.spec, first.command)) {
-      RespWriter writer = context.writer(first.session.resp3());
-      decided(context.plan.decide(first.spec, first.command, parts, writer));
-      return;
-    }
-    Args all = parts.withValues(first.alone());
-    int protocol = first.session.resp3() ? CommandCodec.RESP3 : 0;
-    if (CommandCodec.sizeBound(all) > GatheredCommand.BYTES_MAX) {
-      failed(Failure.of(GatheredCommand.TOO_LARGE));
-    } else if (!context
-        .loop
-        .clusterClient()
-        .compute(groups.getFirst(), context.evaluate, protocol, all, new Evaluated(this))) {
-      failed(Failure.busy(groups.getFirst()));
+  @Override
+  public void onVeto(int group, Veto veto) {
+    switch (veto) {
+      case Veto.Refused(Refusal why) -> refused(group, why);
+      case Veto.Outdated _ -> refused(group, Refusal.MOVED);
+      case Veto.Rejected(Failure failure) -> fail(failure);
+      case Veto.Failed(Failure failure) -> fail(failure);
+      case Veto.QueueFull _ -> fail(Failure.busy(group));
+      case Veto.NoGroup _ -> fail(Failure.of("CLUSTERDOWN Hash slot not served"));
+      case Veto.Stale _ -> refused(group, Refusal.ENDED); // not expected: it sends no conditions
     }
   }
 
-  /** All groups hold the keys, and have told their sizes or a piece of a value. */
-  private void stage() {
-    if (!staging.hasBegun()) {
-      staging.begin(endings.name(number).bytes(0));
-      askPiece();
-      return;
-    }
-    StagingPlan.Piece piece = staging.takePiece();
-    GroupLink link = context.link(piece.to().group);
-    if (link == null
-        || !context.send(link, context.stage, false, piece.args(), new Staged(this, piece.to()))) {
-      failed(Failure.busy(piece.to().group));
-    }
-  }
-
-  /** All groups are asked each time, so that none takes the transaction for abandoned. */
-  private void askPiece() {
-    of.first().staged();
-    repeats = 0;
-    if (staging.askPiece()) {
-      granted = 0;
-      parts.parts().forEach(this::ask);
-    } else {
-      decided(null);
-    }
-  }
-
-  private void evaluated(byte[] result) {
-    if (ReplyScan.number(result, 0) == 1) {
-      needs(TransactionParts.strings(result, ReplyScan.afterLine(result, 0)));
-    } else {
-      decided(parts.take(result, context.assign, context.notify));
-    }
-  }
-
-  /** The command needs more keys than the groups have returned. */
-  private void needs(List<ByteBuffer> keys) {
-    of.first().needs(keys);
-    if (parts.needsAllKeys()) {
-      of.first().unnamed.forEach(parts::needs);
-      parts.fetch(context.fetch);
-      of.first().remember(parts);
-      granted = 0;
-      List.copyOf(parts.parts()).forEach(this::ask);
-    } else {
-      over = true;
-      endings.abort(number, asked);
-      of.beginLater(0, "BUSY the command needs other keys each time; not executed");
-    }
-  }
-
-  private void decided(byte[] result) {
-    holds = false;
-    reply = result;
-    if (!parts.fits()) {
-      failed(JointTransaction.TOO_LARGE);
-    } else if (!parts.changes()) {
-      over = true;
-      endings.abort(number, asked);
-      of.first().changedNothing(reply);
-      of.end();
-    } else {
-      if (isNumbered()) {
-        remembers = reply != null;
-        parts.remember(
-            context.compound.remember(),
-            of.first().numbered.remember(remembers ? reply : NumberedWrite.UNKNOWN));
-      }
-      granted = 0;
-      parts.parts().forEach(this::ask);
-    }
-  }
-
-  /** It ends for a reason that no group has given. */
-  private void failed(Failure error) {
-    over = true;
-    endings.abort(number, asked);
-    of.failed(error);
-  }
-
-  /** A group has not granted its part, and never will. */
-  private void giveUp(Part part) {
-    over = true;
-    if (!held) {
-      asked.remove((Integer) part.group);
-    }
-    endings.abort(number, asked);
-  }
-
-  private void refused(Part part, Failure error) {
-    giveUp(part);
-    of.failed(error);
-  }
-
-  private void refused(Part part, Refusal why) {
-    if (why == Refusal.MOVED && staging != null && staging.hasBegun() && repeats++ < REPEATS_MAX) {
-      // Held keys do not move: it was turned away behind a command for another slot.
-      context.loop.later(PAUSE_NANOS, () -> ask(part));
-      return;
-    }
-    giveUp(part);
-    String late = "group " + part.group + " for longer than the deadline; not executed";
+  private void refused(int group, Refusal why) {
+    String late = "group " + group + " for longer than the deadline; not executed";
     switch (why) {
       case LOCKED -> {
-        boolean again = of.isInOrder();
-        of.askInOrder();
-        of.beginLater(again ? PAUSE_NANOS : 0, "BUSY transactions hold keys of " + late);
+        long pause = history.contended ? PrepareRound.PAUSE_NANOS : 0;
+        history.contended = true;
+        retry(pause, "BUSY transactions hold keys of " + late);
       }
       case CHANGED -> {
-        of.first().changed();
-        of.end();
+        round.abort();
+        first.changed();
+        batch.release();
       }
-      case ENDED -> of.beginLater(0, "BUSY the transaction was given up by " + late);
+      case ENDED -> retry(0, "BUSY the transaction was given up by " + late);
       case MOVED -> {
         context.loop.clusterClient().mapIsStale();
-        of.beginLater(PAUSE_NANOS, "CLUSTERDOWN The cluster is down: a slot has left " + late);
+        retry(PrepareRound.PAUSE_NANOS, "CLUSTERDOWN The cluster is down: a slot has left " + late);
       }
     }
   }
 
-  /** It is not known whether a group has granted its part: the groups find out. */
-  private void unknown(Failure error) {
-    over = true;
-    endings.resolve(number, asked);
-    for (int i = 0; i < of.members().size(); i++) {
-      ClientTransaction each = of.members().get(i);
-      byte[] recipe = holds ? NumberedWrite.UNKNOWN : parts.recipe(i, each.isExec(), reply);
-      boolean resp3 = each.session.resp3();
-      OutcomeToken token =
-          new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups, known, recipe);
-      each.failed(token.error(error.detail()));
-    }
-    of.end();
+  private void retry(long nanos, String late) {
+    round.abort();
+    batch.retry(nanos, Failure.of(late));
   }
 
-  /** What a command has done to the values that were fetched for it. */
-  private record Evaluated(Attempt attempt) implements ReplySink {
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (attempt.over) {
-        return;
-      }
-      if (ReplyScan.isError(from, offset)) {
-        onError(Failure.ofReply(from, offset));
-      } else {
-        attempt.evaluated(Arrays.copyOfRange(from, offset, offset + length));
-      }
+  private void fail(Failure failure) {
+    round.abort();
+    if (first.transfers.stagesAfter(failure)) {
+      context.loop.later(0, batch::begin);
+    } else {
+      batch.fail(failure);
     }
+  }
 
-    @Override
-    public void onError(Failure failure) {
-      if (!attempt.over) {
-        attempt.failed(failure);
-      }
+  @Override
+  public void onNoVote(int group, Failure failure) {
+    round.resolve();
+    for (int i = 0; i < batch.members().size(); i++) {
+      ClientTransaction each = batch.members().get(i);
+      byte[] recipe =
+          stage == Stage.TRANSFER ? NumberedWrite.UNKNOWN : parts.recipe(i, each.isExec(), reply);
+      each.fail(round.inDoubt(failure, each.session.resp3(), recipe));
     }
+    batch.release();
   }
 
   /**
-   * What a group answers to a piece. Nothing is granted yet, so whatever went wrong, nothing is
-   * done.
+   * The reply to an evaluation or to a staged piece. No part is in flight meanwhile and none is
+   * final, so whatever goes wrong, nothing is done.
    */
-  private record Staged(Attempt attempt, Part part) implements ReplySink {
+  private final class StepReply implements ReplySink {
+    private final int group;
+    private final boolean evaluates;
+
+    StepReply(int group, boolean evaluates) {
+      this.group = group;
+      this.evaluates = evaluates;
+    }
+
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (from[offset] == '+') {
-        attempt.askPiece();
-      } else if (ReplyScan.isError(from, offset)) {
+      if (ReplyScan.isError(from, offset)) {
         onError(Failure.ofReply(from, offset));
+      } else if (evaluates || from[offset] == '+') {
+        take(transfer.resume(Arrays.copyOfRange(from, offset, offset + length)));
       } else {
-        attempt.refused(part, Refusal.ENDED);
+        refused(group, Refusal.ENDED);
       }
     }
 
     @Override
     public void onError(Failure failure) {
-      attempt.failed(
-          failure.isIndeterminate()
-              ? Failure.of(
-                  "CLUSTERDOWN The cluster is down: group "
-                      + part.group
-                      + " does not answer; not executed")
-              : failure);
+      fail(failure.isIndeterminate() ? TransactionContext.silent(group) : failure);
     }
 
     @Override
     public boolean isForClient() {
-      return false;
-    }
-  }
-
-  /** What a group answers to its part. */
-  private record Vote(Attempt attempt, Part part) implements ReplySink {
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (attempt.over) {
-        return; // it was told to give up
-      }
-      Refusal refusal = Refusal.of(from, offset, length);
-      if (refusal != null) {
-        attempt.refused(part, refusal);
-      } else if (ReplyScan.isError(from, offset)) {
-        attempt.refused(part, Failure.ofReply(from, offset));
-      } else {
-        attempt.granted(part, Arrays.copyOfRange(from, offset, offset + length));
-      }
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      if (attempt.over) {
-        return;
-      }
-      if (failure.isIndeterminate()) {
-        attempt.unknown(failure);
-      } else {
-        attempt.refused(part, failure);
-      }
-    }
-
-    @Override
-    public void onMoved() {
-      if (!attempt.over) {
-        attempt.refused(part, Refusal.MOVED);
-      }
+      return evaluates;
     }
   }
 }

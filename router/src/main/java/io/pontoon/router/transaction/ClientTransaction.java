@@ -13,58 +13,35 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
-import io.pontoon.router.transaction.transfer.StagingPlan;
+import io.pontoon.router.transaction.transfer.TransferChooser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 
-/** One client's transaction, through all its attempts. */
-final class ClientTransaction implements TransactionQueue.Member<ClientTransaction> {
+/** A client's command or MULTI block, all of whose commands are known in advance. */
+final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   private static final byte[] NIL = "*-1\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NIL3 = "_\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] ZERO = ":0\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * So often a transaction begins again because it needs keys that its commands do not name (SORT
-   * with BY and GET); then it gets all keys.
-   */
-  private static final int LARGER_MAX = 4;
-
-  /** For so many attempts the time in which pieces of values travel does not count. */
-  private static final int STAGINGS_MAX = 4;
-
   private final TransactionContext context;
-  final Submitter session;
+
   final CommandSpec spec;
   final Args command;
 
   /** Null when the write has no number. */
   final NumberedWrite numbered;
 
-  long deadline;
-  final ReplySink sink;
-  private Map<ByteBuffer, Boolean> keys;
+  /** Decides how data travels between groups, if it must. */
+  final TransferChooser transfers;
+
+  private final Map<ByteBuffer, Boolean> keys;
 
   /** Whether it may be part of a larger one: nothing must be known before it is carried out. */
-  private boolean joins;
+  private final boolean joins;
 
-  /** Keys that the commands need without naming them, as far as that has turned out. */
-  final List<byte[]> unnamed = new ArrayList<>();
-
-  /** How often more of them have. */
-  private int larger;
-
-  /** Whether its values could be staged, and whether they have turned out to need that. */
-  private boolean mayStage;
-
-  private boolean mustStage;
-  private int stagings;
-
-  /** Of the attempt under way; null when it stages nothing. */
-  StagingPlan staging;
+  /** Its parts from when it arrived, for an attempt that begins at once; else null. */
+  private TransactionParts firstParts;
 
   ClientTransaction(
       TransactionContext context,
@@ -72,15 +49,21 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
       CommandSpec spec,
       Args command,
       NumberedWrite numbered,
-      long since,
       ReplySink sink) {
+    super(session, sink);
     this.context = context;
-    this.session = session;
     this.spec = spec;
     this.command = command;
     this.numbered = numbered;
-    this.deadline = since + context.loop.clusterClient().deadline();
-    this.sink = sink;
+    this.transfers = new TransferChooser(context.rows, spec, command, session.resp3());
+    this.firstParts = newParts();
+    this.keys = firstParts.keys();
+    this.joins =
+        numbered == null // its reply is kept, and its client's session could refuse it
+            && !firstParts.carriesData()
+            && !firstParts.needsAllKeys()
+            && watch() == 0
+            && !TransactionParts.isOfNewKeys(spec);
   }
 
   /** Adds its commands to those that the groups are to carry out. */
@@ -88,30 +71,34 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     parts.join(spec, session.database() << CommandCodec.DATABASE_SHIFT, command, context.compound);
   }
 
-  /**
-   * Its parts when it leaves alone, from which it learns its keys and whether it may join others.
-   */
-  TransactionParts firstParts() {
+  private TransactionParts newParts() {
     TransactionParts parts = TransactionParts.none(context.routes(), session.groups());
     addTo(parts);
-    keys = parts.keys();
-    joins =
-        numbered == null // its reply is kept, and its client's session could refuse it
-            && !parts.carriesData()
-            && !parts.needsAllKeys()
-            && watch() == 0
-            && !TransactionParts.isOfNewKeys(spec);
     return parts;
   }
 
-  /** Whether it may take long, so that nobody who wants its keys should wait behind it. */
-  boolean mayTakeLong(TransactionParts parts) {
-    for (Part part : parts.parts()) {
+  /** Its parts for a new attempt, by the current cluster map. */
+  TransactionParts takeParts() {
+    TransactionParts parts = firstParts == null ? newParts() : firstParts;
+    dropParts();
+    return parts;
+  }
+
+  void dropParts() {
+    firstParts = null;
+  }
+
+  /**
+   * Whether it may take long, so that nobody who wants its keys should wait behind it. Only before
+   * its first attempt.
+   */
+  boolean mayTakeLong() {
+    for (Part part : firstParts.parts()) {
       if (context.isLeaderless(part.group)) {
         return true;
       }
     }
-    return parts.needsAllKeys() || numbered != null && context.isLeaderless(groupOfSession());
+    return firstParts.needsAllKeys() || numbered != null && context.isLeaderless(groupOfSession());
   }
 
   private int groupOfSession() {
@@ -125,52 +112,10 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     }
   }
 
-  /** What the groups are asked first, when the command needs in one what another holds. */
-  void plan(TransactionParts parts) {
-    if (context.plan.takes(spec, command)) {
-      parts.clearCommands();
-      context.plan.ask(spec, command, parts);
-      return;
-    }
-    StagingPlan possible = StagingPlan.of(context, spec, command, parts);
-    mayStage = possible != null;
-    if (mayStage && mustStage) {
-      staging = possible;
-      stagings++;
-      staging.askSizes();
-      return;
-    }
-    if (larger > LARGER_MAX) {
-      parts.needAllKeys();
-    }
-    unnamed.forEach(parts::needs);
-    parts.fetch(mayStage && spec.isWrite() ? context.fetchSmall : context.fetch);
-  }
-
-  /** Whether the next attempt will get round this error, by staging the values. */
-  boolean stagesAfter(Failure error) {
-    boolean large = error.is(Failure.Kind.TOO_LARGE);
-    if (!large || !mayStage || mustStage) {
-      return false;
-    }
-    mustStage = true;
-    return true;
-  }
-
   /** A piece has arrived: the deadline is for what stands still. */
   void staged() {
-    if (stagings <= STAGINGS_MAX) {
+    if (transfers.extendsDeadline()) {
       deadline = context.loop.now() + context.loop.clusterClient().deadline();
-    }
-  }
-
-  /** The command needs these keys, too. */
-  void needs(List<ByteBuffer> more) {
-    larger++;
-    for (ByteBuffer key : more) {
-      byte[] own = new byte[key.remaining()];
-      key.duplicate().get(own);
-      unnamed.add(own);
     }
   }
 
@@ -203,10 +148,8 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
         : 0;
   }
 
-  int flags(boolean holds) {
-    if (holds) {
-      return PartHeader.HOLDS | (context.plan.takes(spec, command) ? 0 : PartHeader.NO_ERRORS);
-    }
+  /** Of {@link PartHeader}, for the parts that execute it. */
+  int flags() {
     return isExec()
         ? 0
         : PartHeader.NO_ERRORS | (TransactionParts.isOfNewKeys(spec) ? PartHeader.NEW_KEYS : 0);
@@ -242,21 +185,6 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     }
   }
 
-  /** The command as a replica is to carry it out on values that were fetched. */
-  byte[] alone() {
-    Args alone = command;
-    if (watch() != 0) {
-      alone = new Args(); // the groups have seen to the watch
-      alone.reset(command.array());
-      alone.add(0, 0);
-      for (int i = 1; i < command.count(); i++) {
-        alone.add(command.offset(i), command.length(i));
-      }
-    }
-    byte[] to = new byte[CommandCodec.sizeBound(alone)];
-    return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), 0, alone));
-  }
-
   /** {@code onValues}: what was answered on values that were fetched; null for none. */
   void committed(TransactionParts parts, byte[] onValues) {
     RespWriter writer = context.writer(session.resp3());
@@ -269,7 +197,8 @@ final class ClientTransaction implements TransactionQueue.Member<ClientTransacti
     sink.onReply(reply, 0, reply.length);
   }
 
-  void failed(Failure error) {
+  @Override
+  protected void fail(Failure error) {
     boolean whole = error.isIndeterminate() || error.is(Failure.Kind.NOSESSION);
     Failure failure = isExec() ? error.ofExec() : error;
     if (numbered == null || whole) {

@@ -55,24 +55,28 @@ public final class Endings {
     this.self = context.randomness.nextLong();
   }
 
+  TransactionContext context() {
+    return context;
+  }
+
   /** By this the groups know the loop. */
   public long self() {
     return self;
   }
 
   /** Begins an attempt, which must be ended here; returns its number. */
-  public long open() {
+  long open() {
     unsettled.add(++numbers);
     return numbers;
   }
 
   /** A group has not granted its part and never will: these are told to do nothing. */
-  public void abort(long number, List<Integer> groups) {
+  void abort(long number, List<Integer> groups) {
     new Ending(abort, number, groups, null).send();
   }
 
   /** It is not known whether all groups have granted their parts: they are told to find out. */
-  public void resolve(long number, List<Integer> groups) {
+  void resolve(long number, List<Integer> groups) {
     new Ending(resolve, number, groups, null).send();
   }
 
@@ -90,7 +94,7 @@ public final class Endings {
    *
    * @param order null while they are off
    */
-  public void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
+  void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
     if (order == null) {
       answer.run();
       commitSoon(number, groups);
@@ -105,7 +109,7 @@ public final class Endings {
   /**
    * All groups have granted their parts. Nobody waits for this: it leaves with the next command.
    */
-  public void commitSoon(long number, List<Integer> groups) {
+  void commitSoon(long number, List<Integer> groups) {
     commits.add(new Ending(commit, number, groups, null));
     if (!commitsPlanned) {
       commitsPlanned = true;

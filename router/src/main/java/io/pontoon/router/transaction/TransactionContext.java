@@ -4,30 +4,23 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClientReads;
+import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.transaction.transfer.ElementPlan;
+import io.pontoon.router.transaction.transfer.TransferRows;
 
 /** What the transactions of one loop share: the way to the groups, rows, and scratch buffers. */
 public final class TransactionContext {
   public final TransactionLoop loop;
   public final Randomness randomness;
   public final CompoundCommand compound;
-  public final ElementPlan plan;
-  public final CommandSpec fetch;
-  final CommandSpec fetchSmall;
-  public final CommandSpec memoryUsage;
-  public final CommandSpec readPiece;
-  public final CommandSpec stage;
-  public final CommandSpec withStaged;
-  public final CommandSpec evaluate;
-  public final CommandSpec assign;
-  public final CommandSpec notify;
+  public final TransferRows rows;
 
   /** Valid until it is filled again. */
   public final Args args = new Args();
@@ -38,17 +31,8 @@ public final class TransactionContext {
   TransactionContext(CommandTable table, TransactionLoop loop, Randomness randomness) {
     this.loop = loop;
     this.compound = new CompoundCommand(table);
-    this.plan = new ElementPlan(table);
-    this.fetch = table.internal("fetch");
-    this.fetchSmall = table.internal("fetch_small");
-    this.memoryUsage = table.find("memory|usage");
-    this.readPiece = table.internal("read_piece");
-    this.stage = table.internal("stage");
-    this.withStaged = table.internal("with_staged");
-    this.evaluate = table.internal("evaluate");
-    this.assign = table.internal("assign");
-    this.notify = table.internal("notify");
 
+    this.rows = TransferRows.of(table, compound);
     this.randomness = randomness;
   }
 
@@ -76,6 +60,22 @@ public final class TransactionContext {
   /** Adds a strong read to a group's next batch; returns false when too much waits there. */
   public boolean read(GroupLink link, CommandSpec spec, Args command, ReplySink sink) {
     return link.add(spec.id(), 0, false, new ClientReads(), command, sink, loop.now());
+  }
+
+  /** Has any replica of the group execute a command on values that were fetched. */
+  public void evaluate(int group, boolean resp3, Args command, ReplySink sink) {
+    int flags = resp3 ? CommandCodec.RESP3 : 0;
+    if (CommandCodec.sizeBound(command) > GatheredCommand.BYTES_MAX) {
+      sink.onError(Failure.of(GatheredCommand.TOO_LARGE));
+    } else if (!loop.clusterClient().compute(group, rows.evaluate(), flags, command, sink)) {
+      sink.onError(Failure.busy(group));
+    }
+  }
+
+  /** For a transaction that was aborted because the group did not reply. */
+  public static Failure silent(int group) {
+    return Failure.of(
+        "CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
   }
 
   /** Adds a write to a group's next batch; returns false when too much waits there. */

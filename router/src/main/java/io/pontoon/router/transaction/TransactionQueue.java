@@ -19,12 +19,12 @@ import java.util.function.Predicate;
  *
  * <p>Only saves work: the groups' locks keep transactions apart, of all routers. Not thread-safe.
  */
-public final class TransactionQueue<T extends TransactionQueue.Member<T>> {
+final class TransactionQueue<T extends TransactionQueue.Member<T>> {
   private static final int MEMBERS_MAX = 256;
   private static final int BYTES_MAX = 256 << 10;
 
   /** One client's transaction. */
-  public interface Member<T> {
+  interface Member<T> {
     /** Its keys, and whether it may change them; the same while it waits. */
     Map<ByteBuffer, Boolean> keys();
 
@@ -35,12 +35,12 @@ public final class TransactionQueue<T extends TransactionQueue.Member<T>> {
   }
 
   /** Transactions that leave as one, in this order. */
-  public static final class Batch<T> {
+  static final class Batch<T> {
     private final List<T> members = new ArrayList<>();
     private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
     private int bytes;
 
-    public List<T> members() {
+    List<T> members() {
       return members;
     }
   }
@@ -59,12 +59,12 @@ public final class TransactionQueue<T extends TransactionQueue.Member<T>> {
 
   private final Set<T> waiting = new LinkedHashSet<>();
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return waiting.isEmpty();
   }
 
   /** Returns what may leave now; null when the transaction has to wait. */
-  public Batch<T> add(T member) {
+  Batch<T> add(T member) {
     for (Map.Entry<ByteBuffer, Boolean> key : member.keys().entrySet()) {
       if (wanted.containsKey(key.getKey()) || conflicts(claims.get(key.getKey()), key.getValue())) {
         waiting.add(member);
@@ -95,7 +95,7 @@ public final class TransactionQueue<T extends TransactionQueue.Member<T>> {
   }
 
   /** A batch is over, or about to begin anew. Returns what may leave now. */
-  public List<Batch<T>> end(Batch<T> batch) {
+  List<Batch<T>> end(Batch<T> batch) {
     boolean anyWanted = false;
     for (ByteBuffer key : batch.keys.keySet()) {
       Claim<T> claim = claims.get(key);

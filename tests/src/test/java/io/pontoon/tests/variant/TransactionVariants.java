@@ -77,10 +77,9 @@ final class TransactionVariants {
               .under("none", 3),
           Variant.of(
                   "the others commit though one group has refused",
-                  ROUTER + "transaction/Attempt.java",
-                  "      asked.remove((Integer) part.group);\n",
-                  "      asked.remove((Integer) part.group);\n"
-                      + "      endings.commit(number, asked, null, null);\n",
+                  ROUTER + "transaction/PrepareRound.java",
+                  "asked.remove(group);",
+                  "asked.remove(group); endings.commit(number, List.copyOf(asked), null, null);",
                   30,
                   TORN)
               .under("none", 3),
@@ -127,8 +126,8 @@ final class TransactionVariants {
           Variant.of(
                   "a backup does not hold the keys",
                   ROUTER + "transaction/backup/BackupCut.java",
-                  "PartHeader.HOLDS | PartHeader.ALL_KEYS |",
-                  "PartHeader.HOLDS |",
+                  "PartHeader.HOLDS | PartHeader.ALL_KEYS",
+                  "PartHeader.HOLDS",
                   100,
                   TORN)
               .under("none", 3));
@@ -138,10 +137,10 @@ final class TransactionVariants {
       List.of(
           Variant.of(
                   "the client is answered before the last grant",
-                  ROUTER + "transaction/Attempt.java",
-                  "part.replies = replies;\n    Failure ended",
-                  "parts.parts().forEach(each -> each.replies = replies); granted = groups.size();"
-                      + " Failure ended",
+                  ROUTER + "transaction/PrepareRound.java",
+                  "owner.onGranted(group, replies);",
+                  "groups().forEach(each -> owner.onGranted(each, replies)); missing = 1;"
+                      + " waves.clear();",
                   10,
                   "MSETNX .* was: <:1>")
               .under("late-refusal", 0),
@@ -163,9 +162,9 @@ final class TransactionVariants {
               .under("router-dies-between-grants", 0),
           Variant.of(
                   "a router aborts at its deadline without a refusal",
-                  ROUTER + "transaction/Attempt.java",
-                  "endings.resolve(number, asked);",
-                  "endings.abort(number, asked);",
+                  ROUTER + "transaction/PrepareRound.java",
+                  "endings.resolve(",
+                  "endings.abort(",
                   10,
                   HALF)
               .under("unheard-grant", 0),
@@ -187,16 +186,16 @@ final class TransactionVariants {
               .under("long-outage", 0),
           Variant.of(
                   "a part names the index of its own sending",
-                  ROUTER + "transaction/Attempt.java",
-                  "known.get(groups.indexOf(part.group))",
-                  "link.knownIndex()",
+                  ROUTER + "transaction/PrepareRound.java",
+                  "Objects.requireNonNull(known.get(group))",
+                  "context.link(group).knownIndex()",
                   10,
                   HALF)
               .under("late-second-part", 0),
           Variant.of(
                   "every part may wait",
-                  ROUTER + "transaction/Attempt.java",
-                  "of.isInOrder() || part.group == groups.getLast()",
+                  ROUTER + "transaction/PrepareRound.java",
+                  "group == known.lastKey()",
                   "true",
                   10,
                   "MSET .* was: <-BUSY")
@@ -268,7 +267,7 @@ final class TransactionVariants {
               .under("lost-late-reply", 0),
           Variant.of(
                   "XREADGROUP shares its streams",
-                  ROUTER + "transaction/Attempt.java",
+                  ROUTER + "transaction/PrepareRound.java",
                   "flags |= PartHeader.EXCLUSIVE;",
                   "",
                   10,

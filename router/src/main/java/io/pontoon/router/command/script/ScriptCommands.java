@@ -28,8 +28,9 @@ import io.pontoon.router.script.ScriptProcedure;
 import io.pontoon.router.script.ScriptRouting;
 import io.pontoon.router.transaction.Endings;
 import io.pontoon.router.transaction.NumberedWrite;
+import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
-import io.pontoon.router.transaction.plan.PlannedQueue;
+import io.pontoon.router.transaction.plan.PlannedBatch;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
 import io.pontoon.router.transaction.plan.Sequence;
@@ -59,7 +60,7 @@ public final class ScriptCommands {
   private final CompoundCommand compound;
   private final Randomness randomness;
   private final Endings endings;
-  private final PlannedQueue planned;
+  private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCatalog catalog;
   private final ScriptRouting scriptRouting;
 
@@ -75,7 +76,7 @@ public final class ScriptCommands {
     this.routing = routing;
     this.compound = new CompoundCommand(table);
     this.endings = coordinator.endings();
-    this.planned = new PlannedQueue(coordinator);
+    this.planned = PlannedBatch.driver(coordinator);
     this.catalog = new ScriptCatalog(table, loop, planned);
     this.scriptRouting = new ScriptRouting(table);
     loop.counters().cachedScripts(catalog::cachedScripts);

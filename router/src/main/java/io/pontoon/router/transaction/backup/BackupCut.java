@@ -3,7 +3,6 @@ package io.pontoon.router.transaction.backup;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.protocol.BackupPart;
@@ -15,17 +14,21 @@ import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.transaction.Endings;
+import io.pontoon.router.transaction.PartRequest;
+import io.pontoon.router.transaction.PrepareRound;
+import io.pontoon.router.transaction.PrepareRound.Order;
 import io.pontoon.router.transaction.TransactionLoop;
-import java.nio.charset.StandardCharsets;
+import io.pontoon.router.transaction.Veto;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Has all groups take a snapshot of one moment. A transaction gets the keys of all groups; then
@@ -62,7 +65,7 @@ public final class BackupCut {
 
   private final TransactionLoop loop;
   private final Endings endings;
-  private final CompoundCommand compound;
+
   private final CommandSpec release;
   private final CommandSpec dbsize;
   private final ClientReads own = new ClientReads();
@@ -70,7 +73,7 @@ public final class BackupCut {
   public BackupCut(CommandTable table, TransactionLoop loop, Endings endings) {
     this.loop = loop;
     this.endings = endings;
-    this.compound = new CompoundCommand(table);
+
     this.release = table.internal("release");
     this.dbsize = table.find("dbsize");
   }
@@ -153,119 +156,84 @@ public final class BackupCut {
     }
   }
 
-  private final class Attempt {
+  private final class Attempt implements PrepareRound.Owner {
     private final Backup of;
-    private final int[] groups;
-    private final List<Integer> all = new ArrayList<>();
-    private final long number = endings.open();
+    private final PrepareRound round = new PrepareRound(endings, this);
     private final long begun = loop.clockNow();
-    private final long epoch = cluster().table().slotsEpoch();
-
-    /** Those that were asked for their keys. */
-    private final List<Integer> asked = new ArrayList<>();
 
     /** Those whose answer is awaited now. */
     private final TreeSet<Integer> open = new TreeSet<>();
 
     private final TreeMap<Integer, BackupPart> parts = new TreeMap<>();
-    private boolean over;
 
     Attempt(Backup of, int[] groups) {
       this.of = of;
-      this.groups = groups;
-      for (int group : groups) {
-        all.add(group);
-        open.add(group);
-      }
+      Arrays.stream(groups).forEach(round::enlist);
     }
 
     void begin() {
       after(
           HOLD_NANOS,
           () -> again("BUSY no backup: groups " + open + " did not answer in time", PAUSE_NANOS));
-      do {
-        hold(groups[asked.size()]);
-      } while (!of.inOrder && !over && asked.size() < groups.length);
+      open.addAll(round.groups());
+      round.lock(of.inOrder ? Order.ASCENDING : Order.PARALLEL, () -> askAll(this::take));
+    }
+
+    private void askAll(Consumer<Integer> ask) {
+      open.addAll(round.groups());
+      round.groups().forEach(ask);
     }
 
     private void after(long nanos, Runnable then) {
       loop.later(
           nanos,
           () -> {
-            if (!over) {
+            if (!round.isOver()) {
               then.run();
             }
           });
     }
 
-    /** Asks a group for all its keys. */
-    private void hold(int group) {
-      if (cluster().table().slotsEpoch() != epoch) {
-        again(MOVING, PAUSE_NANOS); // perhaps to a group that is not asked
-        return;
-      }
-      asked.add(group);
-      boolean waits = of.inOrder || asked.size() == groups.length;
-      int flags = PartHeader.HOLDS | PartHeader.ALL_KEYS | (waits ? PartHeader.WAITS : 0);
-      GroupLink link = cluster().link(group);
-      long known = link == null ? 0 : link.knownIndex();
-      PartHeader header = new PartHeader(flags, endings.self(), number, known, 0, 0, all);
-      byte[] encoded = header.encode();
-      Args args = new Args();
-      args.reset(Arrays.copyOf(encoded, encoded.length + 1));
-      args.array()[encoded.length] = '0'; // keys
-      args.add(0, encoded.length);
-      args.add(encoded.length, 1);
-      send(
-          compound.part(),
-          group,
-          args,
-          new Answer() {
-            @Override
-            void replied(byte[] reply) {
-              held(group, reply);
-            }
-
-            @Override
-            void failed(String error) {
-              again(error, PAUSE_NANOS);
-            }
-          });
+    @Override
+    public PartRequest partFor(int group) {
+      int flags = PartHeader.HOLDS | PartHeader.ALL_KEYS;
+      return new PartRequest(flags, new CommandList(), List.of(), 0, List.of(), false);
     }
 
-    private void send(CommandSpec spec, int group, Args args, Answer answer) {
-      GroupLink link = cluster().link(group);
-      if (link == null || !link.add(spec.id(), 0, true, own, args, answer, loop.now())) {
-        answer.onError(Failure.of("BUSY no backup: group " + group + " has too much to do"));
-      }
+    @Override
+    public void onGranted(int group, byte[] replies) {
+      open.remove(group);
     }
 
-    private void held(int group, byte[] reply) {
-      if (over) {
-        return;
-      }
-      Refusal refusal = Refusal.of(reply, 0, reply.length);
-      if (refusal == Refusal.LOCKED && !of.inOrder) {
+    @Override
+    public void onVeto(int group, Veto veto) {
+      if (veto instanceof Veto.Refused(Refusal why) && why == Refusal.LOCKED && !of.inOrder) {
         of.inOrder = true;
         of.attempts--;
         again("", 0);
-      } else if (refusal != null || ReplyScan.isError(reply, 0)) {
-        String why = refusal == null ? new String(reply, StandardCharsets.UTF_8).strip() : "";
-        again("BUSY no backup: group " + group + " does not give its keys " + why, PAUSE_NANOS);
-      } else {
-        open.remove(group);
-        if (open.isEmpty()) {
-          open.addAll(all);
-          all.forEach(this::take);
-        } else if (of.inOrder) {
-          hold(groups[asked.size()]);
-        }
+        return;
       }
+      String refuses = "BUSY no backup: group " + group + " does not give its keys ";
+      again(
+          switch (veto) {
+            case Veto.Refused _, Veto.Stale _ -> refuses;
+            case Veto.Outdated _ -> MOVING;
+            case Veto.Rejected(Failure failure) -> refuses + "-" + failure.text();
+            case Veto.Failed(Failure failure) -> failure.text();
+            case Veto.QueueFull _, Veto.NoGroup _ ->
+                "BUSY no backup: group " + group + " has too much to do";
+          },
+          PAUSE_NANOS);
+    }
+
+    @Override
+    public void onNoVote(int group, Failure failure) {
+      again(failure.text(), PAUSE_NANOS);
     }
 
     /** All keys of all groups are held: a group's leader takes its snapshot. */
     private void take(int group) {
-      if (over) {
+      if (round.isOver()) {
         return;
       }
       cluster()
@@ -273,14 +241,14 @@ public final class BackupCut {
               cluster().leader(group),
               group,
               endings.self(),
-              number,
+              round.number(),
               BackupRequest.Kind.TAKE,
               0,
               reply -> taken(group, reply));
     }
 
     private void taken(int group, BackupReply reply) {
-      if (over || !open.contains(group)) {
+      if (round.isOver() || !open.contains(group)) {
         return;
       }
       switch (reply.status()) {
@@ -288,8 +256,7 @@ public final class BackupCut {
           parts.put(group, MessageCodec.decode(BackupPart.class, reply.bytes()));
           open.remove(group);
           if (open.isEmpty()) {
-            open.addAll(all);
-            all.forEach(this::release);
+            askAll(this::release);
           }
         }
         case LATER, GONE -> after(ASK_AGAIN_NANOS, () -> take(group));
@@ -302,10 +269,7 @@ public final class BackupCut {
 
     /** The group's clients go on. */
     private void release(int group) {
-      send(
-          release,
-          group,
-          endings.name(number),
+      Answer answer =
           new Answer() {
             @Override
             void replied(byte[] reply) {
@@ -316,11 +280,16 @@ public final class BackupCut {
             void failed(String error) {
               released(group, false);
             }
-          });
+          };
+      GroupLink link = cluster().link(group);
+      Args name = endings.name(round.number());
+      if (link == null || !link.add(release.id(), 0, true, own, name, answer, loop.now())) {
+        released(group, false);
+      }
     }
 
     private void released(int group, boolean hadHeld) {
-      if (over) {
+      if (round.isOver()) {
         return;
       }
       open.remove(group);
@@ -331,16 +300,15 @@ public final class BackupCut {
         if (whole == null) {
           again(MOVING, PAUSE_NANOS);
         } else {
-          over = true;
-          endings.abort(number, asked);
+          round.abort();
           long heldNanos = loop.clockNow() - begun;
-          of.receiver.taken(new Cut(endings.self(), number, heldNanos, whole));
+          of.receiver.taken(new Cut(endings.self(), round.number(), heldNanos, whole));
         }
       }
     }
 
     private void again(String why, long pause) {
-      if (over) {
+      if (round.isOver()) {
         return;
       }
       stop();
@@ -353,10 +321,9 @@ public final class BackupCut {
 
     /** Lets go of everything. */
     private void stop() {
-      over = true;
-      endings.abort(number, asked);
+      round.abort();
       for (BackupPart part : parts.values()) {
-        end(endings.self(), number, part.group(), part.node());
+        end(endings.self(), round.number(), part.group(), part.node());
       }
     }
   }

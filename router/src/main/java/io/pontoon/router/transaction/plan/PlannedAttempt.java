@@ -3,73 +3,75 @@ package io.pontoon.router.transaction.plan;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Conditions;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.scatter.CommandList;
-import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.scatter.KeySplit;
 import io.pontoon.router.scatter.TransactionParts;
-import io.pontoon.router.transaction.Endings;
+import io.pontoon.router.transaction.PartRequest;
+import io.pontoon.router.transaction.PrepareRound;
+import io.pontoon.router.transaction.PrepareRound.Order;
+import io.pontoon.router.transaction.TransactionBatch;
 import io.pontoon.router.transaction.TransactionContext;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.Veto;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One attempt of a {@link PlannedBatch}, in three steps: lock, if an earlier attempt has met a
+ * One attempt of a batch of procedures, in three steps: lock, if an earlier attempt has met a
  * conflict; run the procedures against a {@link Planner}; prepare the plan in all its groups at
- * once. As with an {@link Attempt}, it is committed exactly when all have granted their parts.
+ * once. A {@link PrepareRound} takes the first and the last step.
  *
  * <p>It waits for a lock only while it holds none in a group with a higher number, so there is no
  * deadlock: locks are taken in ascending order, and from then on neither trials nor prepares wait.
  */
-final class PlannedAttempt {
-  private static final long PAUSE_NANOS = 2_000_000;
-
+final class PlannedAttempt implements PrepareRound.Owner {
   private final TransactionContext context;
-  private final Endings endings;
-  private final PlannedBatch batch;
+  private final TransactionBatch<PlannedTransaction> batch;
+  private final PlannedBatch history;
   private final PlannedTransaction first;
   private final RouteTable routes;
   private final Plan plan = new Plan();
   private final Planner planner;
+  private final PrepareRound round;
 
-  /** Groups that may hold keys for it. */
-  private final TreeSet<Integer> asked = new TreeSet<>();
+  /** By group: the keys that the client watches, and those to lock before planning. */
+  private final Map<Integer, List<byte[]>> watched;
 
-  /** Of each participant an index of its log from before any group was told that it is one. */
-  private final TreeMap<Integer, Long> known = new TreeMap<>();
-
-  /** By which groups know it; 0 until the first is asked for locks. */
-  private long number;
+  private final Map<Integer, List<byte[]>> locks;
 
   private Runnable onGiveUp = () -> {};
   private boolean readsClock;
   private boolean isLong;
-  private boolean prepares;
-  private boolean over;
 
-  PlannedAttempt(TransactionContext context, Endings endings, PlannedBatch batch) {
-    this.context = context;
-    this.endings = endings;
+  PlannedAttempt(
+      TransactionCoordinator coordinator,
+      TransactionBatch<PlannedTransaction> batch,
+      PlannedBatch history) {
+    this.context = coordinator.context();
     this.batch = batch;
-    this.first = batch.members().getFirst();
+    this.history = history;
+    this.first = batch.first();
     this.routes = context.routes();
     this.planner = new Planner(context, this, plan, routes);
+    this.round = new PrepareRound(coordinator.endings(), this);
+    this.watched = KeySplit.byGroup(first.watched, routes);
+    this.locks =
+        history.locksAll()
+            ? Map.of()
+            : KeySplit.byGroup(history.locks().stream().map(ByteBuffer::array).toList(), routes);
   }
 
   int[] groups() {
@@ -77,7 +79,7 @@ final class PlannedAttempt {
   }
 
   boolean mayAssume(CommandSpec spec) {
-    return batch.mayAssume(spec);
+    return history.mayAssume(spec);
   }
 
   void onGiveUp(Runnable action) {
@@ -89,69 +91,64 @@ final class PlannedAttempt {
   }
 
   boolean isOverMemory() {
-    return batch.isOverMemory();
+    return history.isOverMemory();
   }
 
   boolean isOver() {
-    return over;
+    return round.isOver();
   }
 
   void begin() {
-    TreeMap<Integer, List<byte[]>> locks = new TreeMap<>();
-    if (batch.locksAll()) {
-      Arrays.stream(groups()).forEach(group -> locks.put(group, List.of()));
-    } else {
-      for (ByteBuffer key : batch.locks()) {
-        locks.computeIfAbsent(groupOf(key.array()), none -> new ArrayList<>()).add(key.array());
-      }
+    if (history.locksAll()) {
+      Arrays.stream(groups()).forEach(round::enlist);
     }
-    locks.keySet().forEach(this::enlist);
-    lock(locks);
+    locks.keySet().forEach(round::enlist);
+    round.lock(
+        Order.ASCENDING,
+        () -> {
+          limitLocks();
+          run(0);
+        });
   }
 
-  private int groupOf(byte[] key) {
-    return routes.groupOf(key);
-  }
-
-  private void enlist(int group) {
-    GroupLink link = context.link(group);
-    known.putIfAbsent(group, link == null ? 0 : link.knownIndex());
-  }
-
-  private void lock(TreeMap<Integer, List<byte[]>> left) {
-    Map.Entry<Integer, List<byte[]>> next = left.pollFirstEntry();
-    if (next == null) {
-      limitLocks();
-      run(0);
-    } else if (batch.locksAll() && context.routes().slotsEpoch() != routes.slotsEpoch()) {
-      moved(); // a slot could be counted in two groups, or in none
-    } else {
-      int flags =
-          PartHeader.HOLDS | PartHeader.WAITS | (batch.locksAll() ? PartHeader.ALL_KEYS : 0);
-      ask(next.getKey(), flags, new CommandList(), next.getValue(), () -> lock(left));
+  @Override
+  public PartRequest partFor(int group) {
+    List<byte[]> its = watched.getOrDefault(group, List.of());
+    if (round.isPreparing()) {
+      CommandList commands = plan.encode(group, plan.calls(group), true, context.compound);
+      return new PartRequest(0, commands, List.of(), first.watch, its, false);
     }
+    int flags = PartHeader.HOLDS | (history.locksAll() ? PartHeader.ALL_KEYS : 0);
+    return new PartRequest(
+        flags, new CommandList(), locks.getOrDefault(group, List.of()), first.watch, its, false);
+  }
+
+  @Override
+  public void onGranted(int group, byte[] replies) {
+    batch.members().forEach(each -> each.session.granted());
   }
 
   /** Those who wait for the locks must get them before their own deadlines. */
   private void limitLocks() {
-    if (asked.isEmpty()) {
+    if (!round.holdsKeys()) {
       return;
     }
     context.loop.later(
         context.loop.clusterClient().deadline() / 2,
         () -> {
-          if (!prepares) {
+          if (!round.isPreparing()) {
             retry(
                 0,
-                "BUSY the script holds keys that others want for longer than half of"
-                    + " router.deadline; not executed");
+                Failure.of(
+                    "BUSY the script holds keys that others want for longer than half of"
+                        + " router.deadline; not executed"));
           }
         });
   }
 
   /** Runs the procedures from this one on. */
   private void run(int member) {
-    if (over) {
+    if (isOver()) {
       return;
     }
     if (member == batch.members().size()) {
@@ -192,94 +189,42 @@ final class PlannedAttempt {
   }
 
   private void prepare() {
-    if (plan.needsAllKeys() && !batch.locksAll()) {
-      giveUp(batch::lockAll); // only now that it is known to end
+    if (plan.needsAllKeys() && !history.locksAll()) {
+      giveUp(history::lockAll); // only now that it is known to end
       return;
     }
-    if (readsClock && !isLong && plan.writes() && batch.lockForClock(plan.keys())) {
-      giveUp(batch::beginAgain);
+    if (readsClock && !isLong && plan.writes() && history.lockForClock(plan.keys())) {
+      giveUp(history::beginAgain);
       return;
     }
-    prepares = true;
+
     // A later member begins to track the key only after the trial, and could miss a change.
     boolean sharesTrial = batch.members().size() > 1 && !plan.groups().isEmpty();
-    if (asked.isEmpty() && first.watch == 0 && plan.isSingleRead() && !sharesTrial) {
-      committed();
-      return;
+    boolean trialSuffices =
+        !round.holdsKeys() && first.watch == 0 && plan.isSingleRead() && !sharesTrial;
+    if (!trialSuffices) {
+      plan.groups().forEach(round::enlist);
+      watched.keySet().forEach(round::enlist);
     }
-    boolean mayWait = asked.isEmpty();
-    plan.groups().forEach(this::enlist);
-    first.watched.forEach(key -> enlist(groupOf(key)));
-    Runnable granted = new Countdown(known.size(), this::committed);
-    for (int group : known.keySet()) {
-      int flags = mayWait && group == known.lastKey() ? PartHeader.WAITS : 0;
-      ask(
-          group,
-          flags,
-          plan.encode(group, plan.calls(group), true, context.compound),
-          List.of(),
-          granted);
-    }
+    round.prepare(round.groups(), round.holdsKeys() ? Order.NO_WAIT : Order.PARALLEL, this::commit);
   }
 
-  private void ask(
-      int group, int flags, CommandList commands, List<byte[]> locks, Runnable granted) {
-    if (over) {
-      return;
-    }
-    number = number == 0 ? endings.open() : number;
-    List<byte[]> keys = new ArrayList<>(locks);
-    first.watched.stream().filter(key -> groupOf(key) == group).forEach(keys::add);
-    int watched = keys.size() - locks.size();
-    PartHeader header =
-        new PartHeader(
-            flags | (commands.changesReadKeys() ? PartHeader.EXCLUSIVE : 0),
-            endings.self(),
-            number,
-            known.get(group),
-            watched == 0 ? 0 : first.watch,
-            watched,
-            List.copyOf(known.keySet()));
-    commands.write(context.compound, header.encode(), keys, context.args);
-    asked.add(group);
-    GroupLink link = context.link(group);
-    Answer answer =
-        new Answer(
-            group,
-            reply -> {
-              batch.members().forEach(each -> each.session.granted());
-              granted.run();
-            });
-    if (link == null) {
-      moved();
-    } else if (!context.send(link, context.compound.part(), false, context.args, answer)) {
-      busy(group);
-    }
-  }
-
-  private void committed() {
-    over = true;
-    Runnable answer =
-        () -> batch.members().forEach(each -> each.sink.onReply(each.reply, 0, each.reply.length));
-    if (number == 0) {
-      answer.run();
-    } else {
-      endings.commitSoon(
-          number,
-          List.copyOf(asked),
-          routes.hasKeyspaceEvents() ? plan.eventOrder() : null,
-          answer);
-    }
+  private void commit() {
+    round.commit(
+        routes.hasKeyspaceEvents() ? plan.eventOrder() : null,
+        () -> batch.members().forEach(each -> each.sink.onReply(each.reply, 0, each.reply.length)));
     batch.release();
   }
 
   /** Runs calls at their group's leader without effect; {@code then} takes the last one's reply. */
   void trial(int group, List<Call> calls, boolean checked, Consumer<byte[]> then) {
-    if (over) {
+    if (isOver()) {
       return;
     }
     byte[] id =
-        asked.isEmpty() ? new byte[0] : ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        round.holdsKeys()
+            ? ByteBuffer.allocate(Long.BYTES).putLong(round.number()).array()
+            : new byte[0];
     plan.encode(group, calls, checked, context.compound)
         .write(context.compound, id, List.of(), context.args);
     GroupLink link = context.link(group);
@@ -297,20 +242,13 @@ final class PlannedAttempt {
     if (link == null) {
       moved();
     } else if (!context.read(link, context.compound.trial(), context.args, answer)) {
-      busy(group);
+      fail(Failure.busy(group));
     }
   }
 
   /** Has any replica of the group run a command on values that were fetched. */
-  void evaluate(int group, int flags, Args command, Consumer<byte[]> then) {
-    if (CommandCodec.sizeBound(command) > GatheredCommand.BYTES_MAX) {
-      fail(Failure.of(GatheredCommand.TOO_LARGE));
-    } else if (!context
-        .loop
-        .clusterClient()
-        .compute(group, context.evaluate, flags, command, new Answer(group, then))) {
-      busy(group);
-    }
+  void evaluate(int group, boolean resp3, Args command, Consumer<byte[]> then) {
+    context.evaluate(group, resp3, command, new Answer(group, then));
   }
 
   /** See {@link Planner#detach}. */
@@ -321,19 +259,16 @@ final class PlannedAttempt {
     } else {
       batch.release();
     }
-    return !over;
+    return !isOver();
   }
 
   /** Ends an attempt that some group has not granted and never will. */
   private void giveUp(Runnable then) {
-    if (over) {
+    if (isOver()) {
       return;
     }
-    over = true;
+    round.abort();
     onGiveUp.run();
-    if (number != 0) {
-      endings.abort(number, List.copyOf(asked));
-    }
     then.run();
   }
 
@@ -341,7 +276,7 @@ final class PlannedAttempt {
     giveUp(() -> batch.fail(error));
   }
 
-  void retry(long nanos, String error) {
+  void retry(long nanos, Failure error) {
     giveUp(() -> batch.retry(nanos, error));
   }
 
@@ -352,16 +287,35 @@ final class PlannedAttempt {
                 + " bring; not executed"));
   }
 
-  private void busy(int group) {
-    fail(Failure.busy(group));
-  }
-
   private void moved() {
     context.loop.clusterClient().mapIsStale();
     retry(
-        PAUSE_NANOS,
-        "CLUSTERDOWN The cluster is down: a slot has been on the move for longer than the deadline;"
-            + " not executed");
+        PrepareRound.PAUSE_NANOS,
+        Failure.of(
+            "CLUSTERDOWN The cluster is down: a slot has been on the move for longer than the"
+                + " deadline; not executed"));
+  }
+
+  @Override
+  public void onVeto(int group, Veto veto) {
+    switch (veto) {
+      case Veto.Refused(Refusal why) -> refused(why);
+      case Veto.Stale(int index) -> stale(group, index);
+      case Veto.Rejected(Failure failure) -> failed(failure);
+      case Veto.Failed(Failure failure) -> failed(failure);
+      case Veto.QueueFull _ -> fail(Failure.busy(group));
+      case Veto.Outdated _, Veto.NoGroup _ -> moved();
+    }
+  }
+
+  private void failed(Failure failure) {
+    if (failure.is(Failure.Kind.TRYAGAIN)) {
+      retry(PrepareRound.PAUSE_NANOS, failure);
+    } else if (failure.is(Failure.Kind.OOM) && batch.members().size() == 1 && !isOverMemory()) {
+      giveUp(history::overMemory);
+    } else {
+      fail(failure);
+    }
   }
 
   private void refused(Refusal why) {
@@ -369,13 +323,19 @@ final class PlannedAttempt {
       case LOCKED -> conflict();
       case MOVED -> moved();
       case ENDED ->
-          retry(0, "BUSY the transaction was given up for longer than the deadline; not executed");
+          retry(
+              0,
+              Failure.of(
+                  "BUSY the transaction was given up for longer than the deadline; not executed"));
       case CHANGED -> giveUp(this::watchFailed);
     }
   }
 
   private void conflict() {
-    giveUp(() -> batch.conflict(plan.keys(), batch.locks().isEmpty() ? 0 : PAUSE_NANOS));
+    giveUp(
+        () ->
+            history.conflict(
+                plan.keys(), history.locks().isEmpty() ? 0 : PrepareRound.PAUSE_NANOS));
   }
 
   private void watchFailed() {
@@ -389,34 +349,28 @@ final class PlannedAttempt {
   /** The group's call with this index does not have the reply that the plan expects. */
   private void stale(int group, int index) {
     Call call = index == Conditions.EXPIRED ? null : plan.calls(group).get(index);
-    if (call != null && call.expected == Conditions.NO_ERROR && batch.mayAssume(call.spec)) {
-      giveUp(() -> batch.distrust(call.spec));
+    if (call != null && call.expected == Conditions.NO_ERROR && history.mayAssume(call.spec)) {
+      giveUp(() -> history.distrust(call.spec));
     } else {
       conflict();
     }
   }
 
-  /** It is not known whether a group has granted its part: the groups find out. */
-  private void unknown(Failure error) {
-    over = true;
-    List<Integer> groups = List.copyOf(known.keySet());
-    endings.resolve(number, groups);
+  @Override
+  public void onNoVote(int group, Failure failure) {
+    if (!round.isPreparing()) {
+      fail(TransactionContext.silent(group));
+      return;
+    }
+    round.resolve();
     for (PlannedTransaction each : batch.members()) {
       byte[] recipe = TransactionParts.none(routes, groups()).recipe(0, false, each.reply);
-      OutcomeToken token =
-          new OutcomeToken.OfTransaction(
-              each.session.resp3(),
-              endings.self(),
-              number,
-              groups,
-              List.copyOf(known.values()),
-              recipe);
-      each.sink.onError(token.error(error.detail()));
+      each.sink.onError(round.inDoubt(failure, each.session.resp3(), recipe));
     }
     batch.release();
   }
 
-  /** What a group answers in any of the steps. Only an array lets the attempt go on. */
+  /** A group's reply to a trial or an evaluation. */
   private final class Answer implements ReplySink {
     private final int group;
     private final Consumer<byte[]> then;
@@ -428,38 +382,23 @@ final class PlannedAttempt {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (over) {
+      if (isOver()) {
         return;
       }
-      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
-      switch (reply[0]) {
-        case '*' -> then.accept(reply);
-        case ':' -> stale(group, (int) ReplyScan.number(reply, 0));
-        case '-' -> onError(Failure.ofReply(reply, 0));
-        default -> refused(Refusal.of(reply, 0, length));
+      Veto veto = Veto.in(from, offset, length);
+      if (veto == null) {
+        then.accept(Arrays.copyOfRange(from, offset, offset + length));
+      } else {
+        onVeto(group, veto);
       }
     }
 
     @Override
     public void onError(Failure failure) {
-      if (over) {
+      if (isOver()) {
         return;
       }
-      if (failure.is(Failure.Kind.TRYAGAIN)) {
-        retry(PAUSE_NANOS, failure.text());
-      } else if (failure.is(Failure.Kind.OOM) && batch.members().size() == 1 && !isOverMemory()) {
-        giveUp(batch::overMemory);
-      } else if (!failure.isIndeterminate()) {
-        fail(failure);
-      } else if (prepares) {
-        unknown(failure);
-      } else {
-        fail(
-            Failure.of(
-                "CLUSTERDOWN The cluster is down: group "
-                    + group
-                    + " does not answer; not executed"));
-      }
+      failed(failure.isIndeterminate() ? TransactionContext.silent(group) : failure);
     }
 
     @Override

@@ -3,35 +3,34 @@ package io.pontoon.router.transaction.plan;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.transaction.TransactionContext;
+import io.pontoon.router.transaction.RetryDriver;
+import io.pontoon.router.transaction.TransactionBatch;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
- * Procedures that are planned one behind the other and committed as one, mostly a single one,
- * through all their attempts. The first attempt takes no locks until it prepares. After a conflict
- * the next locks the keys that were used before it plans, and at last all keys: so it comes to an
- * end.
+ * What the attempts of a batch of procedures have learned. The procedures are planned one behind
+ * the other and committed as one. The first attempt takes no locks until it prepares. After a
+ * conflict the next locks the keys that were used before it plans, and at last all keys: so it
+ * comes to an end.
  */
-final class PlannedBatch {
+public final class PlannedBatch {
   /** After so many conflicts, each with keys that were not known before, all keys are locked. */
   private static final int CONFLICTS_MAX = 8;
 
-  private static final String CONFLICTS =
-      "BUSY others change its keys for longer than the deadline; not executed";
+  /** For so long at most a batch keeps others waiting: its groups may not be theirs. */
+  private static final long TURN_NANOS = 1_000_000_000;
+
+  private static final Failure TIMED_OUT =
+      Failure.of("BUSY scripts hold its keys for longer than the deadline; not executed");
+  private static final Failure CONFLICTS =
+      Failure.of("BUSY others change its keys for longer than the deadline; not executed");
 
   private final TransactionCoordinator coordinator;
-  private final PlannedQueue queue;
-  private final TransactionContext context;
-  private final List<PlannedTransaction> members;
-
-  /** Lets those begin that wait in this router for the same keys; null when that has happened. */
-  private Runnable release;
+  private final TransactionBatch<PlannedTransaction> batch;
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
@@ -42,21 +41,26 @@ final class PlannedBatch {
   /** Ids of rows whose commands were assumed to succeed and did not. */
   private final BitSet failing = new BitSet();
 
-  PlannedBatch(
-      TransactionCoordinator coordinator,
-      PlannedQueue queue,
-      List<PlannedTransaction> members,
-      Runnable release) {
-    this.queue = queue;
+  private PlannedBatch(
+      TransactionCoordinator coordinator, TransactionBatch<PlannedTransaction> batch) {
     this.coordinator = coordinator;
-    this.context = coordinator.context();
-    this.members = new ArrayList<>(members);
-    this.release = release;
-    members.forEach(each -> locks.addAll(each.contended));
+    this.batch = batch;
+    batch.members().forEach(each -> locks.addAll(each.contended));
   }
 
-  List<PlannedTransaction> members() {
-    return members;
+  /**
+   * Where the procedures of one loop begin. Those that declare the same keys would only spoil each
+   * other's plans, so they wait in its queue and leave as one batch.
+   */
+  public static RetryDriver<PlannedTransaction> driver(TransactionCoordinator coordinator) {
+    return new RetryDriver<>(
+        coordinator.endings(),
+        new RetryDriver.Policy<PlannedTransaction>(
+            batch -> new PlannedBatch(coordinator, batch)::attempt, TIMED_OUT, TURN_NANOS, true));
+  }
+
+  private void attempt() {
+    new PlannedAttempt(coordinator, batch, this).begin();
   }
 
   /** The keys to lock before planning. */
@@ -72,44 +76,25 @@ final class PlannedBatch {
     return !failing.get(spec.id());
   }
 
-  /** Begins an attempt, without those whose deadline has passed: they get the error. */
-  void begin(String error) {
-    long now = context.loop.now();
-    List<PlannedTransaction> late = members.stream().filter(each -> now >= each.deadline).toList();
-    members.removeAll(late);
-    late.forEach(each -> each.sink.onError(Failure.of(error)));
-    if (members.isEmpty()) {
-      release();
-    } else {
-      coordinator.endings().sendCommits();
-      new PlannedAttempt(context, coordinator.endings(), this).begin();
-    }
-  }
-
-  void retry(long nanos, String error) {
-    context.loop.later(nanos, () -> begin(error));
-  }
-
   /**
    * Others have changed or locked some of these keys. A procedure that has not declared them all
    * queues again by them, so that those with one hot key take the locks once together.
    */
   void conflict(Set<ByteBuffer> keys, long pauseNanos) {
-    if (release != null && !locksAll && members.size() == 1 && members.getFirst().learn(keys)) {
-      queue.add(members.getFirst());
-      release();
+    if (batch.isQueued() && !locksAll && batch.members().size() == 1 && batch.first().learn(keys)) {
+      batch.requeue();
       return;
     }
     if (locks.addAll(keys) && ++conflicts > CONFLICTS_MAX) {
       locksAll = true;
     }
-    retry(pauseNanos, CONFLICTS);
+    batch.retry(pauseNanos, CONFLICTS);
   }
 
   /** A procedure has called a command that concerns all keys. */
   void lockAll() {
     locksAll = true;
-    retry(0, CONFLICTS);
+    batch.retry(0, CONFLICTS);
   }
 
   /**
@@ -124,7 +109,7 @@ final class PlannedBatch {
   }
 
   void beginAgain() {
-    retry(0, CONFLICTS);
+    batch.retry(0, CONFLICTS);
   }
 
   boolean isOverMemory() {
@@ -134,32 +119,12 @@ final class PlannedBatch {
   /** A group is short of memory. A script may catch that error, so it runs again to meet it. */
   void overMemory() {
     overMemory = true;
-    retry(0, CommandErrors.OUT_OF_MEMORY);
+    batch.retry(0, Failure.of(CommandErrors.OUT_OF_MEMORY));
   }
 
   /** From now on commands of this row are tried even if nobody uses their reply. */
   void distrust(CommandSpec spec) {
     failing.set(spec.id());
-    retry(0, CONFLICTS);
-  }
-
-  /** Nothing was done. Of several, each begins again by itself: perhaps only one is to blame. */
-  void fail(Failure error) {
-    if (members.size() == 1) {
-      members.getFirst().sink.onError(error);
-    } else {
-      members.forEach(
-          each -> new PlannedBatch(coordinator, queue, List.of(each), null).retry(0, error.text()));
-    }
-    release();
-  }
-
-  /** Whoever waits in this router for the same keys may begin. */
-  void release() {
-    Runnable once = release;
-    release = null;
-    if (once != null) {
-      once.run();
-    }
+    batch.retry(0, CONFLICTS);
   }
 }

@@ -7,7 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.transaction.NumberedWrite;
-import io.pontoon.router.transaction.TransactionQueue;
+import io.pontoon.router.transaction.QueuedTransaction;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,13 +16,11 @@ import java.util.Map;
 import java.util.Set;
 
 /** One client's {@link Procedure}, through all its attempts. Owned by one loop. */
-public final class PlannedTransaction implements TransactionQueue.Member<PlannedTransaction> {
+public final class PlannedTransaction extends QueuedTransaction<PlannedTransaction> {
   /** Counts for so much in the queue, so that at most 32 are planned as one. */
   private static final int BYTES_LEAST = 8 << 10;
 
-  final Submitter session;
   final Procedure procedure;
-  final ReplySink sink;
 
   /** What the client watches; 0 for nothing. */
   long watch;
@@ -31,9 +29,6 @@ public final class PlannedTransaction implements TransactionQueue.Member<Planned
 
   /** Null when the write has no number. */
   NumberedWrite numbered;
-
-  /** After this it is not begun again, monotonic nanoseconds. */
-  long deadline;
 
   /** What the procedure has answered in the current attempt. */
   byte[] reply;
@@ -50,9 +45,9 @@ public final class PlannedTransaction implements TransactionQueue.Member<Planned
    */
   public PlannedTransaction(
       Submitter session, CommandSpec spec, Args command, Procedure procedure, ReplySink sink) {
-    this.session = session;
+    super(session, sink);
     this.procedure = procedure;
-    this.sink = sink;
+
     this.bytes = Math.max(BYTES_LEAST, CommandCodec.sizeBound(command));
     KeyCursor cursor = new KeyCursor();
     for (cursor.reset(spec, command); cursor.next(); ) {

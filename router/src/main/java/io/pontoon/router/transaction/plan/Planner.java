@@ -14,6 +14,8 @@ import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
 import io.pontoon.router.transaction.TransactionContext;
 import io.pontoon.router.transaction.plan.Plan.Call;
+import io.pontoon.router.transaction.transfer.Transfer;
+import io.pontoon.router.transaction.transfer.TransferChooser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -74,17 +76,10 @@ public final class Planner {
           flags,
           !isReplyUsed && !spec.isOfAllKeys() && attempt.mayAssume(spec) ? OK : null,
           then);
-    } else if (context.plan.takes(spec, args)) {
-      parts.clearCommands();
-      context.plan.ask(spec, args, parts);
-      tryParts(
-          parts,
-          flags,
-          () -> finish(parts, flags, context.plan.decide(spec, args, parts, writer(flags)), then));
     } else {
-      byte[] to = new byte[CommandCodec.sizeBound(args)];
-      evaluate(
-          Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), 0, args)), parts, flags, then);
+      Transfer transfer =
+          new TransferChooser(context.rows, spec, args, isResp3(flags)).choose(parts, null);
+      ask(transfer, parts, flags, then);
     }
   }
 
@@ -128,7 +123,7 @@ public final class Planner {
 
   /** Gives the run up and begins it again after so many nanoseconds, or fails at its deadline. */
   public void retry(long nanos, String error) {
-    attempt.retry(nanos, error);
+    attempt.retry(nanos, Failure.of(error));
   }
 
   /** Ends the procedure with an error, and nothing done. */
@@ -149,8 +144,8 @@ public final class Planner {
     checked.run();
   }
 
-  private RespWriter writer(int flags) {
-    return context.writer((flags & CommandCodec.RESP3) != 0);
+  private static boolean isResp3(int flags) {
+    return (flags & CommandCodec.RESP3) != 0;
   }
 
   /** Plans the parts' commands; {@code reply}: null when it is to be made of theirs. */
@@ -163,7 +158,7 @@ public final class Planner {
           parts,
           flags,
           () -> {
-            RespWriter writer = writer(flags);
+            RespWriter writer = context.writer(isResp3(flags));
             parts.write(false, context.randomness, writer);
             then.accept(writer.toBytes());
           });
@@ -197,38 +192,51 @@ public final class Planner {
     return calls;
   }
 
-  /** Fetches the command's values, has a replica run it on them, and plans what has changed. */
-  private void evaluate(byte[] command, TransactionParts parts, int flags, Consumer<byte[]> then) {
-    parts.fetch(context.fetch);
+  /** Answers the transfer's reads by trials, then plans what it decides. */
+  private void ask(Transfer transfer, TransactionParts parts, int flags, Consumer<byte[]> then) {
+    transfer.ask();
     tryParts(
         parts,
         flags,
         () -> {
-          for (Part part : parts.parts()) {
-            int first = ReplyScan.afterLine(part.replies, 0);
-            if (first < part.replies.length && ReplyScan.isError(part.replies, first)) {
-              then.accept(Arrays.copyOfRange(part.replies, first, part.replies.length));
-              return;
-            }
+          byte[] error = transfer.expectsErrors() ? null : firstError(parts);
+          if (error != null) {
+            then.accept(error);
+          } else {
+            take(transfer.next(), transfer, parts, flags, then);
           }
-          attempt.evaluate(
-              parts.parts().iterator().next().group,
-              flags & CommandCodec.RESP3,
-              parts.withValues(command),
-              result -> evaluated(command, result, parts, flags, then));
         });
   }
 
-  private void evaluated(
-      byte[] command, byte[] result, TransactionParts parts, int flags, Consumer<byte[]> then) {
-    if (ReplyScan.number(result, 0) > 1) {
-      finish(parts, flags, parts.take(result, context.assign, context.notify), then);
-      return;
+  /** Null unless the first reply of some part is an error. */
+  private static byte[] firstError(TransactionParts parts) {
+    for (Part part : parts.parts()) {
+      int first = ReplyScan.afterLine(part.replies, 0);
+      if (first < part.replies.length && ReplyScan.isError(part.replies, first)) {
+        return Arrays.copyOfRange(part.replies, first, part.replies.length);
+      }
     }
-    for (ByteBuffer key : TransactionParts.strings(result, ReplyScan.afterLine(result, 0))) {
-      parts.needs(Arrays.copyOfRange(result, key.position(), key.limit())); // by a pattern of SORT
+    return null;
+  }
+
+  private void take(
+      Transfer.Step step,
+      Transfer transfer,
+      TransactionParts parts,
+      int flags,
+      Consumer<byte[]> then) {
+    switch (step) {
+      case Transfer.Decided decided -> finish(parts, flags, decided.reply(), then);
+      case Transfer.NeedsKeys _ -> ask(transfer, parts, flags, then);
+      case Transfer.Evaluate(Args command) ->
+          attempt.evaluate(
+              parts.parts().iterator().next().group,
+              isResp3(flags),
+              command,
+              result -> take(transfer.resume(result), transfer, parts, flags, then));
+      case Transfer.AskAgain _, Transfer.Stage _ ->
+          throw new IllegalStateException("values are not staged while planning");
     }
-    evaluate(command, parts, flags, then);
   }
 
   /** Gets the replies of all parts: the groups at once, and in each one command after the other. */
@@ -302,7 +310,7 @@ public final class Planner {
     byte[] usage = "USAGE".getBytes(StandardCharsets.US_ASCII);
     peek(
         writes,
-        context.memoryUsage,
+        context.rows.memoryUsage(),
         List.of(usage, key),
         size -> {
           if (size[0] != ':'
@@ -312,7 +320,7 @@ public final class Planner {
           }
           peek(
               writes,
-              context.fetch,
+              context.rows.fetch(),
               List.of(key),
               fetched -> {
                 if (fetched[0] == '*') {
@@ -322,7 +330,7 @@ public final class Planner {
                           List.of(
                               key, Arrays.copyOfRange(fetched, value.position(), value.limit())));
                   plan.checkpoint(
-                      new Call(call.group, context.assign, call.flags, args, call.seed));
+                      new Call(call.group, context.rows.assign(), call.flags, args, call.seed));
                 }
                 then.run();
               });

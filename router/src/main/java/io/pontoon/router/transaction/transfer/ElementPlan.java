@@ -18,16 +18,25 @@ import java.util.regex.Pattern;
  * Commands over several groups that take single elements, so that no whole value need travel: the
  * groups hold the keys and are asked a question each, and the answers tell what is to be done.
  */
-public final class ElementPlan {
+public final class ElementPlan implements Transfer {
   private static final Pattern TIMEOUT =
       Pattern.compile("[0-9]{1,10}(\\.[0-9]{0,20})?([eE]-?[0-4])?");
   private static final Pattern COUNT = Pattern.compile("[1-9][0-9]{0,17}");
 
   private final CommandTable table;
+  private final CommandSpec spec;
+  private final Args args;
+  private final TransactionParts parts;
+  private final RespWriter writer;
   private final KeyCursor keys = new KeyCursor();
 
-  public ElementPlan(CommandTable table) {
+  ElementPlan(
+      CommandTable table, CommandSpec spec, Args args, TransactionParts parts, boolean resp3) {
     this.table = table;
+    this.spec = spec;
+    this.args = args;
+    this.parts = parts;
+    this.writer = new RespWriter(64).protocol(resp3);
   }
 
   private CommandSpec row(String name) {
@@ -40,7 +49,7 @@ public final class ElementPlan {
   }
 
   /** Whether the command is one of these, and written so that it can be carried out. */
-  public boolean takes(CommandSpec spec, Args args) {
+  static boolean takes(CommandSpec spec, Args args) {
     return isPop(spec)
         || spec.name().equals("smove")
         || from(spec, args) != null && isWellFormed(spec, args);
@@ -80,8 +89,14 @@ public final class ElementPlan {
     return spec.name().endsWith("move") && args.is(3, "RIGHT") ? "rpush" : "lpush";
   }
 
-  /** The questions. */
-  public void ask(CommandSpec spec, Args args, TransactionParts parts) {
+  @Override
+  public boolean expectsErrors() {
+    return true;
+  }
+
+  @Override
+  public void ask() {
+    parts.clearCommands();
     if (isPop(spec)) {
       for (keys.reset(spec, args); keys.next(); ) {
         byte[] key = args.bytes(keys.index());
@@ -102,20 +117,14 @@ public final class ElementPlan {
     }
   }
 
-  /**
-   * Reads the answers and says what is to be done. Returns the reply to the command, or null when
-   * that will be the one of what is done.
-   */
-  public byte[] decide(CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
+  @Override
+  public Step next() {
     parts.beginReplies();
-    return isPop(spec)
-        ? pop(spec, args, parts, writer)
-        : spec.name().equals("smove")
-            ? moveMember(args, parts, writer)
-            : moveElement(spec, args, parts, writer);
+    return new Decided(
+        isPop(spec) ? pop() : spec.name().equals("smove") ? moveMember() : moveElement());
   }
 
-  private byte[] pop(CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
+  private byte[] pop() {
     byte[] found = null;
     byte[] first = null;
     for (keys.reset(spec, args); keys.next(); ) {
@@ -175,8 +184,7 @@ public final class ElementPlan {
             : isEnd(args, end));
   }
 
-  private byte[] moveElement(
-      CommandSpec spec, Args args, TransactionParts parts, RespWriter writer) {
+  private byte[] moveElement() {
     Part source = parts.partOf(args.bytes(0));
     Part destination = parts.partOf(args.bytes(1));
     byte[] element = source.next();
@@ -197,7 +205,7 @@ public final class ElementPlan {
     return writer.toBytes();
   }
 
-  private byte[] moveMember(Args args, TransactionParts parts, RespWriter writer) {
+  private byte[] moveMember() {
     Part source = parts.partOf(args.bytes(0));
     Part destination = parts.partOf(args.bytes(1));
     final boolean there = source.next()[1] != '0';

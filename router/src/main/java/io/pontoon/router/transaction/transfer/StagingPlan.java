@@ -9,7 +9,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
-import io.pontoon.router.transaction.TransactionContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -33,12 +33,10 @@ import java.util.stream.IntStream;
  * keys, each source goes piece by piece to the group that is to carry out its command. The router
  * has one piece at a time.
  */
-public final class StagingPlan {
-  /** A piece for a group: the arguments of the row {@code stage}. */
-  public record Piece(Part to, Args args) {}
+final class StagingPlan implements Transfer {
 
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
-  private record Step(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
+  private record Command(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
     boolean renames() {
       return spec.name().equals("rename") || spec.name().equals("renamenx");
     }
@@ -52,16 +50,17 @@ public final class StagingPlan {
   private record Key(int index, ByteBuffer name, Part part, boolean isWritten) {}
 
   /** A value that goes into the slot of another key. */
-  private record Transfer(int number, Key source, Key anchor) {}
+  private record Move(int number, Key source, Key anchor) {}
 
-  private final TransactionContext context;
+  private final TransferRows rows;
+  private final Supplier<byte[]> transactionId;
   private final TransactionParts parts;
-  private final List<Step> steps = new ArrayList<>();
+  private final List<Command> steps = new ArrayList<>();
 
   /** About how many bytes each key holds; 0 when it is not there. */
   private final Map<ByteBuffer, Long> sizes = new LinkedHashMap<>();
 
-  private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
+  private final ArrayDeque<Move> transfers = new ArrayDeque<>();
 
   /** Each adds a command to the parts, when all values are staged. */
   private final List<Runnable> commands = new ArrayList<>();
@@ -72,23 +71,28 @@ public final class StagingPlan {
   /** Where the next piece of the first transfer begins. */
   private byte[] position = {};
 
-  private StagingPlan(TransactionContext context, TransactionParts parts) {
-    this.context = context;
+  private StagingPlan(TransferRows rows, TransactionParts parts, Supplier<byte[]> transactionId) {
+    this.rows = rows;
+    this.transactionId = transactionId;
     this.parts = parts;
   }
 
   /** Null when the command, or one of the transaction, cannot be carried out in this way. */
-  public static StagingPlan of(
-      TransactionContext context, CommandSpec spec, Args args, TransactionParts parts) {
-    if (context.routes().map().version() < context.stage.clusterVersion() || parts.needsAllKeys()) {
+  static StagingPlan of(
+      TransferRows rows,
+      CommandSpec spec,
+      Args args,
+      TransactionParts parts,
+      Supplier<byte[]> transactionId) {
+    if (parts.clusterVersion() < rows.stage().clusterVersion() || parts.needsAllKeys()) {
       return null;
     }
-    StagingPlan plan = new StagingPlan(context, parts);
-    if (context.compound.isTransaction(spec)) {
-      for (int i = context.compound.firstCommand(args); i < args.count(); i++) {
+    StagingPlan plan = new StagingPlan(rows, parts, transactionId);
+    if (rows.compound().isTransaction(spec)) {
+      for (int i = rows.compound().firstCommand(args); i < args.count(); i++) {
         Args held = new Args();
         CommandCodec.readArgs(args.array(), args.offset(i), args.offset(i) + args.length(i), held);
-        plan.add(context.compound.command(args, i), held);
+        plan.add(rows.compound().command(args, i), held);
       }
     } else {
       plan.add(spec, args);
@@ -108,7 +112,7 @@ public final class StagingPlan {
               parts.partOf(name),
               spec.isWrite() && cursor.spec().isWritten() || spec.changesReadKeys()));
     }
-    steps.add(new Step(spec, args, keys, parts.wouldCarryData(spec, args)));
+    steps.add(new Command(spec, args, keys, parts.wouldCarryData(spec, args)));
   }
 
   /**
@@ -118,7 +122,7 @@ public final class StagingPlan {
   private boolean isPossible() {
     Set<ByteBuffer> changed = new HashSet<>();
     int values = 0;
-    for (Step step : steps) {
+    for (Command step : steps) {
       if (step.spec.name().equals("move")) {
         return false; // it changes a key that it does not name
       }
@@ -142,19 +146,20 @@ public final class StagingPlan {
   }
 
   /** Whether it is a SORT that may read keys which it does not name. */
-  private static boolean hasPatterns(Step step) {
+  private static boolean hasPatterns(Command step) {
     return step.spec.name().startsWith("sort")
         && IntStream.range(1, step.args.count()).anyMatch(i -> step.args.text(i).contains("*"));
   }
 
   /** Has the groups hold all keys, and tell their sizes. */
-  public void askSizes() {
+  @Override
+  public void ask() {
     parts.clearCommands();
-    for (Step step : steps) {
+    for (Command step : steps) {
       for (Key key : step.keys) {
         if (sizes.put(key.name, 0L) == null) {
           parts.add(
-              context.memoryUsage,
+              rows.memoryUsage(),
               args("USAGE".getBytes(StandardCharsets.US_ASCII), key.name.array()),
               key.part);
         }
@@ -162,14 +167,28 @@ public final class StagingPlan {
     }
   }
 
-  /** Whether all groups have answered {@link #askSizes}. */
-  public boolean hasBegun() {
+  @Override
+  public boolean isStreaming() {
     return id != null;
   }
 
+  @Override
+  public Step next() {
+    if (isStreaming()) {
+      return takePiece();
+    }
+    begin();
+    return askPiece();
+  }
+
+  @Override
+  public Step resume(byte[] reply) {
+    return askPiece();
+  }
+
   /** Reads the sizes, and decides what goes where. */
-  public void begin(byte[] attempt) {
-    id = attempt;
+  private void begin() {
+    id = transactionId.get();
     parts.beginReplies();
     sizes.replaceAll(
         (name, unknown) -> {
@@ -179,7 +198,7 @@ public final class StagingPlan {
     steps.forEach(this::plan);
   }
 
-  private void plan(Step step) {
+  private void plan(Command step) {
     if (!step.carriesData) {
       commands.add(() -> parts.addByKeys(step.spec, step.args));
       return;
@@ -204,7 +223,7 @@ public final class StagingPlan {
         shares.put(first.part, withStaged(step, first, key -> ForeignKeys.WRITTEN));
       }
     }
-    commands.add(() -> parts.addShares(context.withStaged, shares));
+    commands.add(() -> parts.addShares(rows.withStaged(), shares));
   }
 
   /** Returns what stands for the source, see {@link ForeignKeys}. */
@@ -212,12 +231,12 @@ public final class StagingPlan {
     if (sizes.get(source.name) == 0) {
       return ForeignKeys.ABSENT;
     }
-    transfers.add(new Transfer(transfers.size(), source, anchor));
+    transfers.add(new Move(transfers.size(), source, anchor));
     return transfers.getLast().number;
   }
 
   /** The command for the group of {@code anchor}. */
-  private Args withStaged(Step step, Key anchor, ToIntFunction<Key> standIn) {
+  private Args withStaged(Command step, Key anchor, ToIntFunction<Key> standIn) {
     ByteBuffer foreign = ByteBuffer.allocate(Integer.BYTES * step.args.count());
     while (foreign.hasRemaining()) {
       foreign.putInt(ForeignKeys.OWN);
@@ -235,23 +254,23 @@ public final class StagingPlan {
   }
 
   /**
-   * Has a part ask for the next piece. When there is none, returns false, and the parts have the
-   * client's commands.
+   * Has a part ask for the next piece; all groups are asked each time, so that none takes the
+   * transaction for abandoned. When there is none, the parts get the client's commands.
    */
-  public boolean askPiece() {
+  private Step askPiece() {
     parts.clearCommands();
     if (transfers.isEmpty()) {
       commands.forEach(Runnable::run);
-      return false;
+      return new Decided(null);
     }
     Key source = transfers.getFirst().source;
-    parts.add(context.readPiece, args(source.name.array(), position), source.part);
-    return true;
+    parts.add(rows.readPiece(), args(source.name.array(), position), source.part);
+    return new AskAgain();
   }
 
   /** The piece that was asked for. */
-  public Piece takePiece() {
-    Transfer transfer = transfers.getFirst();
+  private Stage takePiece() {
+    Move transfer = transfers.getFirst();
     byte[] replies = transfer.source.part.replies;
     List<ByteBuffer> reply = TransactionParts.strings(replies, ReplyScan.afterLine(replies, 0));
     position = bytes(reply.getFirst());
@@ -259,8 +278,8 @@ public final class StagingPlan {
       transfers.removeFirst();
     }
     byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(transfer.number).array();
-    return new Piece(
-        transfer.anchor.part,
+    return new Stage(
+        transfer.anchor.part.group,
         args(id, transfer.anchor.name.array(), number, bytes(reply.getLast())));
   }
 

@@ -1,0 +1,48 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.scatter.TransactionParts;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Begins the attempts of a batch of {@link ClientTransaction}s, and keeps what they have learned.
+ */
+@NullMarked
+final class CommandBatch implements Runnable {
+  private static final Failure TIMED_OUT =
+      Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
+
+  private final Endings endings;
+  final TransactionBatch<ClientTransaction> batch;
+
+  /** Whether an attempt has met a lock, so that the groups are asked one at a time. */
+  boolean contended;
+
+  private CommandBatch(Endings endings, TransactionBatch<ClientTransaction> batch) {
+    this.endings = endings;
+    this.batch = batch;
+  }
+
+  static RetryDriver<ClientTransaction> driver(Endings endings) {
+    return new RetryDriver<>(
+        endings,
+        new RetryDriver.Policy<ClientTransaction>(
+            batch -> new CommandBatch(endings, batch),
+            TIMED_OUT,
+            RetryDriver.NO_TURN_LIMIT,
+            false));
+  }
+
+  @Override
+  public void run() {
+    TransactionParts parts = batch.first().takeParts();
+    for (ClientTransaction each : batch.members().subList(1, batch.members().size())) {
+      each.addTo(parts);
+    }
+    if (batch.members().size() > 1 && (parts.carriesData() || !parts.fits())) {
+      batch.split(TransactionBatch::begin);
+    } else {
+      new Attempt(endings, this, parts).begin();
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.router.scatter.CommandList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a {@link PrepareRound} asks of one group.
+ *
+ * @param flags of {@code PartHeader}, except WAITS and EXCLUSIVE, which the round sets
+ * @param locks keys to lock besides those of the commands
+ * @param watch the id of the client's watch; not sent without {@code watched}
+ * @param watched the keys that the client watches in this group
+ * @param resp3 whether the commands reply in RESP3
+ */
+@NullMarked
+public record PartRequest(
+    int flags,
+    CommandList commands,
+    List<byte[]> locks,
+    long watch,
+    List<byte[]> watched,
+    boolean resp3) {}

@@ -1,0 +1,376 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.command.Refusal;
+import io.pontoon.common.message.EventOrder;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.OutcomeToken;
+import io.pontoon.router.cluster.ReplySink;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The router's side of the commit protocol, for one attempt of one transaction. The owner enlists
+ * the groups, may {@link #lock} keys any number of times, then has the groups {@link #prepare}. The
+ * transaction is committed exactly when every group has granted a part that does not merely hold
+ * keys; no other record says so.
+ *
+ * <p>No deadlock: a part waits for a lock only while the transaction cannot be waited for in a
+ * group with a higher number. See {@link Order}. Owned by one loop.
+ */
+@NullMarked
+public final class PrepareRound {
+  /** The pause before a part or a transaction is sent again. */
+  public static final long PAUSE_NANOS = 2_000_000;
+
+  /** {@link #mayBecome} has all legal transitions. */
+  enum Phase {
+    /** No group has been asked. */
+    NEW,
+    /** Parts are in flight, and at least one only holds its keys: the groups cannot commit. */
+    LOCKING,
+    /** All parts so far are granted, and the groups still cannot commit. */
+    LOCKED,
+    /** The last parts are in flight. The groups may commit without the router: it cannot abort. */
+    PREPARING,
+    /** All groups have granted their parts, so it must commit. */
+    PREPARED,
+    /** A group has not granted its part and never will, so it must abort. */
+    VETOED,
+    COMMITTED,
+    ABORTED,
+    /** A vote is missing; the groups find the outcome among themselves. */
+    IN_DOUBT;
+
+    boolean mayBecome(Phase next) {
+      return switch (this) {
+        case NEW, LOCKED -> next == LOCKING || next == PREPARING || next == ABORTED;
+        case LOCKING -> next == LOCKED || next == VETOED || next == ABORTED || next == IN_DOUBT;
+        case PREPARING -> next == PREPARED || next == VETOED || next == IN_DOUBT;
+        case PREPARED -> next == COMMITTED;
+        case VETOED -> next == ABORTED;
+        case COMMITTED, ABORTED, IN_DOUBT -> false;
+      };
+    }
+  }
+
+  /** When the groups are asked, and which of them may make its part wait for locks. */
+  public enum Order {
+    /** All at once; only the highest group may wait. */
+    PARALLEL,
+    /**
+     * As {@link #PARALLEL}, but groups without a leader come first, so that no other group holds
+     * keys for as long as they have none.
+     */
+    LEADERLESS_FIRST,
+    /** One at a time, ascending; all may wait. */
+    ASCENDING,
+    /** All at once, and all may wait. Only for parts whose keys are locked already. */
+    ALREADY_LOCKED,
+    /** All at once, and none may wait. For parts that need more keys than are locked. */
+    NO_WAIT
+  }
+
+  /** The transaction for which the round runs. It is not called once the round is over. */
+  public interface Owner {
+    /** Called when the group's turn has come. */
+    PartRequest partFor(int group);
+
+    /** {@code replies}: to the part's commands, in an array. While locking, it may abort. */
+    void onGranted(int group, byte[] replies);
+
+    /** Must call {@link #abort}. */
+    void onVeto(int group, Veto veto);
+
+    /**
+     * The group's vote is unknown. Must call {@link #resolve} or, while locking, {@link #abort}.
+     */
+    void onNoVote(int group, Failure failure);
+
+    /** Whether a part that was turned away because slots have moved is to be sent again. */
+    default boolean repeatsMovedPart() {
+      return false;
+    }
+  }
+
+  private final TransactionContext context;
+  private final Endings endings;
+  private final Owner owner;
+  private final long slotsEpoch;
+
+  /**
+   * The participants, each with an index of its log from before any group was told that it is one.
+   * A leader may have a group abort before its part is sent; by this index the group refuses the
+   * part even when it has forgotten that.
+   */
+  private final TreeMap<Integer, Long> known = new TreeMap<>();
+
+  /** The groups that may hold keys for it. */
+  private final TreeSet<Integer> asked = new TreeSet<>();
+
+  /** Groups yet to be asked in this phase; each wave when the one before it is granted. */
+  private final ArrayDeque<List<Integer>> waves = new ArrayDeque<>();
+
+  private Phase phase = Phase.NEW;
+  private Order order = Order.PARALLEL;
+  private Runnable allGranted = () -> {};
+
+  /** Votes of the current wave that have not come. */
+  private int missing;
+
+  /** By which the groups know it; 0 until the first is asked. */
+  private long number;
+
+  /** Whether it began by locking: then a group that vetoes a part may still hold keys. */
+  private boolean hasLocked;
+
+  public PrepareRound(Endings endings, Owner owner) {
+    this.context = endings.context();
+    this.endings = endings;
+    this.owner = owner;
+    this.slotsEpoch = context.routes().slotsEpoch();
+  }
+
+  private void enter(Phase next) {
+    if (!phase.mayBecome(next)) {
+      throw new IllegalStateException(
+          "transaction " + number + " cannot go from " + phase + " to " + next);
+    }
+    phase = next;
+  }
+
+  public boolean isOver() {
+    return phase == Phase.COMMITTED || phase == Phase.ABORTED || phase == Phase.IN_DOUBT;
+  }
+
+  /** Whether the last parts are in flight, so that only the votes can end it. */
+  public boolean isPreparing() {
+    return phase == Phase.PREPARING;
+  }
+
+  /** Whether any group may hold keys for it. */
+  public boolean holdsKeys() {
+    return !asked.isEmpty();
+  }
+
+  /** By which the groups know it; 0 until the first is asked. */
+  public long number() {
+    return number;
+  }
+
+  /** Makes the group a participant. Parts name the participants enlisted so far. */
+  public void enlist(int group) {
+    GroupLink link = context.link(group);
+    known.putIfAbsent(group, link == null ? 0 : link.knownIndex());
+  }
+
+  /** The participants, ascending. */
+  public List<Integer> groups() {
+    return List.copyOf(known.keySet());
+  }
+
+  /** Asks all participants for parts of which at least one only holds its keys. */
+  public void lock(Order how, Runnable granted) {
+    enter(Phase.LOCKING);
+    hasLocked = true;
+    ask(groups(), how, granted);
+  }
+
+  /**
+   * Asks these participants for their last parts; all others have granted theirs. {@code granted}
+   * must commit.
+   */
+  public void prepare(List<Integer> groups, Order how, Runnable granted) {
+    enter(Phase.PREPARING);
+    ask(groups, how, granted);
+  }
+
+  private void ask(List<Integer> groups, Order how, Runnable granted) {
+    order = how;
+    allGranted = granted;
+    switch (how) {
+      case ASCENDING -> groups.forEach(group -> waves.add(List.of(group)));
+      case LEADERLESS_FIRST -> {
+        waves.add(groups.stream().filter(context::isLeaderless).toList());
+        waves.add(groups.stream().filter(group -> !context.isLeaderless(group)).toList());
+      }
+      case PARALLEL, ALREADY_LOCKED, NO_WAIT -> waves.add(groups);
+    }
+    waves.removeIf(List::isEmpty);
+    askNextWave();
+  }
+
+  private void askNextWave() {
+    List<Integer> wave = waves.poll();
+    if (wave == null) {
+      enter(phase == Phase.LOCKING ? Phase.LOCKED : Phase.PREPARED);
+      allGranted.run();
+    } else {
+      missing = wave.size();
+      wave.forEach(this::send);
+    }
+  }
+
+  private boolean mayWait(int group) {
+    return switch (order) {
+      case PARALLEL, LEADERLESS_FIRST -> group == known.lastKey();
+      case ASCENDING, ALREADY_LOCKED -> true;
+      case NO_WAIT -> false;
+    };
+  }
+
+  private void send(int group) {
+    if (isOver()) {
+      return; // an earlier part of the wave could not be sent
+    }
+    PartRequest part = owner.partFor(group);
+    boolean locksGroup =
+        (part.flags() & PartHeader.ALL_KEYS) != 0 && (phase == Phase.LOCKING || !hasLocked);
+    if (locksGroup && context.routes().slotsEpoch() != slotsEpoch) {
+      vetoed(group, new Veto.Outdated());
+      return;
+    }
+    number = number == 0 ? endings.open() : number;
+    asked.add(group);
+    GroupLink link = context.link(group);
+    if (link == null) {
+      vetoed(group, new Veto.NoGroup());
+      return;
+    }
+    List<byte[]> keys = new ArrayList<>(part.locks());
+    keys.addAll(part.watched());
+    part.commands().write(context.compound, header(group, part).encode(), keys, context.args);
+    if (!context.send(link, context.compound.part(), part.resp3(), context.args, new Vote(group))) {
+      vetoed(group, new Veto.QueueFull());
+    }
+  }
+
+  private PartHeader header(int group, PartRequest part) {
+    int flags = part.flags() | (mayWait(group) ? PartHeader.WAITS : 0);
+    if (part.commands().changesReadKeys()
+        && context.routes().map().version() >= ClusterVersion.QUEUES) {
+      flags |= PartHeader.EXCLUSIVE;
+    }
+    long index = Objects.requireNonNull(known.get(group));
+    long watch = part.watched().isEmpty() ? 0 : part.watch();
+    return new PartHeader(
+        flags, endings.self(), number, index, watch, part.watched().size(), groups());
+  }
+
+  private void granted(int group, byte[] replies) {
+    owner.onGranted(group, replies);
+    if (!isOver() && --missing == 0) {
+      askNextWave();
+    }
+  }
+
+  private void vetoed(int group, Veto veto) {
+    if (veto instanceof Veto.Refused(Refusal why)
+        && why == Refusal.MOVED
+        && owner.repeatsMovedPart()) {
+      context.loop.later(PAUSE_NANOS, () -> send(group));
+      return;
+    }
+    enter(Phase.VETOED);
+    if (!hasLocked) {
+      asked.remove(group);
+    }
+    owner.onVeto(group, veto);
+  }
+
+  /**
+   * Commits; {@code answer} replies to the clients.
+   *
+   * @param events null while keyspace events are off
+   */
+  public void commit(@Nullable EventOrder events, Runnable answer) {
+    enter(Phase.COMMITTED);
+    if (number == 0) {
+      answer.run();
+    } else {
+      endings.commitSoon(number, List.copyOf(asked), events, answer);
+    }
+  }
+
+  /** Commits parts whose commands are executed and answered only now. */
+  void commitForReplies(@Nullable EventOrder events, Endings.Listener listener) {
+    enter(Phase.COMMITTED);
+    endings.commit(number, List.copyOf(asked), events, listener);
+  }
+
+  /** Tells the groups to do nothing and to release the keys. */
+  public void abort() {
+    enter(Phase.ABORTED);
+    if (number != 0) {
+      endings.abort(number, List.copyOf(asked));
+    }
+  }
+
+  /** Tells the groups to find out among themselves whether all have granted their parts. */
+  public void resolve() {
+    enter(Phase.IN_DOUBT);
+    endings.resolve(number, List.copyOf(asked));
+  }
+
+  /**
+   * The error for a client of a transaction in doubt, with the token to query its outcome.
+   *
+   * @param cause as passed to {@link Owner#onNoVote}
+   * @param recipe see {@link TransactionParts#recipe}
+   */
+  public Failure inDoubt(Failure cause, boolean resp3, byte[] recipe) {
+    List<Long> indexes = List.copyOf(known.values());
+    return new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups(), indexes, recipe)
+        .error(cause.detail());
+  }
+
+  /** A group's reply to its part. */
+  private final class Vote implements ReplySink {
+    private final int group;
+
+    Vote(int group) {
+      this.group = group;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (isOver()) {
+        return;
+      }
+      Veto veto = Veto.in(from, offset, length);
+      if (veto == null) {
+        granted(group, Arrays.copyOfRange(from, offset, offset + length));
+      } else {
+        vetoed(group, veto);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      if (isOver()) {
+        return;
+      }
+      if (failure.isIndeterminate()) {
+        owner.onNoVote(group, failure);
+      } else {
+        vetoed(group, new Veto.Failed(failure));
+      }
+    }
+
+    @Override
+    public void onMoved() {
+      if (!isOver()) {
+        vetoed(group, new Veto.Refused(Refusal.MOVED));
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.Submitter;
+import org.jspecify.annotations.NullMarked;
+
+/** One client's transaction, through all its attempts. Owned by one loop. */
+@NullMarked
+public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T> {
+  public final Submitter session;
+  public final ReplySink sink;
+
+  /** After this it is not attempted again, monotonic nanoseconds. */
+  long deadline;
+
+  protected QueuedTransaction(Submitter session, ReplySink sink) {
+    this.session = session;
+    this.sink = sink;
+  }
+
+  /** Replies to the client with this failure. */
+  protected void fail(Failure failure) {
+    sink.onError(failure);
+  }
+}

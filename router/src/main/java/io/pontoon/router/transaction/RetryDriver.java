@@ -1,0 +1,119 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.router.cluster.Failure;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Takes transactions of one loop from their arrival to their last attempt. One waits in the {@link
+ * TransactionQueue} while another has its keys, and leaves in a {@link TransactionBatch}, which
+ * makes attempts until it ends or its deadline passes.
+ */
+@NullMarked
+public final class RetryDriver<T extends QueuedTransaction<T>> {
+  /** For {@link Policy#turnNanos}: a batch keeps others waiting until it ends. */
+  static final long NO_TURN_LIMIT = Long.MAX_VALUE;
+
+  /** How often deadlines and turns are checked while transactions wait. */
+  private static final long TIMER_NANOS = 50_000_000;
+
+  /**
+   * What differs between kinds of transactions.
+   *
+   * @param attempts makes, for a new batch, the action that begins each of its attempts
+   * @param timedOut for a transaction whose deadline passes in the queue
+   * @param turnNanos for so long at most a batch keeps others waiting
+   * @param deferred whether a batch that follows another begins in a later turn of the loop, as it
+   *     must if an attempt can end without leaving the stack
+   */
+  public record Policy<T extends QueuedTransaction<T>>(
+      Function<TransactionBatch<T>, Runnable> attempts,
+      Failure timedOut,
+      long turnNanos,
+      boolean deferred) {}
+
+  final TransactionLoop loop;
+  final Endings endings;
+  final Policy<T> policy;
+  private final TransactionQueue<T> queue = new TransactionQueue<>();
+
+  /** The batches for which others may wait, the oldest first, each with when it left the queue. */
+  private final Map<TransactionBatch<T>, Long> turns = new LinkedHashMap<>();
+
+  private boolean timerArmed;
+
+  public RetryDriver(Endings endings, Policy<T> policy) {
+    this.loop = endings.context().loop;
+    this.endings = endings;
+    this.policy = policy;
+  }
+
+  /** Runs a transaction that arrives now. The caller keeps its order among those of its client. */
+  public void run(T transaction) {
+    run(transaction, loop.now(), true);
+  }
+
+  /**
+   * @param since from when its deadline counts
+   * @param queued if not, it neither waits for others in this router nor makes them wait
+   */
+  void run(T transaction, long since, boolean queued) {
+    transaction.deadline = since + loop.clusterClient().deadline();
+    if (queued) {
+      enqueue(transaction);
+    } else {
+      new TransactionBatch<>(this, List.of(transaction), null).begin();
+    }
+  }
+
+  void enqueue(T transaction) {
+    TransactionQueue.Batch<T> claim = queue.add(transaction);
+    if (claim == null) {
+      armTimer();
+    } else {
+      batchOf(claim).beginInTime(policy.timedOut());
+    }
+  }
+
+  private TransactionBatch<T> batchOf(TransactionQueue.Batch<T> claim) {
+    TransactionBatch<T> batch = new TransactionBatch<>(this, claim.members(), claim);
+    turns.put(batch, loop.now());
+    return batch;
+  }
+
+  /** Those that have waited for the keys of this batch may begin. */
+  void release(TransactionBatch<T> batch, TransactionQueue.Batch<T> claim) {
+    turns.remove(batch);
+    start(queue.end(claim));
+  }
+
+  private void start(List<TransactionQueue.Batch<T>> ready) {
+    if (!policy.deferred()) {
+      endings.sendCommits(); // the groups free the keys only then
+    }
+    ready.forEach(claim -> batchOf(claim).follow(policy.timedOut()));
+  }
+
+  private void armTimer() {
+    if (!timerArmed && !queue.isEmpty()) {
+      timerArmed = true;
+      loop.later(TIMER_NANOS, this::onTimer);
+    }
+  }
+
+  private void onTimer() {
+    timerArmed = false;
+    long now = loop.now();
+    queue.removeIf(each -> now >= each.deadline).forEach(each -> each.fail(policy.timedOut()));
+    start(queue.next());
+    turns.entrySet().stream()
+        .takeWhile(turn -> now - turn.getValue() >= policy.turnNanos())
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(TransactionBatch::release);
+    armTimer();
+  }
+}

@@ -1,0 +1,111 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.router.cluster.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transactions that are attempted and committed as one, mostly a single one. An attempt that ends
+ * calls one of {@link #retry}, {@link #fail}, {@link #requeue} or, when it has replied to the
+ * clients itself, {@link #release}. Owned by one loop.
+ */
+@NullMarked
+public final class TransactionBatch<T extends QueuedTransaction<T>> {
+  private final RetryDriver<T> driver;
+  private final Runnable attempt;
+  private List<T> members;
+
+  /** Its keys in the queue; null when nobody waits for it there. */
+  private TransactionQueue.@Nullable Batch<T> claim;
+
+  TransactionBatch(
+      RetryDriver<T> driver, List<T> members, TransactionQueue.@Nullable Batch<T> claim) {
+    this.driver = driver;
+    this.members = members;
+    this.claim = claim;
+    this.attempt = driver.policy.attempts().apply(this);
+  }
+
+  /** In the order of their execution. */
+  public List<T> members() {
+    return members;
+  }
+
+  public T first() {
+    return members.getFirst();
+  }
+
+  /** Whether others in this router may be waiting for it. */
+  public boolean isQueued() {
+    return claim != null;
+  }
+
+  /** Begins an attempt, whatever the deadlines. */
+  void begin() {
+    driver.endings.sendCommits(); // so that it finds no key held by what was answered before
+    attempt.run();
+  }
+
+  /** Begins an attempt without the members whose deadline has passed; they get {@code late}. */
+  void beginInTime(Failure late) {
+    long now = driver.loop.now();
+    List<T> expired = new ArrayList<>();
+    List<T> left = new ArrayList<>(members.size());
+    members.forEach(each -> (now >= each.deadline ? expired : left).add(each));
+    members = left;
+    expired.forEach(each -> each.sink.onError(late));
+    if (members.isEmpty()) {
+      release();
+    } else {
+      begin();
+    }
+  }
+
+  /** Begins its first attempt because another batch has ended; see {@link RetryDriver.Policy}. */
+  void follow(Failure late) {
+    if (driver.policy.deferred()) {
+      retry(0, late);
+    } else {
+      begin();
+    }
+  }
+
+  /** Attempts again after a pause. Members whose deadline has passed by then get {@code late}. */
+  public void retry(long nanos, Failure late) {
+    driver.loop.later(nanos, () -> beginInTime(late));
+  }
+
+  /** Nothing was done. Of several members each begins again alone: perhaps only one is to blame. */
+  public void fail(Failure failure) {
+    if (members.size() == 1) {
+      first().fail(failure);
+      release();
+    } else {
+      split(alone -> alone.follow(failure));
+    }
+  }
+
+  /** Ends this batch, and has {@code start} begin a new one for each member. */
+  void split(Consumer<TransactionBatch<T>> start) {
+    members.forEach(each -> start.accept(new TransactionBatch<>(driver, List.of(each), null)));
+    release();
+  }
+
+  /** Ends this batch, and queues its members again by the keys that they have now. */
+  public void requeue() {
+    members.forEach(driver::enqueue);
+    release();
+  }
+
+  /** Those that wait in this router for the same keys may begin. Does nothing a second time. */
+  public void release() {
+    TransactionQueue.Batch<T> held = claim;
+    claim = null;
+    if (held != null) {
+      driver.release(this, held);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.Refusal;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Why a group has not granted its part. It never will, so the transaction may be aborted. */
+@NullMarked
+public sealed interface Veto {
+  /** The group's refusal. */
+  record Refused(Refusal why) implements Veto {}
+
+  /** A planned command does not have the expected reply; see {@code Conditions} for the index. */
+  record Stale(int index) implements Veto {}
+
+  /** The group has replied with an error. */
+  record Rejected(Failure failure) implements Veto {}
+
+  /** The part was queued for the group, but surely not executed. */
+  record Failed(Failure failure) implements Veto {}
+
+  /** The router's queue for the group is full. */
+  record QueueFull() implements Veto {}
+
+  /**
+   * Slots have moved since a transaction over all keys began: one could count twice, or not at all.
+   */
+  record Outdated() implements Veto {}
+
+  /** The cluster map no longer has the group. */
+  record NoGroup() implements Veto {}
+
+  /** Reads a group's reply to a part or a trial; null when it is the replies of its commands. */
+  static @Nullable Veto in(byte[] from, int offset, int length) {
+    Refusal refusal = Refusal.of(from, offset, length);
+    if (refusal != null) {
+      return new Refused(refusal);
+    }
+    if (ReplyScan.isError(from, offset)) {
+      return new Rejected(Failure.ofReply(from, offset));
+    }
+    return from[offset] == ':' ? new Stale((int) ReplyScan.number(from, offset)) : null;
+  }
+}

@@ -1,0 +1,61 @@
+package io.pontoon.router.transaction.transfer;
+
+import io.pontoon.common.resp.Args;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One way to execute a command that needs in one group what another holds, for one attempt. It
+ * rewrites the commands of the transaction's parts and reads their replies, but sends nothing: the
+ * caller does what each {@link Step} says. {@link TransferChooser} picks the way.
+ */
+@NullMarked
+public interface Transfer {
+  /** What the caller is to do next. */
+  sealed interface Step {}
+
+  /** Get the groups' replies to the parts once more, then call {@link #next}. */
+  record AskAgain() implements Step {}
+
+  /**
+   * The command needs keys that it does not name: begin again at {@link #ask}, or in a new attempt.
+   */
+  record NeedsKeys() implements Step {}
+
+  /** Have any replica execute the row {@code evaluate}, then call {@link #resume}. */
+  record Evaluate(Args command) implements Step {}
+
+  /** Send the row {@code stage} to this group, then call {@link #resume}. */
+  record Stage(int group, Args piece) implements Step {}
+
+  /**
+   * The parts now hold what is to be executed.
+   *
+   * @param reply for the client; null when it is to be made of the replies to the parts
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Decided(byte @Nullable [] reply) implements Step {}
+
+  /**
+   * Puts the first reads into the parts. The caller gets their replies, then calls {@link #next}.
+   */
+  void ask();
+
+  /** The parts have their replies. */
+  Step next();
+
+  /** Takes the reply to an {@link Evaluate} or a {@link Stage}. */
+  default Step resume(byte[] reply) {
+    throw new IllegalStateException("no reply is awaited");
+  }
+
+  /** Whether it handles error replies to its reads itself; if not, one ends the command. */
+  default boolean expectsErrors() {
+    return false;
+  }
+
+  /** Whether values travel in pieces, so that a new attempt would lose work. */
+  default boolean isStreaming() {
+    return false;
+  }
+}

@@ -1,0 +1,36 @@
+package io.pontoon.router.transaction.transfer;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import org.jspecify.annotations.NullMarked;
+
+/** The rows of the command table that transfers use. */
+@NullMarked
+public record TransferRows(
+    CommandTable table,
+    CompoundCommand compound,
+    CommandSpec fetch,
+    CommandSpec fetchSmall,
+    CommandSpec memoryUsage,
+    CommandSpec readPiece,
+    CommandSpec stage,
+    CommandSpec withStaged,
+    CommandSpec evaluate,
+    CommandSpec assign,
+    CommandSpec event) {
+  public static TransferRows of(CommandTable table, CompoundCommand compound) {
+    return new TransferRows(
+        table,
+        compound,
+        table.internal("fetch"),
+        table.internal("fetch_small"),
+        table.find("memory|usage"),
+        table.internal("read_piece"),
+        table.internal("stage"),
+        table.internal("with_staged"),
+        table.internal("evaluate"),
+        table.internal("assign"),
+        table.internal("notify"));
+  }
+}

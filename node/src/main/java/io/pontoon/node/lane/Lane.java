@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * One thread's share of a node: the replicas that it owns and the duty cycle that runs them. Frames
  * and completions are queued; {@link #doWork} runs every replica that has work, then sends one
  * frame to each peer, makes one write to the WAL, and sends one frame of replies to each router.
+ * Followers apply committed entries only after that write is acknowledged.
  *
  * <p>The only lane of a node also writes the WAL, when its thread has nothing else to do: commands
  * gather while the disk is busy, and no other thread need be woken to write or to continue. Only
@@ -48,6 +49,7 @@ public final class Lane implements ReplicaHost {
   private final LaneSnapshots snapshots;
   private final LaneLog log;
   private final LaneReplicas replicas = new LaneReplicas();
+  private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final LaneTicker laneTicker;
 
   /** The groups' part of the settings in the newest map. */
@@ -236,18 +238,27 @@ public final class Lane implements ReplicaHost {
     if (closed) {
       return; // closed by one of these messages
     }
+    runActive();
+    // Followers apply when the acknowledgements of a write have left, or no write is under way.
+    if ((log.takeCompleted() || log.isIdle()) && backlogs.apply(this::prepare)) {
+      runActive();
+    }
+    log.write();
+  }
+
+  private void runActive() {
     for (Replica replica = replicas.nextActive();
         replica != null;
         replica = replicas.nextActive()) {
       replica.time(now, wallMillis);
       replica.doWork();
       replicas.settle(replica);
+      backlogs.track(replica);
     }
     snapshots.pump(now);
     log.submit();
     peers.flush();
     replies.flush();
-    log.write();
   }
 
   /** Reads the clocks, for all work until the next call. */

@@ -28,6 +28,8 @@ public final class LaneLog {
   private final ArrayDeque<Submission> free = new ArrayDeque<>();
   private Submission open;
   private boolean planned;
+  private int underWay;
+  private boolean anyCompleted;
 
   /** The writes of one cycle and the replicas that wait for them; reused once it has completed. */
   static final class Submission {
@@ -117,6 +119,7 @@ public final class LaneLog {
   void submit() {
     boolean anything = !open.batch.isEmpty() || !open.replicas.isEmpty();
     if (anything && wal.submit(open.batch)) {
+      underWay++;
       open = free.isEmpty() ? new Submission(lane, wal) : free.poll();
     }
   }
@@ -133,6 +136,18 @@ public final class LaneLog {
     }
   }
 
+  /** Whether all submissions have completed. */
+  boolean isIdle() {
+    return underWay == 0;
+  }
+
+  /** Whether a submission has completed since the last call. */
+  boolean takeCompleted() {
+    boolean any = anyCompleted;
+    anyCompleted = false;
+    return any;
+  }
+
   /** Does the short writes, and asks the WAL's thread for the rest. */
   private void doBriefWork() {
     planned = false;
@@ -143,6 +158,8 @@ public final class LaneLog {
 
   /** A submission is durable: sends the messages that waited for it, and tells its replicas. */
   void completed(Submission done) {
+    underWay--;
+    anyCompleted = true;
     for (int i = 0; i < done.replicas.size(); i++) {
       Replica replica = done.replicas.get(i);
       Persist persist = done.persists.get(i);

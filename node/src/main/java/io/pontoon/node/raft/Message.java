@@ -76,8 +76,8 @@ public sealed interface Message {
    * the logs differ at the index asked about, and can match at most up to {@code index}, where the
    * follower's entry has {@code hintTerm}. {@code rest}: the follower hibernates. {@code commit}:
    * the follower knows all entries up to there as committed. The reply may be sent before they are
-   * applied; but the owner of a replica applies a Ready's entries before it serves any further
-   * read, so no later read there sees less.
+   * applied; but the owner of a replica applies those entries before it serves any further read, so
+   * no later read there sees less.
    */
   record AppendReply(
       int from,

@@ -9,7 +9,8 @@ import java.util.List;
  * {@code Persisted(number)} is stepped; a snapshot in {@code persist.install} is loaded; {@code
  * committed} is applied; {@code reads} are served; refusals are reported; {@code transfers} are
  * begun; {@code softState} updates leader hints and counters. The core counts entries as applied
- * once they are in a {@code Ready}. All lists are immutable and may go to other threads.
+ * once they are in a {@code Ready}; a follower may apply them later, but before it serves a read.
+ * All lists are immutable and may go to other threads.
  *
  * @param reads tickets of reads that may be served once {@code committed} has been applied
  * @param refused proposals that were not appended and never will be

@@ -15,7 +15,6 @@ import io.pontoon.node.raft.Ready.SoftState;
 import io.pontoon.node.raft.config.ConfigChange;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.snapshot.SnapshotId;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -23,6 +22,10 @@ import java.util.function.LongSupplier;
  * One replica of a group. Batches and messages are gathered; {@link #doWork} proposes, takes the
  * core's {@link Ready}, and handles it: send, persist, apply, reply. Lower layers never call back
  * into their callers, and nothing here knows a thread.
+ *
+ * <p>A follower leaves committed entries in a backlog until its owner has sent the acknowledgement
+ * of the newer ones and calls {@link #catchUp}. It catches up by itself before a read, a snapshot,
+ * a tick or a change of role.
  *
  * <p>Owned by one lane: all calls come on its thread.
  */
@@ -46,6 +49,7 @@ public final class Replica {
   private final RunOrder runs;
   private final SlotMigrations slots;
   private final TransactionResolver transactions;
+  private final ApplyBacklog backlog = new ApplyBacklog();
   private GroupInfo info;
   private SoftState softState;
   private long now;
@@ -246,6 +250,7 @@ public final class Replica {
     } else if (batch.session() == ClientBatch.RESERVE) {
       runs.reserve(batch, body, sink);
     } else {
+      catchUp(); // reads of level ALL rely on the commit index that this replica has acknowledged
       reads.add(batch, body, sink);
     }
   }
@@ -291,6 +296,7 @@ public final class Replica {
 
   /** The regular tick, a rare one during hibernation. Returns whether there may be work. */
   public boolean onTick() {
+    catchUp();
     long stamp =
         stampNow(); // also at followers: so time continues correctly when this one becomes leader
     machine.evict(leads() ? host.eviction() : Eviction.NONE);
@@ -417,12 +423,9 @@ public final class Replica {
         install(ready.persist().install());
       }
     }
-    List<Entry> committed = ready.committed();
-    if (!committed.isEmpty()) {
-      host.meters().applyBatch().record(committed.size());
-    }
-    for (int i = 0; i < committed.size(); i++) {
-      apply(committed.get(i));
+    backlog.addAll(ready.committed());
+    if (!isSteadyFollower(ready.softState()) || ready.reads().length > 0 || backlog.isOverBound()) {
+      catchUp();
     }
     for (long ticket : ready.reads()) {
       reads.granted(ticket);
@@ -434,6 +437,25 @@ public final class Replica {
       snapshots.transfer(transfer);
     }
     updateLeadership(ready.softState());
+  }
+
+  private boolean isSteadyFollower(SoftState next) {
+    return next.role() == Ready.Role.FOLLOWER && next.isSameAs(softState);
+  }
+
+  /** Whether committed entries wait for {@link #catchUp}. */
+  public boolean hasBacklog() {
+    return backlog.size() > 0;
+  }
+
+  /** Applies all entries that the core has returned as committed. */
+  public void catchUp() {
+    if (hasBacklog()) {
+      host.meters().applyBatch().record(backlog.size());
+      for (Entry entry = backlog.poll(); entry != null; entry = backlog.poll()) {
+        apply(entry);
+      }
+    }
   }
 
   private void apply(Entry entry) {
@@ -455,6 +477,7 @@ public final class Replica {
   }
 
   private void install(Ready.Snapshot snapshot) {
+    backlog.clear(); // the snapshot contains these entries
     StateMachine old = machine;
     machine = snapshots.install(new SnapshotId(group(), snapshot.index(), snapshot.term()));
     slots.follow(machine);
@@ -488,6 +511,7 @@ public final class Replica {
   public void close() {
     closed = true;
     runs.close();
+    backlog.clear();
     proposals.leadershipLost(0);
     proposals.refuse(Status.NOT_LEADER, 0);
     reads.close();

@@ -143,6 +143,7 @@ public final class ReplicaSnapshots {
    * @param node this one
    */
   public BackupPart takeForBackup(Transactions.Id backup, int node) {
+    replica.catchUp();
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)
         || machine.transactions().part(backup) == null) {
       return null;

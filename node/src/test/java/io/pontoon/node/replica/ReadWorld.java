@@ -178,6 +178,9 @@ final class ReadWorld implements AutoCloseable {
   /** Of the map by which batches are sent. */
   long epoch = 5;
 
+  /** Whether followers keep their backlog after a cycle, as while their lane's disk is busy. */
+  boolean defersApply;
+
   ReadWorld() {
     this(LEASE);
   }
@@ -247,6 +250,9 @@ final class ReadWorld implements AutoCloseable {
     for (TestReplica replica : replicas) {
       replica.work();
       replica.sync();
+      if (!defersApply) {
+        replica.replica.catchUp();
+      }
     }
   }
 

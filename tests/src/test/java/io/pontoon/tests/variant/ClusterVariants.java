@@ -65,11 +65,11 @@ final class ClusterVariants {
                   60,
                   "^stale:")
               .and(
-                  "    List<Entry> committed = ready.committed();\n",
+                  "    backlog.addAll(ready.committed());\n",
                   "    for (long ticket : ready.reads()) {\n"
                       + "      reads.granted(ticket);\n"
                       + "    }\n"
-                      + "    List<Entry> committed = ready.committed();\n")
+                      + "    backlog.addAll(ready.committed());\n")
               .under("kill,restart,hand-over", 10),
           Variant.of(
                   "sessions are lost on a snapshot",
@@ -157,8 +157,8 @@ final class ClusterVariants {
           Variant.of(
                   "what is committed is applied in another order by who does not lead",
                   NODE + "replica/Replica.java",
-                  "      apply(committed.get(i));",
-                  "      apply(committed.get(leads() ? i : committed.size() - 1 - i));",
+                  "backlog.addAll(ready.committed());",
+                  "backlog.addAll(leads() ? ready.committed() : ready.committed().reversed());",
                   12,
                   "^states differ:")
               .and(

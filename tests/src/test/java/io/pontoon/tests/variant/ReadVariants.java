@@ -23,6 +23,14 @@ final class ReadVariants {
                   "^(stale (quorum|all|session)|lag exceeded):")
               .under("loss,hand-over,clog", 3),
           Variant.of(
+                  "a follower serves a read before it has caught up",
+                  NODE + "replica/Replica.java",
+                  " || ready.reads().length > 0",
+                  "",
+                  20,
+                  "^(stale (quorum|all|session)|lag exceeded):")
+              .under("loss,hand-over,clog", 3),
+          Variant.of(
                   "ReadIndex without a round in this term",
                   NODE + "raft/ReadIndexes.java",
                   "    long index = Math.max(atLeast, leaderRole.readIndex());\n"

@@ -192,6 +192,13 @@ public final class NodeConfig {
           integer("messages", 1, 10_000),
           "64",
           "unanswered messages to one follower of one group");
+  public static final Setting<Integer> RAFT_BATCH_INTERVAL =
+      Setting.of(
+          "raft.batch-interval",
+          duration("0", "1s"),
+          "5ms",
+          "how often a busy leader sends entries to the followers that a majority does not need;"
+              + " 0: each entry at once");
   public static final Setting<Long> RAFT_LOG_BYTES_MAX =
       Setting.of(
           "raft.log-bytes-max",
@@ -337,6 +344,7 @@ public final class NodeConfig {
                   RAFT_HIBERNATE_AFTER,
                   RAFT_APPEND_BYTES_MAX,
                   RAFT_INFLIGHT_MAX,
+                  RAFT_BATCH_INTERVAL,
                   RAFT_LOG_BYTES_MAX,
                   RAFT_CHECKSUM_EVERY,
                   SNAPSHOT_AFTER_BYTES,

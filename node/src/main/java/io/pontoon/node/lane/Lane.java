@@ -50,6 +50,7 @@ public final class Lane implements ReplicaHost {
   private final LaneLog log;
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
+  private final BatchTimer batchTimer = new BatchTimer(this);
   private final LaneTicker laneTicker;
 
   /** The groups' part of the settings in the newest map. */
@@ -254,6 +255,7 @@ public final class Lane implements ReplicaHost {
       replica.doWork();
       replicas.settle(replica);
       backlogs.track(replica);
+      batchTimer.track(replica);
     }
     snapshots.pump(now);
     log.submit();

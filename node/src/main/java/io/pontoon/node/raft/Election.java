@@ -281,6 +281,10 @@ final class Election {
     boolean upToDate = log.isUpToDate(asked.lastIndex(), asked.lastTerm());
     boolean granted = asked.term() > raftState.term && !shunned && upToDate;
     wanted |= !shunned && !upToDate;
+    if (!upToDate && raftState.role == Ready.Role.FOLLOWER) {
+      // A follower that got its entries in batches cannot win: do not wait longer than it did.
+      timeout = Math.min(timeout, config.electionTicks());
+    }
     outbox.send(
         new Message.PreVoteReply(
             config.self(), asked.from(), granted ? asked.term() : raftState.term, granted));

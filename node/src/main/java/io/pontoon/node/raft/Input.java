@@ -35,6 +35,14 @@ public sealed interface Input {
    */
   record Read(long ticket, ReadMode mode, long atLeast) implements Input {}
 
+  /** The time of {@link RaftCore#batchDue} has come. Without it a heartbeat sends the batch. */
+  record BatchDue() implements Input {}
+
+  /**
+   * A client waits until more than a majority has its writes: batching is suspended for a while.
+   */
+  record AwaitFollowers() implements Input {}
+
   /** The write {@code number} and all before it are durable. */
   record Persisted(long number) implements Input {}
 

@@ -17,6 +17,7 @@ final class LeaderRole {
   private final HeartbeatRounds heartbeatRounds;
   private final ProgressTracker progressTracker;
   private final ConfigChanges configChanges;
+  private final FollowerBatching batching;
 
   private int heartbeatElapsed;
   private long readRounds;
@@ -41,6 +42,7 @@ final class LeaderRole {
     this.hibernation = hibernation;
     this.heartbeatRounds = new HeartbeatRounds(config.leaseNanos());
     this.progressTracker = new ProgressTracker(config, peerReachability);
+    this.batching = new FollowerBatching(config, log, progressTracker);
     this.configChanges = new ConfigChanges(config.self(), raftState, log, outbox, progressTracker);
   }
 
@@ -161,7 +163,9 @@ final class LeaderRole {
     follower.rests = reply.rest();
     follower.commitKnown = Math.max(follower.commitKnown, reply.commit());
     if (reply.accepted()) {
+      long before = follower.match;
       if (follower.accepted(reply.index(), log.floor())) {
+        batching.acknowledged(follower, before);
         commitReached();
       }
       transferIfCaughtUp(follower);
@@ -292,6 +296,7 @@ final class LeaderRole {
       beginRound(now);
       readRounds++;
     }
+    batching.begin(now);
     for (Progress follower : progressTracker.all()) {
       flush(follower);
     }
@@ -309,7 +314,7 @@ final class LeaderRole {
       case REPLICATE -> {
         // Checked also when the window is full: if Appends of it are lost, probing cannot find them
         // once the log in memory begins after them.
-        boolean served = canServe(follower);
+        boolean served = canServe(follower) && !batching.delays(follower);
         while (served && follower.next <= log.last() && !follower.inflight.isFull()) {
           long last = sendEntries(follower);
           follower.inflight.add(last, log.cost(follower.next, last));
@@ -375,6 +380,17 @@ final class LeaderRole {
             log.commit(),
             heartbeatRounds.current(),
             rest));
+  }
+
+  /** A client waits for a follower that a majority may not need: none is delayed for a while. */
+  void suspendBatching(long now) {
+    if (batching.suspend(now)) {
+      outbox.markDirty();
+    }
+  }
+
+  FollowerBatching batching() {
+    return batching;
   }
 
   HeartbeatRounds heartbeatRounds() {

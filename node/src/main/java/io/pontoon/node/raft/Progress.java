@@ -66,6 +66,14 @@ final class Progress {
   /** The index of the snapshot being transferred, in state SNAPSHOT. */
   long transferring;
 
+  /** It gets every entry at once; see {@link FollowerBatching}. */
+  boolean prompt;
+
+  /** If not: the interval of its last batch, and how often in a row it has replied first. */
+  long batchInterval = Long.MIN_VALUE;
+
+  int wins;
+
   Progress(int replica, RaftConfig config) {
     this.replica = replica;
     this.inflight = new Inflight(config.inflightMax(), config.inflightBytesMax());

@@ -150,6 +150,11 @@ final class ProgressTracker {
         && Quorum.majority(config.voterCount()) <= 2;
   }
 
+  /** Whether the leader is a voter, and the configuration is not joint. */
+  boolean votesInSimpleMajority() {
+    return selfVotes && !config.isJoint();
+  }
+
   private long of(Progress follower, What what) {
     return switch (what) {
       case MATCH -> follower.match;

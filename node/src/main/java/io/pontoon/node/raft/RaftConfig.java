@@ -29,6 +29,8 @@ package io.pontoon.node.raft;
  * @param hibernateTicks a group that has had no work for this long hibernates: it sends nothing,
  *     and ignores ticks, until a message, a request, or a change in a node's reachability wakes it;
  *     0: never
+ * @param batchNanos a leader sends entries to the voters that a majority does not need at most once
+ *     in this time; 0: always at once
  * @param seed the only source of jitter, and of ids that must not repeat: a fresh one at each start
  */
 public record RaftConfig(
@@ -44,9 +46,10 @@ public record RaftConfig(
     long promiseNanos,
     boolean preferred,
     int hibernateTicks,
+    long batchNanos,
     long seed) {
 
-  /** Without hibernation. */
+  /** Without hibernation and batching. */
   public RaftConfig(
       int self,
       int electionTicks,
@@ -73,6 +76,7 @@ public record RaftConfig(
         promiseNanos,
         preferred,
         0,
+        0,
         seed);
   }
 
@@ -86,6 +90,7 @@ public record RaftConfig(
     require(logBytesMax >= appendBytesMax, "logBytesMax must hold one Append");
     require(
         leaseNanos >= 0 && leaseNanos <= promiseNanos, "leaseNanos must not be above promiseNanos");
+    require(batchNanos >= 0, "batchNanos must not be below 0");
     require(hibernateTicks >= 0, "hibernateTicks must not be below 0");
   }
 

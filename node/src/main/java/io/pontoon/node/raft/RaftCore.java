@@ -83,6 +83,8 @@ public final class RaftCore {
       case Input.ProposeConfig(long ticket, ConfigChange.Enter change) ->
           proposeConfig(ticket, change);
       case Input.Read(long ticket, ReadMode mode, long atLeast) -> read(ticket, mode, atLeast);
+      case Input.BatchDue() -> outbox.markDirty();
+      case Input.AwaitFollowers() -> awaitFollowers();
       case Input.Persisted(long number) -> persisted(number);
       case Input.SnapshotTaken(long index, long term) -> log.snapshotTaken(index, term);
       case Input.TransferEnded(int to, boolean arrived) -> transferEnded(to, arrived);
@@ -170,6 +172,12 @@ public final class RaftCore {
       leaderRole.proposeConfig(ticket, change);
     } else {
       outbox.refuse(ticket, Ready.Reason.NOT_LEADER, raftState.leader);
+    }
+  }
+
+  private void awaitFollowers() {
+    if (raftState.isLeader()) {
+      leaderRole.suspendBatching(now);
     }
   }
 
@@ -290,6 +298,7 @@ public final class RaftCore {
       }
       case Message.ReadIndex asked -> {
         hibernation.postpone();
+        awaitFollowers(); // it serves reads, which should find it up to date
         readIndexes.onReadIndex(asked);
       }
       case Message.ReadIndexReply reply -> readIndexes.onReadIndexReply(reply);
@@ -350,6 +359,16 @@ public final class RaftCore {
    */
   public boolean isAsleep() {
     return hibernation.isAsleep();
+  }
+
+  /** Whether the last {@link Ready} has left entries for a follower's next batch. */
+  public boolean hasBatch() {
+    return raftState.isLeader() && leaderRole.batching().hasDelayed();
+  }
+
+  /** When to step {@link Input.BatchDue}, if {@link #hasBatch}; monotonic nanoseconds. */
+  public long batchDue() {
+    return leaderRole.batching().due();
   }
 
   /** The index of the first entry in memory. */

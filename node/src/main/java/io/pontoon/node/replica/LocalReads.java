@@ -177,6 +177,7 @@ final class LocalReads implements BatchOrigin.Position {
       batchOrigin.reply(Status.NOT_LEADER, replica.leaderNode());
       return;
     }
+    raft.step(replica.now(), new Input.AwaitFollowers());
     RespWriter reply = new RespWriter(32);
     reply.array(2);
     reply.integer(raft.isDurable(index) ? 1 : 0);

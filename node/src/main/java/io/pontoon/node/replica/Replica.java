@@ -327,6 +327,20 @@ public final class Replica {
     raft.step(now, new Input.Heard(replica, heard));
   }
 
+  /** See {@link RaftCore#hasBatch}. */
+  public boolean hasBatch() {
+    return !closed && raft.hasBatch();
+  }
+
+  /** When to call {@link #onBatchDue}, if it has a batch; monotonic nanoseconds. */
+  public long batchDue() {
+    return raft.batchDue();
+  }
+
+  public void onBatchDue() {
+    raft.step(now, new Input.BatchDue());
+  }
+
   public void onPersisted(long number) {
     raft.step(now, new Input.Persisted(number));
   }

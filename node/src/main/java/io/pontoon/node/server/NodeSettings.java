@@ -182,6 +182,7 @@ final class NodeSettings {
         promiseNanos,
         group.replicas().getFirst().node() == node,
         (config.get(NodeConfig.RAFT_HIBERNATE_AFTER) + tick - 1) / tick,
+        config.get(NodeConfig.RAFT_BATCH_INTERVAL) * 1_000_000L,
         seed);
   }
 }

@@ -178,6 +178,7 @@ final class Script {
             promise,
             false,
             sleepy ? 20 : 0,
+            0,
             id * 1_000L + r.starts++);
     r.core = new RaftCore(config, RestoredState.of(r.hardState, r.snapshot, r.log));
   }

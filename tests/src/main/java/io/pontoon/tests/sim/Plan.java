@@ -154,6 +154,7 @@ record Plan(
             .with(NodeConfig.WAL_MAX_RECORD_BYTES, 256L << 10)
             .with(NodeConfig.WAL_BYTES_MAX, segment * chance.between(2, 16))
             .with(NodeConfig.RAFT_TICK, tick)
+            .with(NodeConfig.RAFT_BATCH_INTERVAL, tick % 4 * 5)
             .with(NodeConfig.RAFT_HEARTBEAT, heartbeat)
             .with(NodeConfig.RAFT_ELECTION_TIMEOUT, heartbeat * (int) chance.between(4, 8))
             .with(NodeConfig.RAFT_APPEND_BYTES_MAX, chance.magnitude(1 << 10, 64 << 10))

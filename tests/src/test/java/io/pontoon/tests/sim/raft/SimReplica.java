@@ -317,6 +317,8 @@ final class SimReplica {
         SimOptions.LEASE * stretch,
         SimOptions.PROMISE * stretch,
         options.preferred() && id == preferred,
+        0,
+        world.seed % 3 == 0 ? 2 * SimOptions.TICK : 0,
         world.random.next());
   }
 

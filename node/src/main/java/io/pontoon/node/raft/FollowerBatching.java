@@ -1,0 +1,144 @@
+package io.pontoon.node.raft;
+
+import io.pontoon.node.raft.quorum.Quorum;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which followers a busy leader sends entries to at once. As many voters as a majority needs are
+ * <em>prompt</em>. Each other voter gets entries at most once per interval of {@link
+ * RaftConfig#batchNanos}, which saves it a sync and two messages for most entries. To Raft that is
+ * only a slow message.
+ *
+ * <p>The first entry of an interval goes to all voters, so an idle group delays nothing, and the
+ * replies show which follower is faster. Intervals are aligned to the clock, so that the batches of
+ * all groups of a node share frames and syncs.
+ */
+@NullMarked
+final class FollowerBatching {
+  /** A larger batch saves nothing more. */
+  private static final long BATCH_BYTES_MAX = 256 << 10;
+
+  /** A batched follower that replies first so many times in a row becomes prompt. */
+  static final int WINS_TO_SWAP = 16;
+
+  /** How long nothing is delayed after a client has waited for a batched follower. */
+  private static final long SUSPEND_NANOS = 1_000_000_000;
+
+  private final long intervalNanos;
+  private final int bytesMax;
+  private final RaftLog log;
+  private final ProgressTracker tracker;
+  private boolean active;
+  private boolean suspended;
+  private long suspendedUntil;
+  private long interval;
+  private boolean delays;
+
+  FollowerBatching(RaftConfig config, RaftLog log, ProgressTracker tracker) {
+    this.intervalNanos = config.batchNanos();
+    // A batch must not fall out of the log in memory.
+    this.bytesMax = (int) Math.min(BATCH_BYTES_MAX, config.logBytesMax() / 8);
+    this.log = log;
+    this.tracker = tracker;
+  }
+
+  /** Begins a flush to all followers. */
+  void begin(long now) {
+    delays = false;
+    suspended = suspended && now - suspendedUntil < 0;
+    active = intervalNanos > 0 && !suspended && tracker.votesInSimpleMajority() && choosePrompt();
+    if (active) {
+      interval = Math.floorDiv(now, intervalNanos);
+    }
+  }
+
+  /** Keeps the prompt followers that replicate, and adds others. Returns whether they suffice. */
+  private boolean choosePrompt() {
+    int missing = Quorum.majority(tracker.config().voterCount()) - 1;
+    for (Progress follower : tracker.all()) {
+      follower.prompt = follower.prompt && missing > 0 && isReplicatingVoter(follower);
+      missing -= follower.prompt ? 1 : 0;
+    }
+    for (Progress follower : tracker.all()) {
+      if (missing > 0 && !follower.prompt && isReplicatingVoter(follower)) {
+        follower.prompt = true;
+        missing--;
+      }
+    }
+    return missing == 0;
+  }
+
+  private static boolean isReplicatingVoter(Progress follower) {
+    return follower.voter && follower.state == Progress.State.REPLICATE;
+  }
+
+  /** Whether the entries that this follower lacks wait for the next interval. */
+  boolean delays(Progress follower) {
+    if (!active || follower.prompt || !follower.voter || follower.next > log.last()) {
+      return false;
+    }
+    if (follower.batchInterval != interval
+        || follower.owed
+        || follower.inflight.isFull()
+        || exceedsBatch(follower)) {
+      follower.batchInterval = interval;
+      return false;
+    }
+    delays = true;
+    return true;
+  }
+
+  private boolean exceedsBatch(Progress follower) {
+    long bytes = 0;
+    for (long index = follower.next; index <= log.last() && bytes <= bytesMax; index++) {
+      bytes += log.cost(index, index);
+    }
+    return bytes > bytesMax;
+  }
+
+  /**
+   * A follower has acknowledged more than {@code before}. A batched one replaces a prompt one that
+   * is consistently slower, or that still lacks the previous batch.
+   */
+  void acknowledged(Progress follower, long before) {
+    if (!active || follower.prompt || !isReplicatingVoter(follower)) {
+      return;
+    }
+    Progress slowest = slowestPrompt();
+    if (slowest == null || slowest.match >= follower.match) {
+      follower.wins = 0;
+    } else if (slowest.match < before || ++follower.wins >= WINS_TO_SWAP) {
+      follower.wins = 0;
+      follower.prompt = true;
+      slowest.prompt = false;
+    }
+  }
+
+  private @Nullable Progress slowestPrompt() {
+    Progress slowest = null;
+    for (Progress follower : tracker.all()) {
+      if (follower.prompt && (slowest == null || follower.match < slowest.match)) {
+        slowest = follower;
+      }
+    }
+    return slowest;
+  }
+
+  /** Delays nothing for a while. Returns whether entries are delayed now. */
+  boolean suspend(long now) {
+    suspended = true;
+    suspendedUntil = now + SUSPEND_NANOS;
+    return delays;
+  }
+
+  /** Whether the last flush has delayed entries. */
+  boolean hasDelayed() {
+    return delays;
+  }
+
+  /** When the delayed entries are due. */
+  long due() {
+    return (interval + 1) * intervalNanos;
+  }
+}

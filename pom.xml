@@ -70,10 +70,11 @@
     <tests.left.out>long</tests.left.out>
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
-    <variants.turns>12</variants.turns>
-    <!-- The share of their tries that the classes named *Properties run, and the number of simulated clusters. Each build draws new ones. -->
+    <variants.turns>24</variants.turns>
+    <!-- The share of their tries that the classes named *Properties run, and the numbers of simulated clusters and Raft groups. Each build draws new ones. -->
     <properties.percent>10</properties.percent>
     <sim.cluster.worlds>27</sim.cluster.worlds>
+    <sim.raft.worlds>250</sim.raft.worlds>
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>
@@ -200,8 +201,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xmx1g -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid</argLine>
+            <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
+                 The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew. -->
+            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
             <!-- Surefire's defaults would leave out the property tests. -->
             <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>
@@ -210,6 +212,7 @@
               <variants.turns>${variants.turns}</variants.turns>
               <properties.percent>${properties.percent}</properties.percent>
               <sim.cluster.worlds>${sim.cluster.worlds}</sim.cluster.worlds>
+              <sim.raft.worlds>${sim.raft.worlds}</sim.raft.worlds>
             </systemPropertyVariables>
             <!-- The same for the processes that tests start: with both compilers most of their work is compiling. And the collector that does nothing
                  in an idle process; ZGC looks about a hundred times a second. Their classes are read from an archive, which the module of tests makes. -->
@@ -332,6 +335,7 @@
         <variants.turns>1</variants.turns>
         <properties.percent>100</properties.percent>
         <sim.cluster.worlds>80</sim.cluster.worlds>
+        <sim.raft.worlds>500</sim.raft.worlds>
       </properties>
     </profile>
     <profile>

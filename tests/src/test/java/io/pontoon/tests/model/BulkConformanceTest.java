@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BulkConformanceTest {
   private static final long SEED = Long.getLong("conformance.seed", TestSeed.FIRST_WORLD + 100);
 
+  /** In every build {@link ConformanceTest} compares as many, on clusters that run anyway. */
+  @Tag("long")
   @ParameterizedTest(name = "groups: {0}")
   @MethodSource(GroupCounts.SOURCE)
   void randomCommandsAnswerAlike(int groups) {

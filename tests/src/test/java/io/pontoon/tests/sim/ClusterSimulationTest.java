@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /** What Pontoon promises, in whole clusters under every fault; each world from one seed. */
@@ -93,9 +93,9 @@ final class ClusterSimulationTest {
     oneSeedIsOneHistory(outcomes);
   }
 
-  /** Some of them again, one for each kind of clients: to the letter the same, and each another. */
+  /** Some of them again, with -Plong each kind of clients: exactly the same, and each another. */
   private static void oneSeedIsOneHistory(List<Simulation.Outcome> outcomes) {
-    List<Simulation.Outcome> some = outcomes.subList(0, TURNS.size());
+    List<Simulation.Outcome> some = outcomes.subList(0, Math.min(TURNS.size(), WORLDS / 10));
     some.parallelStream()
         .forEach(
             before -> {
@@ -118,14 +118,14 @@ final class ClusterSimulationTest {
    * takes writes again.
    */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @MethodSource("fixedSeeds")
   void fullDisksStopNobody(long seed) {
     run(seed, Settings.narrow("disk-full,snapshot", 4));
   }
 
   /** In pipelines over keys that expire, while clocks are set. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("fixedSeeds")
   void noReadShowsTheWriteBehindIt(long seed) {
     Settings calm =
         new Settings(5, 2, 12, 4, SETTINGS.safetyNanos(), EnumSet.of(FaultKind.CLOCK_JUMP));
@@ -134,9 +134,14 @@ final class ClusterSimulationTest {
 
   /** The map learns where they are, though it may need their votes for that. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("fixedSeeds")
   void nodesThatMoveToOtherAddressesAreFound(long seed) {
     run(seed, Settings.narrow("address,kill", 4));
+  }
+
+  /** Two in a build, and six with -Plong. */
+  static LongStream fixedSeeds() {
+    return LongStream.rangeClosed(1, Math.max(1, WORLDS / 13));
   }
 
   /** Queue workers and few other clients, with this many groups beside the meta group. */

@@ -24,9 +24,7 @@ final class VariantsPage {
       so not one build in a thousand misses a fault by chance. All other code, and the simulation,
       is as it is; and with nothing wrong in it, it is not caught.
 
-      `mvn verify` runs one in twelve of each table; the build's seed decides which. It runs at least
-      one, except of the three slow tables: slot moves, blocked clients and read levels.
-      `-Plong` runs all.
+      `mvn verify` runs one in 24; the build's seed decides which. `-Plong` runs all.
 
       Where faults are named, only these may happen, for so many simulated seconds: what is wrong
       shows sooner than among all faults. Where none are, the simulation chooses.

@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Each variant is caught within the number of seeds that it states, and for its reason. They take
- * turns: a build runs one in so many and at least one of most tables, which ones the seed of its
- * tests says; all run with {@code -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs
- * with {@code -Dvariant='part of its name'}; with {@code -Dpontoon.docs.write=true} what was seen
- * is written down in {@code tests/docs/variants.md}.
+ * turns: a build runs one in so many, which ones the seed of its tests says; all run with {@code
+ * -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs with {@code -Dvariant='part of its
+ * name'}; with {@code -Dpontoon.docs.write=true} what was seen is written down in {@code
+ * tests/docs/variants.md}.
  */
 @Tag("integration")
 class VariantsTest {
@@ -46,7 +46,10 @@ class VariantsTest {
   private static final String ONLY = System.getProperty("variant", "");
   private static final boolean WRITE = Boolean.getBoolean("pontoon.docs.write");
   private static final int TURNS =
-      WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 12);
+      WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 24);
+
+  /** The scenarios test the product and are cheap, so their turn comes more often. */
+  private static final int SCENARIO_TURNS = 12;
 
   /** Enough to tell how many seeds one takes, which is what bounds are set by. */
   private static final int CATCHES = Integer.getInteger("variants.catches", WRITE ? 8 : 1);
@@ -167,20 +170,24 @@ class VariantsTest {
   /** {@code -Dsim.worlds} plays each in more worlds. */
   @Test
   void theClusterBearsTheScenarios() {
-    for (Variant variant : inTurn(TransactionVariants.IN_SCENARIOS)) {
+    for (Variant variant :
+        inTurn(TransactionVariants.IN_SCENARIOS, Math.min(TURNS, SCENARIO_TURNS))) {
       for (int seed = 1; seed <= Integer.getInteger("sim.worlds", 1); seed++) {
         assertNull(TransactionScenarios.run(seed, variant.faults(), 0), variant.faults());
       }
     }
   }
 
-  /** One in {@link #TURNS}, and at least one of a short list unless its worlds are slow. */
+  /** One in {@link #TURNS}. */
   private static List<Variant> inTurn(List<Variant> variants) {
-    boolean slow =
-        List.of(SlotVariants.ALL, TransactionVariants.ALL, ReadVariants.ALL).contains(variants);
-    int turns = slow ? TURNS : Math.min(TURNS, variants.size());
+    return inTurn(variants, TURNS);
+  }
+
+  /** Each table has an offset of its own, or the short ones would all run in the same builds. */
+  private static List<Variant> inTurn(List<Variant> variants, int turns) {
+    long offset = TestSeed.VALUE + variants.getFirst().name().hashCode();
     return IntStream.range(0, variants.size())
-        .filter(i -> Math.floorMod(TestSeed.VALUE + i, turns) == 0)
+        .filter(i -> Math.floorMod(offset + i, turns) == 0)
         .mapToObj(variants::get)
         .filter(variant -> variant.name().contains(ONLY))
         .toList();
@@ -258,6 +265,11 @@ class VariantsTest {
   @Test
   void whatIsNotBrokenIsNotCaught() throws ReflectiveOperationException {
     assertNull(Hunt.hunt(RaftVariants.SIMULATION, RaftVariants.ALL.getFirst().unbroken(20)).seen());
+  }
+
+  @Tag("long")
+  @Test
+  void aClusterThatIsNotBrokenIsNotCaught() throws ReflectiveOperationException {
     assertNull(
         Hunt.hunt(ClusterVariants.SIMULATION, ClusterVariants.ALL.getFirst().unbroken(4)).seen());
   }

@@ -134,6 +134,7 @@ class VerifyCommandTest {
     judged.ends("verdict: WRONG\n", 1);
   }
 
+  @Tag("long")
   @Test
   void nothingIsLeftWhenTheCommandItselfIsKilled() throws Exception {
     Path cluster = directory.resolve("cluster");

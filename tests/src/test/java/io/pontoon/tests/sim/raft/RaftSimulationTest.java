@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RaftSimulationTest {
   private static final String REPLAY =
       "replay with: mvn verify -Dtest=RaftSimulationTest -Dsim.seed=";
-  private static final int WORLDS = 500;
+  private static final int WORLDS = Integer.getInteger("sim.raft.worlds", 500);
 
   /** What became of one world; {@code failure} is null when all promises held. */
   private record Outcome(long seed, long committed, SimWorld.Counts counts, SimFailure failure) {

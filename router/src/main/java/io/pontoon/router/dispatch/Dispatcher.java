@@ -197,7 +197,10 @@ public final class Dispatcher implements CommandDispatcher {
     if (client.transaction().queues(request.spec())) {
       transactions.queue(request);
       handlers.queued(request);
-    } else if (number > 0 && WriteSession.isWrite(request.spec())) {
+      return;
+    }
+    routing.observe(request);
+    if (number > 0 && WriteSession.isWrite(request.spec())) {
       numberedWrites.run(request, number);
     } else {
       client.transaction().number(number);

@@ -89,6 +89,11 @@ final class GroupRouting implements Routing {
   }
 
   @Override
+  public void observe(Request request) {
+    loop.usage().observe(request.spec(), request.args());
+  }
+
+  @Override
   public void start(Request request) {
     CommandSpec spec = request.spec();
     if (spec.route() == CommandSpec.Route.ROUTER) {

@@ -12,19 +12,19 @@ import org.jspecify.annotations.NullMarked;
 
 /** The distinct slots of one command or script, ascending. Reusable; adding allocates nothing. */
 @NullMarked
-public final class SlotSet {
+final class SlotSet {
   private final int[] slots = new int[Pins.PIN_SLOTS_MAX];
   private final KeyCursor keys = new KeyCursor();
   private int size;
   private boolean overflow;
 
-  public void clear() {
+  void clear() {
     size = 0;
     overflow = false;
   }
 
   /** Adds the slots of a command's keys. */
-  public void addKeys(CommandSpec spec, Args args, PrefixRules rules) {
+  void addKeys(CommandSpec spec, Args args, PrefixRules rules) {
     for (keys.reset(spec, args); !overflow && keys.next(); ) {
       add(keys.slot(rules));
     }

@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.Limiter;
+import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.status.CommandCounters;
@@ -55,6 +56,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private final CommandCounters counters;
   private final Admission admission;
   private ClusterClient clusterClient;
+  private UsageObserver usage;
   private MessageBus bus;
   private Authorization authorization;
   private Logins logins;
@@ -119,9 +121,15 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
             ownLimits.waitingBytes());
     this.authorization = new Authorization(this, facts.access(), facts.table(), facts.isNodePort());
     this.logins = new Logins(this, facts.access(), authorization);
+    this.usage = new UsageObserver(clusterClient, counters.crossGroup(), now);
     this.dispatcher = dispatchers.create(this, facts, randomness);
     facts.access().users().onChange(() -> loop.execute(this::followUsers));
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
+  }
+
+  /** Is told the keys that this loop's commands use together. */
+  public UsageObserver usage() {
+    return usage;
   }
 
   public void add(Front front) {
@@ -170,6 +178,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       now = clock.monotonicNanos();
       dispatcher.onTimer(now);
       bus.onTimer();
+      usage.onTimer(now);
       clusterClient.onTimer(now);
       admission.onTimer(now);
       counters.sample(now);

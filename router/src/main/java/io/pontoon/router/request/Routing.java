@@ -47,4 +47,7 @@ public interface Routing {
 
   /** Whether commands may need keys of any group; not so at a node's own client port. */
   boolean servesAllKeys();
+
+  /** Takes note of the keys of a client's command or MULTI block, once, before it is started. */
+  void observe(Request request);
 }

@@ -26,6 +26,9 @@ public interface ScriptCaller {
   /** The script is about to call a command that reads, with the keys as the client knows them. */
   void reads(CommandSpec spec, Args args);
 
+  /** The script is about to call a command on these keys, named as they are stored. */
+  void uses(CommandSpec spec, Args args);
+
   /** Runs a command that the router answers itself and that changes nothing. */
   void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply);
 

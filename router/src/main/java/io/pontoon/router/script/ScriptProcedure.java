@@ -234,10 +234,13 @@ public final class ScriptProcedure implements Procedure {
         caller.reads(spec, args);
       }
       PrivateKeyspace keyspace = PrivateKeyspace.of(caller.permissions());
+      Args stored =
+          keyNames.of(database, spec, keyspace == null ? args : keyspace.stored(spec, args));
+      caller.uses(spec, stored);
       planner.call(
           spec,
           flags,
-          keyNames.of(database, spec, keyspace == null ? args : keyspace.stored(spec, args)),
+          stored,
           script.isResultUsed(),
           keyspace == null ? this::reply : reply -> reply(keyspace.shown(spec, reply)));
     }

@@ -73,6 +73,7 @@ public final class CommandCounters {
   private final SingleWriterCounter scriptsPlanned;
   private final SingleWriterCounter scriptsReplanned;
   private final SingleWriterCounter putBacks;
+  private final SingleWriterCounter crossGroup;
   private final SingleWriterCounter accepted;
   private final SingleWriterCounter refused;
   private final SingleWriterCounter loginsFailed;
@@ -100,6 +101,7 @@ public final class CommandCounters {
     this.scriptsReplanned = metrics.counter(MetricName.SCRIPTS, "replanned");
     this.commands = new Instruments[table.rows().getLast().id() + 1];
     this.putBacks = metrics.counter(MetricName.PUT_BACKS);
+    this.crossGroup = metrics.counter(MetricName.CROSS_GROUP_COMMANDS);
     this.accepted = metrics.counter(MetricName.CLIENTS_ACCEPTED);
     this.refused = metrics.counter(MetricName.CLIENTS_REFUSED);
     this.loginsFailed = metrics.counter(MetricName.AUTH_FAILURES);
@@ -199,6 +201,10 @@ public final class CommandCounters {
 
   public SingleWriterCounter putBacks() {
     return putBacks;
+  }
+
+  public SingleWriterCounter crossGroup() {
+    return crossGroup;
   }
 
   public SingleWriterCounter accepted() {

@@ -36,7 +36,12 @@ abstract class Scenario {
   }
 
   final void start(long seed, UnaryOperator<NodeConfig> settings) {
-    Plan plan = Plan.draw(seed, new Settings(3, 2, 1, 3, SECOND, EnumSet.noneOf(FaultKind.class)));
+    start(seed, 2, settings);
+  }
+
+  final void start(long seed, int shards, UnaryOperator<NodeConfig> settings) {
+    Plan plan =
+        Plan.draw(seed, new Settings(3, 2, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
     RouterConfig patient = plan.routerConfig().with(RouterConfig.DEADLINE, 5_000);
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
     world =

@@ -92,6 +92,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   private int looks;
 
+  /** Stops counting this client as a use of its keys. */
+  private Runnable endUsage = () -> {};
+
   /** See {@link BlockingCommands#countActivePops}. */
   private boolean active;
 
@@ -584,6 +587,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     if (!timed && timeoutMillis > 0) {
       blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !over, () -> end(null));
     }
+    if (!timed && !over) {
+      endUsage = loop.usage().observeBlocked(spec, command);
+    }
     timed = true;
     if (calls.stream().allMatch(BlockingCommands.Call::hasBlocked)) {
       blocking.startQueue().remove(this);
@@ -627,6 +633,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
         taking.pop.abandon();
       }
       blocking.count(-1);
+      endUsage.run();
       leave();
       leaveTakeQueue();
     }

@@ -318,6 +318,7 @@ public final class Transactions {
     Transaction transaction = exec.client().transaction();
     transaction.write(compound, args);
     Request queued = exec.with(compound.transaction(transaction.writes()), args);
+    routing.observe(queued);
     boolean numbered = number > 0 && queued.spec().isWrite();
     boolean ofAllKeys = transaction.isOfAllKeys();
     boolean several =

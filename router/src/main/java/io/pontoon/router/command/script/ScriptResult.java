@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.PendingReply;
@@ -43,6 +44,9 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final Publications publications = new Publications();
   private int attempts;
 
+  /** Null unless the router runs the script. */
+  private UsageObserver.ScriptUsage usage;
+
   ScriptResult(CommandTable table, Routing routing, Request request, boolean isExec) {
     this.table = table;
     this.routing = routing;
@@ -56,6 +60,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   /** The transaction that runs the procedure for this client. */
   PlannedTransaction transaction(
       ClientSession session, CommandSpec spec, Args args, Procedure procedure) {
+    usage = client.loop().usage().beginScript(spec, args);
     return new PlannedTransaction(
         session,
         spec,
@@ -101,6 +106,11 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   }
 
   @Override
+  public void uses(CommandSpec spec, Args args) {
+    usage.addCall(spec, args);
+  }
+
+  @Override
   public void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply) {
     PendingReply part = client.partOf(pendingReply.whole(), new Copying(reply));
     routing.handle(new Request(client, client.session(), spec, args, part));
@@ -123,6 +133,9 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void onReply(byte[] from, int offset, int length) {
+    if (usage != null) {
+      usage.end();
+    }
     publications.read(from, offset);
     boolean watchFailed = isExec && ReplyScan.isNil(from, offset);
     if (publications.bytes() == 0 || watchFailed) {

@@ -1,0 +1,125 @@
+package io.pontoon.router.locality;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.metrics.SingleWriterCounter;
+import io.pontoon.common.protocol.SlotUsage;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.RouteTable;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Observes the keys of one loop's commands, and reports the slot sets that repeat to the controller
+ * once a second. Sets that lie in one group are reported too: that renews their pins, and lets the
+ * controller see what a move would separate. Used on the loop's thread only.
+ */
+@NullMarked
+public final class UsageObserver {
+  private static final long PERIOD_NANOS = 1_000_000_000;
+
+  /** Requests to the controller in one period; the rarest sets are dropped beyond that. */
+  private static final int REPORTS_MAX = 4;
+
+  private final ClusterClient cluster;
+  private final SingleWriterCounter crossGroup;
+  private final UsageCounter counter = new UsageCounter();
+  private final SlotSet slots = new SlotSet();
+  private long periodStart;
+  private int unanswered;
+
+  public UsageObserver(ClusterClient cluster, SingleWriterCounter crossGroup, long now) {
+    this.cluster = cluster;
+    this.crossGroup = crossGroup;
+    this.periodStart = now;
+  }
+
+  /**
+   * Call once for each command or MULTI block that is executed, with its keys as they are stored.
+   */
+  public void observe(CommandSpec spec, Args args) {
+    if (mayHaveSeveralKeys(spec) && read(spec, args)) {
+      count(slots, slots.spansGroups(cluster.table()));
+    }
+  }
+
+  /** Begins to observe a script, or a MULTI block with scripts, that the router runs itself. */
+  public ScriptUsage beginScript(CommandSpec spec, Args args) {
+    return new ScriptUsage(spec, args);
+  }
+
+  /** The keys of a script's calls. Its declared keys have passed {@link #observe} already. */
+  public final class ScriptUsage {
+    private final SlotSet all = new SlotSet();
+    private final int declared;
+    private final boolean declaredSpanGroups;
+
+    private ScriptUsage(CommandSpec spec, Args args) {
+      all.addKeys(spec, args, cluster.table().rules());
+      declared = all.size();
+      declaredSpanGroups = all.spansGroups(cluster.table());
+    }
+
+    public void addCall(CommandSpec spec, Args args) {
+      all.addKeys(spec, args, cluster.table().rules());
+    }
+
+    /** Call once, when the script has committed. */
+    public void end() {
+      if (all.size() > declared) {
+        count(all, !declaredSpanGroups && all.spansGroups(cluster.table()));
+      }
+    }
+  }
+
+  /** A client blocks on the keys of this command; run the result once when it stops waiting. */
+  public Runnable observeBlocked(CommandSpec spec, Args args) {
+    return read(spec, args) && slots.isPinnable() ? counter.addBlocked(slots) : () -> {};
+  }
+
+  private static boolean mayHaveSeveralKeys(CommandSpec spec) {
+    return spec.hasKeys()
+        && (spec.across() != Across.NONE || spec.route() == CommandSpec.Route.ROUTER);
+  }
+
+  /** Fills {@link #slots}; returns false if there is only one group, and so nothing to learn. */
+  private boolean read(CommandSpec spec, Args args) {
+    RouteTable routes = cluster.table();
+    if (routes == null || routes.groups().length < 2) {
+      return false;
+    }
+    slots.clear();
+    slots.addKeys(spec, args, routes.rules());
+    return true;
+  }
+
+  private void count(SlotSet set, boolean spansGroups) {
+    if (spansGroups) {
+      crossGroup.increment();
+    }
+    if (set.isPinnable()) {
+      counter.add(set, cluster.table().map().ring().pins());
+    }
+  }
+
+  /** Call several times a second; {@code now}: monotonic nanoseconds. */
+  public void onTimer(long now) {
+    if (now - periodStart < PERIOD_NANOS) {
+      return;
+    }
+    periodStart = now;
+    List<SlotUsage> usages = counter.endPeriod();
+    // Without a controller reports are dropped, not queued: they would be stale.
+    if (!usages.isEmpty()
+        && unanswered == 0
+        && cluster.table().map().version() >= ClusterVersion.PINS) {
+      List<List<String>> reports = SlotUsage.toReports(usages);
+      for (List<String> words : reports.subList(0, Math.min(REPORTS_MAX, reports.size()))) {
+        unanswered++;
+        cluster.askForChange(words, false, result -> unanswered--);
+      }
+    }
+  }
+}

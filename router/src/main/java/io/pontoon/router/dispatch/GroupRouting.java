@@ -11,6 +11,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.SlotBarrier;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.command.blocking.MoveChains;
 import io.pontoon.router.command.script.ScriptCommands;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
@@ -44,6 +45,7 @@ final class GroupRouting implements Routing {
   private final TransactionCoordinator coordinator;
   private final ScriptCommands scripts;
   private final SnapshotReads snapshotReads;
+  private final MoveChains moveChains;
   private final boolean isNodePort;
   private final KeyGroups keyGroups = new KeyGroups();
 
@@ -63,6 +65,7 @@ final class GroupRouting implements Routing {
     this.fanOut = fanOut;
     this.coordinator = coordinator;
     this.scripts = new ScriptCommands(table, loop, this, coordinator, randomness);
+    this.moveChains = new MoveChains(table, loop);
     this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
   }
 
@@ -91,6 +94,7 @@ final class GroupRouting implements Routing {
   @Override
   public void observe(Request request) {
     loop.usage().observe(request.spec(), request.args());
+    moveChains.observe(request);
   }
 
   @Override

@@ -223,8 +223,15 @@ public final class ClientContext {
     settle(pendingReply);
     if (pendingReply.parts() != null) {
       pendingReply.parts().onReply(from, offset, length);
-      return;
+    } else if (pendingReply.delay == null || ReplyScan.isError(from, offset)) {
+      complete(pendingReply, from, offset, length);
+    } else {
+      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
+      pendingReply.delay.accept(() -> complete(pendingReply, reply, 0, length));
     }
+  }
+
+  private void complete(PendingReply pendingReply, byte[] from, int offset, int length) {
     if (closed) {
       return;
     }

@@ -18,6 +18,7 @@ public final class Clients {
   private final AtomicReference<ClusterSettings> settings =
       new AtomicReference<>(ClusterSettings.DEFAULTS);
   private final Monitors monitors = new Monitors();
+  private final BlockedMoves blockedMoves = new BlockedMoves();
   private final AtomicLong ids = new AtomicLong();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong unsentBytes = new AtomicLong();
@@ -36,6 +37,10 @@ public final class Clients {
     this.max = max;
     this.loops = loops;
     this.backupMeters = backupMeters;
+  }
+
+  public BlockedMoves blockedMoves() {
+    return blockedMoves;
   }
 
   /** Counts one more, unless there are as many as there may be. */

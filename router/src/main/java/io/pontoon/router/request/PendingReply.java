@@ -4,6 +4,7 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.status.CommandExcerpt;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,6 +28,9 @@ public final class PendingReply implements ReplySink {
 
   /** Makes of the reply what the client is to see; null when that is the reply itself. */
   public UnaryOperator<byte[]> rendering;
+
+  /** Is given the action that sends a successful reply, and runs it later; null to send at once. */
+  public Consumer<Runnable> delay;
 
   /** The command's id, for the counters. */
   public int command;

@@ -226,6 +226,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   public void recycle(PendingReply pendingReply) {
     pendingReply.reply = null;
     pendingReply.rendering = null;
+    pendingReply.delay = null;
     pendingReply.excerpt.clear();
     pendingReply.owner = null;
     pendingReply.next = null;

@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.BlockedClient;
+import io.pontoon.router.request.BlockedMoves;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.PendingReply;
@@ -91,6 +92,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
   private byte[] end;
 
   private int looks;
+
+  /** Null unless it is a move that has blocked. */
+  private BlockedMoves.Move move;
 
   /** Stops counting this client as a use of its keys. */
   private Runnable endUsage = () -> {};
@@ -589,6 +593,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
     if (!timed && !over) {
       endUsage = loop.usage().observeBlocked(spec, command);
+      move = blocking.addIfMove(spec, command, true);
     }
     timed = true;
     if (calls.stream().allMatch(BlockingCommands.Call::hasBlocked)) {
@@ -634,6 +639,9 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
       }
       blocking.count(-1);
       endUsage.run();
+      if (move != null) {
+        move.end();
+      }
       leave();
       leaveTakeQueue();
     }

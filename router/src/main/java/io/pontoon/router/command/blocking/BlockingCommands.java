@@ -14,6 +14,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.OutcomeToken;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.request.BlockedClient;
+import io.pontoon.router.request.BlockedMoves;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
@@ -162,6 +163,15 @@ public final class BlockingCommands {
     request.afterEarlier(own -> runAcross(own, attempt));
   }
 
+  /**
+   * Registers a client that has blocked, for {@link MoveChains}; null unless its command is a move.
+   */
+  BlockedMoves.Move addIfMove(CommandSpec spec, Args command, boolean isRouterDriven) {
+    return spec.across() == Across.MOVE_ELEMENT
+        ? loop.clients().blockedMoves().add(command, isRouterDriven)
+        : null;
+  }
+
   void countActivePops(int change) {
     activePops += change;
   }
@@ -215,6 +225,9 @@ public final class BlockingCommands {
     private byte[] nil;
 
     private boolean timed;
+
+    /** Null unless it is a move that is blocked. */
+    private BlockedMoves.Move move;
 
     /** The client waits no longer. */
     private boolean ends;
@@ -310,6 +323,9 @@ public final class BlockingCommands {
         CommandCodec.readArgs(changed, 0, changed.length, command);
       }
       long timeout = Blocked.timeoutMillis(from, offset);
+      if (of == null && move == null && isOpen()) {
+        move = addIfMove(spec, command, false);
+      }
       if (of != null) {
         of.waits(timeout);
       } else if (ends) {
@@ -327,7 +343,7 @@ public final class BlockingCommands {
 
     @Override
     public void finished(byte[] from, int offset, int length) {
-      count(of == null ? -1 : 0);
+      stopWaiting();
       if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
         client.blocked().ticket(Blocked.ticket(from, offset, length, client.blocked().ticket()));
         sendAnew();
@@ -343,6 +359,7 @@ public final class BlockingCommands {
     @Override
     public void ended() {
       count(-1);
+      endMove();
       client.waitedInVain(pendingReply);
       byte[] reply = endError == null ? nil : errorReply(endError);
       reply(reply, 0, reply.length);
@@ -350,9 +367,21 @@ public final class BlockingCommands {
 
     @Override
     public void failed(String error) {
-      count(of == null ? -1 : 0);
+      stopWaiting();
       byte[] reply = errorReply(error);
       reply(reply, 0, reply.length);
+    }
+
+    private void stopWaiting() {
+      count(of == null ? -1 : 0);
+      endMove();
+    }
+
+    private void endMove() {
+      if (move != null) {
+        move.end();
+        move = null;
+      }
     }
 
     private void reply(byte[] from, int offset, int length) {
@@ -399,7 +428,7 @@ public final class BlockingCommands {
     @Override
     public void left() {
       if (isOpen()) {
-        count(of == null ? -1 : 0);
+        stopWaiting();
         wait.abandon();
       }
     }

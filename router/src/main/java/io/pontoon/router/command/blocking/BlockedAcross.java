@@ -20,6 +20,8 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.KeySplit;
+import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.scatter.StreamParts;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -159,13 +160,14 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     tried = FIRST;
     looks++;
     setActive(popForm != null);
-    List<Args> questions = questions();
-    Look look = new Look(questions.size());
+    ScatterGather looking = new ScatterGather().observe(this::failIfLate);
     ClientSession strong = client.session(Consistency.STRONG);
-    for (Args question : questions) {
+    for (Args question : questions()) {
       routing.byKeys(
-          new Request(client, strong, await, question, client.partOf(pendingReply, look)));
+          new Request(
+              client, strong, await, question, client.partOf(pendingReply, looking.nextPart())));
     }
+    looking.gatherAll(this::looked);
   }
 
   private void setActive(boolean now) {
@@ -173,55 +175,46 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     active = now;
   }
 
-  /** What the groups say of whether there is anything that is not left to others. */
-  private final class Look implements ReplySink {
-    private int missing;
-    private final List<byte[]> found = new ArrayList<>();
-    private boolean failed;
-
-    Look(int missing) {
-      this.missing = missing;
+  private void failIfLate(byte[] reply) {
+    if (ReplyScan.isError(reply, 0) && !over && !hasTime()) {
+      reply(reply, 0, reply.length);
     }
+  }
 
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (ReplyScan.isError(from, offset) && !over && !hasTime()) {
-        reply(from, offset, length);
-      }
-      failed |= ReplyScan.isError(from, offset); // then the command will tell, too
-      if (from[offset] == '$') {
-        found.add(keyIn(from, offset, length));
-      }
-      if (--missing > 0 || over) {
-        return;
-      }
-      if (failed && isInBurst()) {
-        later(PAUSE_NANOS, BlockedAcross.this::look);
-      } else if (!failed && found.isEmpty()) {
-        foundNothing();
-      } else if (!failed && popForm != null && blocking.isCongested()) {
-        take(new Turn(null, firstFound()));
-      } else {
-        take(FIRST);
+  /** The groups have said whether there is anything that is not left to others. */
+  private void looked(byte[][] replies) {
+    if (over) {
+      return;
+    }
+    List<byte[]> found = new ArrayList<>();
+    boolean failed = false; // then the command will tell, too
+    for (byte[] reply : replies) {
+      if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
+        failed = true;
+      } else if (reply[0] == '$') {
+        found.add(keyIn(reply, 0, reply.length));
       }
     }
+    if (failed && isInBurst()) {
+      later(PAUSE_NANOS, this::look);
+    } else if (!failed && found.isEmpty()) {
+      foundNothing();
+    } else if (!failed && popForm != null && blocking.isCongested()) {
+      take(new Turn(null, firstOf(found)));
+    } else {
+      take(FIRST);
+    }
+  }
 
-    private byte[] firstFound() {
-      KeyCursor keys = new KeyCursor();
-      for (keys.reset(spec, command); keys.next(); ) {
-        byte[] key = command.bytes(keys.index());
-        if (found.stream().anyMatch(each -> Arrays.equals(each, key))) {
-          return key;
-        }
+  private byte[] firstOf(List<byte[]> found) {
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, command); keys.next(); ) {
+      byte[] key = command.bytes(keys.index());
+      if (found.stream().anyMatch(each -> Arrays.equals(each, key))) {
+        return key;
       }
-      throw new IllegalStateException("a group has named a key that it was not asked for");
     }
-
-    @Override
-    public void onError(Failure failure) {
-      byte[] line = failure.reply();
-      onReply(line, 0, line.length);
-    }
+    throw new IllegalStateException("a group has named a key that it was not asked for");
   }
 
   /** The key in a group's reply to {@code await}. */
@@ -231,15 +224,12 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
 
   /** The keys from which it takes, by group. */
   private SortedMap<Integer, List<byte[]>> sources() {
-    RouteTable table = loop.clusterClient().table();
-    SortedMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
+    List<byte[]> names = new ArrayList<>();
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, command); keys.next() && (pops() || keys.index() == 0); ) {
-      byGroup
-          .computeIfAbsent(table.groupOf(keys), none -> new ArrayList<>())
-          .add(command.bytes(keys.index()));
+      names.add(command.bytes(keys.index()));
     }
-    return byGroup;
+    return KeySplit.byGroup(names, loop.clusterClient().table());
   }
 
   /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
@@ -281,11 +271,6 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
     }
   }
 
-  static boolean isNil(byte[] reply, int offset) {
-    byte type = reply[offset];
-    return type == '_' || (type == '*' || type == '$') && reply[offset + 1] == '-';
-  }
-
   /** What it has got, or that there was nothing. A pop is followed until its result is known. */
   private final class Taken implements PendingReply.Follower {
     private final PutBacks.Pop pop = blocking.putBacks().track(popForm);
@@ -304,7 +289,7 @@ final class BlockedAcross implements BlockedClient.Waiting, StartQueue.Starter {
         if (pop != null) {
           pop.undo(from, offset);
         }
-      } else if (isNil(from, offset)) {
+      } else if (ReplyScan.isNil(from, offset)) {
         foundNothing();
       } else {
         left();

@@ -12,6 +12,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.OutcomeToken;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.BlockedMoves;
@@ -347,7 +348,7 @@ public final class BlockingCommands {
       if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
         client.blocked().ticket(Blocked.ticket(from, offset, length, client.blocked().ticket()));
         sendAnew();
-      } else if (hasBlocked() && spec.group().equals("list") && BlockedAcross.isNil(from, offset)) {
+      } else if (hasBlocked() && spec.group().equals("list") && ReplyScan.isNil(from, offset)) {
         sendAnew(); // before cluster version 6, a push to its destination ends a move's wait
       } else if (waitsForTurn() && from[offset] == '$') {
         of.isTurn(this, from, offset, length);

@@ -50,7 +50,7 @@ record PopForm(String push, boolean counted, int database) {
 
   /** Whether the reply to a pop holds elements, and is not nil, an error or an internal marker. */
   static boolean hasElements(byte[] reply, int offset) {
-    return reply[offset] == '*' && reply[offset + 1] != '-';
+    return reply[offset] == '*' && !ReplyScan.isNil(reply, offset);
   }
 
   /**

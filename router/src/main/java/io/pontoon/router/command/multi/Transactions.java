@@ -22,14 +22,14 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.request.Transaction;
+import io.pontoon.router.scatter.KeySplit;
+import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Commands are queued here and sent to the group of their
@@ -186,60 +186,28 @@ public final class Transactions {
     int before = transaction.watch() == null ? 0 : transaction.watch().keys().size();
     transaction.watch(randomness.nextLong(), request.args());
     Transaction.Watch watched = transaction.watch();
-    SortedMap<Integer, List<byte[]>> known = byGroup(watched.keys().subList(0, before), table);
+    SortedMap<Integer, List<byte[]>> known =
+        KeySplit.byGroup(watched.keys().subList(0, before), table);
     SortedMap<Integer, List<byte[]>> added =
-        byGroup(watched.keys().subList(before, watched.keys().size()), table);
+        KeySplit.byGroup(watched.keys().subList(before, watched.keys().size()), table);
     if (added.size() > 1 || !known.isEmpty() && !known.keySet().equals(added.keySet())) {
       transaction.watchesSeveral();
     }
-    ReplySink all = new AllAnswered(client, request.reply(), added.size());
+    PendingReply reply = request.reply();
+    ScatterGather parts =
+        new ScatterGather()
+            .observe(
+                each -> {
+                  if (Arrays.equals(each, PARTED)) {
+                    transaction.watchesSeveral();
+                  }
+                });
     added.forEach(
         (group, keys) -> {
           writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
-          routing.runInstead(request.part(watch, args, all));
+          routing.runInstead(request.part(watch, args, parts.nextPart()));
         });
-  }
-
-  private static SortedMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
-    SortedMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
-    for (byte[] key : keys) {
-      int group = table.groupOf(key);
-      byGroup.computeIfAbsent(group, none -> new ArrayList<>()).add(key);
-    }
-    return byGroup;
-  }
-
-  /** Passes on one reply when all groups have given theirs: the first error, if there is one. */
-  private static final class AllAnswered implements ReplySink {
-    private final ClientContext client;
-    private final PendingReply pendingReply;
-    private int missing;
-    private byte[] error;
-
-    AllAnswered(ClientContext client, PendingReply pendingReply, int parts) {
-      this.client = client;
-      this.pendingReply = pendingReply;
-      this.missing = parts;
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (Arrays.equals(from, offset, offset + length, PARTED, 0, PARTED.length)) {
-        client.transaction().watchesSeveral();
-      } else if (ReplyScan.isError(from, offset) && error == null) {
-        error = Arrays.copyOfRange(from, offset, offset + length);
-      }
-      if (--missing == 0) {
-        byte[] reply = error == null ? OK : error;
-        client.answer(pendingReply, reply, 0, reply.length);
-      }
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      byte[] line = failure.reply();
-      onReply(line, 0, line.length);
-    }
+    parts.gather(replies -> reply.onReply(OK, 0, OK.length), reply::onError);
   }
 
   /** {@code before}: how many keys the watch has already; -1 to leave that out. */
@@ -274,7 +242,7 @@ public final class Transactions {
       return;
     }
     ClientSession session = client.session();
-    byGroup(watched.keys(), client.clusterClient().table())
+    KeySplit.byGroup(watched.keys(), client.clusterClient().table())
         .forEach(
             (group, keys) -> {
               writeWatch(watched.id(), -1, keys);

@@ -21,11 +21,12 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.scatter.TransactionParts;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -186,9 +187,6 @@ public final class Outcomes {
     private final BiConsumer<Outcome, byte[]> then;
     private final OfTransaction token;
     private final long deadline = loop.now() + loop.clusterClient().deadline();
-    private final TreeMap<Integer, Outcome> outcomes = new TreeMap<>();
-    private final TreeMap<Integer, byte[]> replies = new TreeMap<>();
-    private int missing;
 
     Several(OfTransaction token, BiConsumer<Outcome, byte[]> then) {
       this.then = then;
@@ -197,29 +195,35 @@ public final class Outcomes {
 
     void ask() {
       List<Integer> groups = token.groups();
-      missing = groups.size();
+      ScatterGather parts = new ScatterGather().internal();
       byte[] id =
           ByteBuffer.allocate(2 * Long.BYTES).putLong(token.loop()).putLong(token.number()).array();
       for (int i = 0; i < groups.size(); i++) {
         byte[] known = ByteBuffer.allocate(Long.BYTES).putLong(token.known().get(i)).array();
-        OfGroup sink = new OfGroup(groups.get(i));
+        ReplySink sink = parts.nextPart();
         if (!send(groups.get(i), outcomeOfPart, id, known, token, sink)) {
           sink.onError(Failure.busy(groups.get(i)));
         }
       }
+      parts.gatherAll(this::decide);
     }
 
-    private void came(int group, Outcome outcome, byte[] reply) {
-      outcomes.put(group, outcome);
-      replies.put(group, reply);
-      if (--missing > 0) {
-        return;
+    private void decide(byte[][] answers) {
+      List<Outcome> outcomes = new ArrayList<>();
+      List<byte[]> replies = new ArrayList<>();
+      boolean allAnswered = true;
+      for (byte[] answer : answers) {
+        Outcome outcome = Outcome.of(answer, 0, answer.length);
+        outcomes.add(outcome == null ? Outcome.OPEN : outcome);
+        int word = outcome == null ? answer.length : outcome.word().length;
+        replies.add(Arrays.copyOfRange(answer, word, answer.length));
+        allAnswered &= answer.length > 0;
       }
-      if (outcomes.containsValue(Outcome.NEVER)) {
+      if (outcomes.contains(Outcome.NEVER)) {
         then.accept(Outcome.NEVER, null);
-      } else if (outcomes.values().stream().allMatch(each -> each == Outcome.DONE)) {
-        then.accept(Outcome.DONE, reply());
-      } else if (loop.now() + AGAIN_NANOS < deadline && !replies.containsValue(null)) {
+      } else if (outcomes.stream().allMatch(each -> each == Outcome.DONE)) {
+        then.accept(Outcome.DONE, reply(replies));
+      } else if (loop.now() + AGAIN_NANOS < deadline && allAnswered) {
         loop.scheduler()
             .schedule(
                 () -> {
@@ -227,51 +231,20 @@ public final class Outcomes {
                   ask();
                 },
                 AGAIN_NANOS);
-      } else if (outcomes.containsValue(Outcome.DONE)) {
+      } else if (outcomes.contains(Outcome.DONE)) {
         then.accept(
             Outcome.DONE, null); // one that has committed knows that all have granted their parts
       } else {
-        then.accept(
-            outcomes.containsValue(Outcome.FORGOTTEN) ? Outcome.FORGOTTEN : Outcome.OPEN, null);
+        then.accept(outcomes.contains(Outcome.FORGOTTEN) ? Outcome.FORGOTTEN : Outcome.OPEN, null);
       }
     }
 
-    private byte[] reply() {
+    private byte[] reply(List<byte[]> replies) {
       RespWriter to = new RespWriter(64).protocol(token.resp3());
-      boolean all = replies.values().stream().allMatch(reply -> reply.length > 0);
-      return all
-              && TransactionParts.compose(token.recipe(), List.copyOf(replies.values()), table, to)
+      boolean all = replies.stream().allMatch(reply -> reply.length > 0);
+      return all && TransactionParts.compose(token.recipe(), replies, table, to)
           ? to.toBytes()
           : null;
-    }
-
-    /** What one group says; its reply is null when it does not answer. */
-    private final class OfGroup implements ReplySink {
-      private final int group;
-
-      OfGroup(int group) {
-        this.group = group;
-      }
-
-      @Override
-      public void onReply(byte[] from, int offset, int length) {
-        Outcome outcome = Outcome.of(from, offset, length);
-        int word = outcome == null ? length : outcome.word().length;
-        came(
-            group,
-            outcome == null ? Outcome.OPEN : outcome,
-            Arrays.copyOfRange(from, offset + word, offset + length));
-      }
-
-      @Override
-      public void onError(Failure failure) {
-        came(group, Outcome.OPEN, null);
-      }
-
-      @Override
-      public boolean isForClient() {
-        return false;
-      }
     }
   }
 }

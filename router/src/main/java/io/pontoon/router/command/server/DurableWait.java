@@ -6,10 +6,12 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.read.SessionIndexes;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.scatter.ScatterGather;
 
 /**
  * {@code WAIT} and {@code WAITAOF}: asks the leaders of the groups that a client has written to on
@@ -32,7 +34,7 @@ final class DurableWait {
   private final long local;
   private final long replicas;
   private final long until;
-  private int missing;
+
   private long leastLocal;
   private long leastVoters;
 
@@ -68,16 +70,16 @@ final class DurableWait {
     SessionIndexes written = client.state().written;
     leastLocal = 1;
     leastVoters = Long.MAX_VALUE;
-    missing = written.size();
-    if (missing == 0) {
+    if (written.size() == 0) {
       nothingWritten();
       return;
     }
+    ScatterGather parts = new ScatterGather();
     for (int i = written.size() - 1; i >= 0; i--) {
       if (client.clusterClient().table().map().group(written.group(i)) == null) {
-        came(1, Long.MAX_VALUE); // removed: its slots are in the logs of other groups
-        continue;
+        continue; // removed: its slots are in the logs of other groups
       }
+      ReplySink sink = parts.nextPart();
       boolean added =
           client
               .clusterClient()
@@ -90,12 +92,13 @@ final class DurableWait {
                   command,
                   0,
                   NOTHING,
-                  new Answer(),
+                  sink,
                   client.now());
       if (!added) {
-        came(0, 0);
+        sink.onError(Failure.busy(written.group(i)));
       }
     }
+    parts.gatherAll(this::count);
   }
 
   /** Without writes the reply counts every voter. */
@@ -110,37 +113,17 @@ final class DurableWait {
     answer();
   }
 
-  private final class Answer implements ReplySink {
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      // *2, then 1 if durable at the leader, then the number of voters with the leader
-      int first = offset + 5;
-      int second = first;
-      while (from[second] != ':') {
-        second++;
+  private void count(byte[][] replies) {
+    for (byte[] reply : replies) {
+      if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
+        leastLocal = 0;
+        leastVoters = 0;
+        continue;
       }
-      came(number(from, first), number(from, second + 1));
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      came(0, 0);
-    }
-  }
-
-  private static long number(byte[] from, int at) {
-    long value = 0;
-    for (; from[at] >= '0' && from[at] <= '9'; at++) {
-      value = value * 10 + from[at] - '0';
-    }
-    return value;
-  }
-
-  private void came(long ownLog, long voters) {
-    leastLocal = Math.min(leastLocal, ownLog);
-    leastVoters = Math.min(leastVoters, voters);
-    if (--missing > 0) {
-      return;
+      // *2, then 1 if durable at the leader, then the number of voters with the leader
+      int first = ReplyScan.afterLine(reply, 0);
+      leastLocal = Math.min(leastLocal, ReplyScan.number(reply, first));
+      leastVoters = Math.min(leastVoters, ReplyScan.number(reply, ReplyScan.after(reply, first)));
     }
     long left = until - client.now();
     boolean enough =

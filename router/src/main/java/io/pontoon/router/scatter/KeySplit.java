@@ -7,6 +7,7 @@ import io.pontoon.router.cluster.RouteTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,7 +44,7 @@ public final class KeySplit {
   }
 
   /** These keys by group, ascending; each group's keys keep their order. */
-  public static TreeMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
+  public static SortedMap<Integer, List<byte[]>> byGroup(List<byte[]> keys, RouteTable table) {
     TreeMap<Integer, List<byte[]>> byGroup = new TreeMap<>();
     for (byte[] key : keys) {
       byGroup.computeIfAbsent(table.groupOf(key), none -> new ArrayList<>()).add(key);

@@ -46,6 +46,8 @@ public final class TransferChooser {
   }
 
   /**
+   * The transfer for a new attempt with these parts.
+   *
    * @param transactionId gives the attempt's id once the groups hold the keys; null when they will
    *     not hold them, which rules out staging
    */

@@ -178,6 +178,11 @@ public final class CommandTable {
     return row;
   }
 
+  /** The read-only form of a command, such as SORT_RO for SORT; null when it has none. */
+  public CommandSpec readingForm(CommandSpec row) {
+    return find(row.name() + "_ro");
+  }
+
   /** The row with this id, subcommands included; null when there is none. */
   public CommandSpec byId(int id) {
     return id >= 0 && id < byId.length ? byId[id] : null;

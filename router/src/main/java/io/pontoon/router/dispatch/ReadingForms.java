@@ -16,7 +16,7 @@ final class ReadingForms {
   ReadingForms(CommandTable table) {
     byId = new CommandSpec[table.rows().getLast().id() + 1];
     for (CommandSpec row : table.all()) {
-      CommandSpec form = table.find(row.name() + "_ro");
+      CommandSpec form = table.readingForm(row);
       boolean readsFirst = form != null && !row.keySpecs().getFirst().isWritten();
       byId[row.id()] = readsFirst ? form : null;
     }

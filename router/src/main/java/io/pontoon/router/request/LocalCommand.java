@@ -33,7 +33,7 @@ public interface LocalCommand {
   /** For a command that has no meaning without a subcommand. */
   static LocalCommand withoutSubcommand(CommandSpec spec) {
     if (!spec.hasSubcommands()) {
-      throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
+      throw new IllegalArgumentException("no handler is bound to " + spec.quoted());
     }
     return Writing.handler((args, client, to) -> to.error(CommandErrors.wrongArity(spec)));
   }

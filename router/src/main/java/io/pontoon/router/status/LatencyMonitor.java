@@ -1,6 +1,5 @@
 package io.pontoon.router.status;
 
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.util.ArrayList;
@@ -48,32 +47,32 @@ public final class LatencyMonitor {
     events.merge(event, new Series(List.of(spike), millis), (known, first) -> known.with(spike));
   }
 
-  /** Carries out a subcommand other than HISTOGRAM. */
-  public void run(CommandSpec spec, Args args, RespWriter to) {
-    Series named = args.count() > 1 ? events.get(args.text(1)) : null;
-    switch (spec.name()) {
-      case "latency|latest" -> latest(to);
-      case "latency|history" ->
-          ReplyValue.write(
-              to,
-              named == null
-                  ? List.of()
-                  : named.spikes.stream()
-                      .map(spike -> List.of(spike.second, spike.millis))
-                      .toList());
-      case "latency|graph" -> graph(args.text(1), named, to);
-      case "latency|reset" -> {
-        Stream<String> names =
-            args.count() == 1
-                ? events.keySet().stream()
-                : IntStream.range(1, args.count()).mapToObj(args::text);
-        to.integer(names.filter(name -> events.remove(name) != null).count());
-      }
-      default -> to.verbatim("txt", doctor());
-    }
+  /** {@code LATENCY HISTORY}. */
+  public void history(String event, RespWriter to) {
+    Series series = events.get(event);
+    ReplyValue.write(
+        to,
+        series == null
+            ? List.of()
+            : series.spikes.stream().map(spike -> List.of(spike.second, spike.millis)).toList());
   }
 
-  private void latest(RespWriter to) {
+  /** {@code LATENCY GRAPH}. */
+  public void graph(String event, RespWriter to) {
+    graph(event, events.get(event), to);
+  }
+
+  /** {@code LATENCY RESET}. */
+  public void reset(Args args, RespWriter to) {
+    Stream<String> names =
+        args.count() == 1
+            ? events.keySet().stream()
+            : IntStream.range(1, args.count()).mapToObj(args::text);
+    to.integer(names.filter(name -> events.remove(name) != null).count());
+  }
+
+  /** {@code LATENCY LATEST}. */
+  public void latest(RespWriter to) {
     List<Object> all = new ArrayList<>();
     events.forEach(
         (event, series) -> {
@@ -101,7 +100,7 @@ public final class LatencyMonitor {
     to.verbatim("txt", text + "\n");
   }
 
-  private String doctor() {
+  public String doctor() {
     if (events.isEmpty()) {
       return "No spikes were noted. They are when CONFIG SET latency-monitor-threshold has named"
           + " milliseconds above 0.\n";

@@ -2,7 +2,6 @@ package io.pontoon.router.status;
 
 import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -29,19 +28,19 @@ public final class SlowLog {
     entries.headMap(id - Math.min(lengthMax, LENGTH_MAX), true).clear();
   }
 
-  /** Carries out a subcommand. */
-  public void run(CommandSpec spec, Args args, RespWriter to) {
-    switch (spec.name()) {
-      case "slowlog|len" -> to.integer(entries.size());
-      case "slowlog|reset" -> {
-        entries.clear();
-        to.ok();
-      }
-      default -> get(args, to);
-    }
+  /** {@code SLOWLOG LEN}. */
+  public void length(RespWriter to) {
+    to.integer(entries.size());
   }
 
-  private void get(Args args, RespWriter to) {
+  /** {@code SLOWLOG RESET}. */
+  public void reset(RespWriter to) {
+    entries.clear();
+    to.ok();
+  }
+
+  /** {@code SLOWLOG GET}. */
+  public void get(Args args, RespWriter to) {
     long count = args.count() == 1 ? SHOWN : ArgumentNumbers.number(args, 1).orElse(Long.MIN_VALUE);
     if (args.count() > 2) {
       to.error(CommandErrors.wrongSubcommand("SLOWLOG", args));

@@ -9,6 +9,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.status.RouterFacts;
 import java.util.function.BiConsumer;
 
@@ -34,7 +35,12 @@ public final class ClusterCommands {
     this.redis = new ClusterReplies(facts);
   }
 
-  public LocalCommand handler(CommandSpec spec) {
+  /** Binds the rows of the group {@code cluster} that have no handler yet. */
+  public void register(LocalCommands commands) {
+    commands.bindRest(row -> row.group().equals("cluster"), this::handler);
+  }
+
+  private LocalCommand handler(CommandSpec spec) {
     String name = spec.name();
     if (name.equals("asking") || name.equals("readonly") || name.equals("readwrite")) {
       // A slot that moves is frozen for milliseconds and its commands wait: there is no -ASK.

@@ -24,6 +24,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,24 +71,20 @@ final class AclCommands {
     this.access = facts.access();
   }
 
-  LocalCommand handler(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "acl|setuser" -> LocalCommand.inOrder(this::setUser);
-      case "acl|deluser" -> LocalCommand.inOrder(AclCommands::deleteUsers);
-      case "acl|load" -> LocalCommand.inOrder(this::load);
-      case "signup" -> LocalCommand.inOrder(this::signUp);
-      case "acl|save" -> Writing.handler((args, client, to) -> save(to));
-      case "acl|whoami" ->
-          Writing.handler((args, client, to) -> to.bulk(client.state().userName()));
-      case "acl|users" -> Writing.handler((args, client, to) -> each(User::name, to));
-      case "acl|list" -> Writing.handler((args, client, to) -> each(AclCommands::line, to));
-      case "acl|getuser" -> Writing.handler((args, client, to) -> describe(args.text(1), to));
-      case "acl|cat" -> Writing.handler((args, client, to) -> categories(args, to));
-      case "acl|genpass" -> Writing.handler((args, client, to) -> generatePassword(args, to));
-      case "acl|dryrun" -> Writing.handler((args, client, to) -> dryRun(args, to));
-      case "acl|log" -> Writing.inOrder((args, client, to) -> log(args, to));
-      default -> LocalCommand.withoutSubcommand(spec);
-    };
+  void register(LocalCommands commands) {
+    commands.bind("acl|setuser", LocalCommand.inOrder(this::setUser));
+    commands.bind("acl|deluser", LocalCommand.inOrder(AclCommands::deleteUsers));
+    commands.bind("acl|load", LocalCommand.inOrder(this::load));
+    commands.bind("signup", LocalCommand.inOrder(this::signUp));
+    commands.bindWriting("acl|save", (args, client, to) -> save(to));
+    commands.bindWriting("acl|whoami", (args, client, to) -> to.bulk(client.state().userName()));
+    commands.bindWriting("acl|users", (args, client, to) -> each(User::name, to));
+    commands.bindWriting("acl|list", (args, client, to) -> each(AclCommands::line, to));
+    commands.bindWriting("acl|getuser", (args, client, to) -> describe(args.text(1), to));
+    commands.bindWriting("acl|cat", (args, client, to) -> categories(args, to));
+    commands.bindWriting("acl|genpass", (args, client, to) -> generatePassword(args, to));
+    commands.bindWriting("acl|dryrun", (args, client, to) -> dryRun(args, to));
+    commands.bind("acl|log", Writing.inOrder((args, client, to) -> log(args, to)));
   }
 
   private static List<String> words(Args args, int from) {

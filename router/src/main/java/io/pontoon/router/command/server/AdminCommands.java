@@ -2,8 +2,6 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.ArgumentNumbers;
-import io.pontoon.common.command.CommandReplies;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
@@ -11,12 +9,11 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.LocalCommand;
-import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;
@@ -26,8 +23,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Commands that the router executes itself. One for each loop. */
-public final class AdminCommands {
+/** AUTH, HELLO, SELECT, CONFIG, INFO, MEMORY and their like. One for each loop. */
+final class AdminCommands {
   private static final String NO_PASSWORD =
       "ERR AUTH <password> called without any password configured for the default user. Are you"
           + " sure your configuration is correct?";
@@ -40,67 +37,40 @@ public final class AdminCommands {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
 
   private final RouterFacts facts;
-  private final CommandReplies commandReplies;
+
   private final ConfigParameters config;
   private final InfoReply info;
   private final FanOut fanOut;
-  private final ClusterCommands cluster;
 
-  public AdminCommands(RouterFacts facts, FanOut fanOut) {
+  AdminCommands(RouterFacts facts, ConfigParameters config, FanOut fanOut) {
     this.fanOut = fanOut;
     this.facts = facts;
-    this.commandReplies = new CommandReplies(facts.table());
-    this.config = new ConfigParameters(facts);
+
+    this.config = config;
     this.info = new InfoReply(facts);
-    this.cluster = new ClusterCommands(facts);
   }
 
-  /** What executes the command of this row; called once for each row, at the start. */
-  public LocalCommand handler(CommandSpec spec) {
-    if (CommandReplies.answers(spec)) {
-      return Writing.handler((args, client, to) -> commandReplies.reply(spec, args, to));
-    }
-    if (spec.group().equals("cluster")) {
-      return cluster.handler(spec);
-    }
-    if (spec.name().startsWith("acl") || spec.name().equals("signup")) {
-      return new AclCommands(facts).handler(spec);
-    }
-    return switch (spec.name()) {
-      case "ping" -> Writing.handler((args, client, to) -> ping(args, to));
-      case "echo" ->
-          Writing.handler(
-              (args, client, to) -> to.bulk(args.array(), args.offset(0), args.length(0)));
-      case "time" -> Writing.handler((args, client, to) -> time(to));
-      case "select" -> Writing.handler(AdminCommands::select);
-      case "auth" -> LocalCommand.inOrder(this::auth);
-      case "hello" -> this::hello;
-      case "quit" ->
-          Writing.handler(
-              (args, client, to) -> {
-                client.closeWhenWritten();
-                to.ok();
-              });
-      case "reset" ->
-          Writing.handler(
-              (args, client, to) -> {
-                client.state().reset();
-                to.simple("RESET");
-              });
-      case "config|get" -> Writing.handler((args, client, to) -> config.get(args, to));
-      case "config|set" -> config::set;
-      case "info" -> this::info;
-      case "debug" -> new DebugCommand(config);
-      case "memory|stats" -> memory(MemoryReport::stats);
-      case "memory|doctor" -> memory((report, to) -> to.verbatim("txt", report.doctor()));
-      case "memory|malloc-stats" -> memory((report, to) -> to.verbatim("txt", report.ofNodes()));
-      // Nodes give memory back by and by, without being asked.
-      case "memory|purge" -> Writing.handler((args, client, to) -> to.ok());
-      default ->
-          spec.name().startsWith("client|")
-              ? ClientCommands.handler(spec, facts)
-              : new ServerCommands(facts).handler(spec);
-    };
+  void register(LocalCommands commands) {
+    commands.bindWriting(
+        "echo", (args, client, to) -> to.bulk(args.array(), args.offset(0), args.length(0)));
+    commands.bindWriting("select", AdminCommands::select);
+    commands.bind("auth", LocalCommand.inOrder(this::auth));
+    commands.bind("hello", this::hello);
+    commands.bindWriting(
+        "quit",
+        (args, client, to) -> {
+          client.closeWhenWritten();
+          to.ok();
+        });
+    commands.bindWriting("config|get", (args, client, to) -> config.get(args, to));
+    commands.bind("config|set", config::set);
+    commands.bind("info", this::info);
+    commands.bind("memory|stats", memory(MemoryReport::stats));
+    commands.bind("memory|doctor", memory((report, to) -> to.verbatim("txt", report.doctor())));
+    commands.bind(
+        "memory|malloc-stats", memory((report, to) -> to.verbatim("txt", report.ofNodes())));
+    // Nodes give memory back by and by, without being asked.
+    commands.bindWriting("memory|purge", (args, client, to) -> to.ok());
   }
 
   /** Asks all nodes first. */
@@ -117,23 +87,6 @@ public final class AdminCommands {
               });
       return false;
     };
-  }
-
-  private static void ping(Args args, RespWriter to) {
-    if (args.count() > 1) {
-      to.error("ERR wrong number of arguments for 'ping' command");
-    } else if (args.count() == 1) {
-      to.bulk(args.array(), args.offset(0), args.length(0));
-    } else {
-      to.simple("PONG");
-    }
-  }
-
-  private void time(RespWriter to) {
-    long micros = facts.time().next();
-    to.array(2);
-    to.bulk(Long.toString(micros / 1_000_000));
-    to.bulk(Long.toString(micros % 1_000_000));
   }
 
   private static void select(Args args, ClientContext client, RespWriter to) {

@@ -2,7 +2,6 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
@@ -10,7 +9,7 @@ import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.ClientState.ReplyMode;
 import io.pontoon.router.request.LocalCommand;
-import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.status.RouterFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
@@ -24,33 +23,32 @@ final class ClientCommands {
 
   private ClientCommands() {}
 
-  static LocalCommand handler(CommandSpec spec, RouterFacts facts) {
-    return switch (spec.name()) {
-      case "client|id" -> Writing.handler((args, client, to) -> to.integer(client.state().id()));
-      case "client|getname" -> Writing.handler((args, client, to) -> getName(client.state(), to));
-      case "client|setname" ->
-          Writing.handler((args, client, to) -> setName(args, 1, client.state(), to));
-      case "client|setinfo" ->
-          Writing.handler((args, client, to) -> setInfo(args, client.state(), to));
-      case "client|info" ->
-          Writing.handler(
-              (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
-      case "client|list" -> ClientCommands::list;
-      case "client|kill" ->
-          LocalCommand.inOrder((args, caller, to, sink) -> kill(args, caller, facts, to, sink));
-      case "client|pause" -> LocalCommand.inOrder(ClientCommands::pause);
-      case "client|unpause" -> LocalCommand.inOrder(ClientCommands::unpause);
-      case "client|unblock" -> ClientCommands::unblock;
-      case "client|no-evict" ->
-          Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noEvict = on));
-      case "client|no-touch" ->
-          Writing.handler((args, client, to) -> onOff(args, to, on -> client.state().noTouch = on));
-      case "client|reply" -> Writing.handler((args, client, to) -> reply(args, client.state(), to));
-      case "client|maint_notifications" ->
-          Writing.handler(
-              (args, client, to) -> moveNotices(args, client.state(), facts.isNodePort(), to));
-      default -> throw new IllegalArgumentException("nothing runs '" + spec.name() + "'");
-    };
+  static void register(LocalCommands commands, RouterFacts facts) {
+    commands.bindWriting("client|id", (args, client, to) -> to.integer(client.state().id()));
+    commands.bindWriting("client|getname", (args, client, to) -> getName(client.state(), to));
+    commands.bindWriting(
+        "client|setname", (args, client, to) -> setName(args, 1, client.state(), to));
+    commands.bindWriting("client|setinfo", (args, client, to) -> setInfo(args, client.state(), to));
+    commands.bindWriting(
+        "client|info",
+        (args, client, to) -> to.verbatim("txt", client.state().line(client.now()) + "\n"));
+    commands.bind("client|list", ClientCommands::list);
+    commands.bind(
+        "client|kill",
+        LocalCommand.inOrder((args, caller, to, sink) -> kill(args, caller, facts, to, sink)));
+    commands.bind("client|pause", LocalCommand.inOrder(ClientCommands::pause));
+    commands.bind("client|unpause", LocalCommand.inOrder(ClientCommands::unpause));
+    commands.bind("client|unblock", ClientCommands::unblock);
+    commands.bindWriting(
+        "client|no-evict",
+        (args, client, to) -> onOff(args, to, on -> client.state().noEvict = on));
+    commands.bindWriting(
+        "client|no-touch",
+        (args, client, to) -> onOff(args, to, on -> client.state().noTouch = on));
+    commands.bindWriting("client|reply", (args, client, to) -> reply(args, client.state(), to));
+    commands.bindWriting(
+        "client|maint_notifications",
+        (args, client, to) -> moveNotices(args, client.state(), facts.isNodePort(), to));
   }
 
   private static void getName(ClientState state, RespWriter to) {

@@ -1,15 +1,18 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.LocalCommand;
+import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
+import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.FanOut;
@@ -24,65 +27,75 @@ import org.jspecify.annotations.NullMarked;
 public final class RouterCommands {
   private static final byte[] PONG = {'+', 'P', 'O', 'N', 'G', '\r', '\n'};
 
-  private final CommandTable table;
+  private final RouterFacts facts;
   private final RouterLoop loop;
   private final Routing routing;
-  private final AdminCommands admin;
+  private final FanOut fanOut;
   private final KeyNames keyNames = new KeyNames();
-  private final RespWriter writer = new RespWriter(4096);
 
   public RouterCommands(RouterFacts facts, RouterLoop loop, Routing routing, FanOut fanOut) {
-    this.table = facts.table();
+    this.facts = facts;
     this.loop = loop;
     this.routing = routing;
-    this.admin = new AdminCommands(facts, fanOut);
+    this.fanOut = fanOut;
   }
 
-  /** Call it after the other handlers: it takes all of the router's rows that are left. */
+  /** Call it after the other handlers: it takes the containers and cluster rows that are left. */
   public void register(Handlers handlers) {
-    handlers.bind("ping", ping(local(table.find("ping"))));
-    handlers.bind("time", afterEarlier(local(table.find("time"))));
-    handlers.bind("reset", reset(local(table.find("reset"))));
-    handlers.bind("debug", debug(local(table.find("debug"))));
+    LocalCommands local = new LocalCommands(handlers);
+    ConfigParameters config = new ConfigParameters(facts);
+    CommandReplies commandReplies = new CommandReplies(facts.table());
+    handlers.bind("ping", RouterCommands::ping);
+    handlers.bind(
+        "time", afterEarlier(local.handler(Writing.handler((args, client, to) -> time(to)))));
+    handlers.bind("reset", reset(local.handler(Writing.handler(RouterCommands::resetState))));
+    handlers.bind("debug", debug(local.handler(new DebugCommand(config))));
     handlers.bind(
         "monitor", request -> loop.clients().monitors().add(request.client(), request.reply()));
     handlers.bind(
         "ratelimit", request -> loop.admission().report(request.client(), request.reply()));
-    handlers.bindRest(row -> row.route() == CommandSpec.Route.ROUTER, this::local);
-  }
-
-  private Handler local(CommandSpec row) {
-    LocalCommand command = admin.handler(row);
-    return request -> {
-      ClientState state = request.client().state();
-      state.choseReplies = false;
-      writer.truncate(0);
-      writer.protocol(state.resp3);
-      if (command.run(request.args(), request.client(), writer, request.reply())) {
-        if (state.choseReplies) {
-          request.reply().silent = state.replies != ClientState.ReplyMode.ON;
-        }
-        request.answer(writer.toBytes());
-      }
-    };
+    new AdminCommands(facts, config, fanOut).register(local);
+    new AclCommands(facts).register(local);
+    new ServerCommands(facts).register(local);
+    ClientCommands.register(local, facts);
+    local.bindRest(
+        CommandReplies::answers,
+        row -> Writing.handler((args, client, to) -> commandReplies.reply(row, args, to)));
+    new ClusterCommands(facts).register(local);
+    local.bindRest(CommandSpec::hasSubcommands, LocalCommand::withoutSubcommand);
   }
 
   /** PING without an argument is answered without a copy; a subscriber in RESP2 gets an array. */
-  private static Handler ping(Handler withArgument) {
-    return request -> {
-      Args args = request.args();
-      if (request.client().onlyListens() && args.count() <= 1) {
-        RespWriter reply = new RespWriter(64);
-        reply.array(2);
-        reply.bulk("pong");
-        reply.bulk(args.count() == 0 ? "" : args.text(0));
-        request.answer(reply.toBytes());
-      } else if (args.count() == 0) {
-        request.answer(PONG);
-      } else {
-        withArgument.run(request);
-      }
-    };
+  private static void ping(Request request) {
+    Args args = request.args();
+    boolean listens = request.client().onlyListens();
+    if (args.count() == 0 && !listens) {
+      request.answer(PONG);
+      return;
+    }
+    RespWriter to = new RespWriter(64);
+    if (args.count() > 1) {
+      to.error("ERR wrong number of arguments for 'ping' command");
+    } else if (listens) {
+      to.array(2);
+      to.bulk("pong");
+      to.bulk(args.count() == 0 ? "" : args.text(0));
+    } else {
+      to.bulk(args.array(), args.offset(0), args.length(0));
+    }
+    request.answer(to.toBytes());
+  }
+
+  private void time(RespWriter to) {
+    long micros = facts.time().next();
+    to.array(2);
+    to.bulk(Long.toString(micros / 1_000_000));
+    to.bulk(Long.toString(micros % 1_000_000));
+  }
+
+  private static void resetState(Args args, ClientContext client, RespWriter to) {
+    client.state().reset();
+    to.simple("RESET");
   }
 
   /** Waits for the client's earlier commands, unless it is part of a script or a transaction. */
@@ -109,7 +122,7 @@ public final class RouterCommands {
 
   /** DEBUG OBJECT goes to the group of its key. */
   private Handler debug(Handler others) {
-    CommandSpec object = table.internal("debug_object");
+    CommandSpec object = facts.table().internal("debug_object");
     return request -> {
       Args args = request.args();
       if (args.count() == 2 && args.is(0, "OBJECT")) {

@@ -1,13 +1,13 @@
 package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.ArgumentNumbers;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
+import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.status.Statistics;
@@ -31,39 +31,52 @@ final class ServerCommands {
     this.statistics = facts.statistics();
   }
 
-  LocalCommand handler(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "slowlog|get", "slowlog|len", "slowlog|reset" ->
-          Writing.inOrder((args, client, to) -> statistics.slowLog.run(spec, args, to));
-      case "latency|doctor",
-          "latency|graph",
-          "latency|history",
-          "latency|latest",
-          "latency|reset" ->
-          Writing.inOrder((args, client, to) -> statistics.latency.run(spec, args, to));
-      case "latency|histogram" -> Writing.inOrder((args, client, to) -> histogram(args, to));
-      case "config|resetstat" ->
-          withStatus(
-              (status, to) -> {
-                statistics.reset(status);
-                to.ok();
-              });
-      case "role" -> withStatus(this::role);
-      case "save", "config|rewrite" -> Writing.handler((args, client, to) -> to.ok());
-      case "bgsave" -> Writing.handler((args, client, to) -> backgroundSave(args, to));
-      case "bgrewriteaof" ->
-          Writing.handler(
-              (args, client, to) -> to.simple("Background append only file rewriting started"));
-      case "lastsave" ->
-          Writing.handler((args, client, to) -> to.integer(facts.clock().wallMillis() / 1000));
-      case "lolwut" -> Writing.handler((args, client, to) -> lolwut(args, to));
-      case "module|list" -> Writing.handler((args, client, to) -> to.array(0));
-      case "replicaof", "slaveof" -> Writing.handler((args, client, to) -> replicaOf(args, to));
-      case "shutdown" -> refused("ERR no client stops a cluster: send its processes SIGTERM");
-      case "sync", "psync" ->
-          refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump");
-      default -> LocalCommand.withoutSubcommand(spec);
-    };
+  void register(LocalCommands commands) {
+    commands.bind(
+        "slowlog|get", Writing.inOrder((args, client, to) -> statistics.slowLog.get(args, to)));
+    commands.bind(
+        "slowlog|len", Writing.inOrder((args, client, to) -> statistics.slowLog.length(to)));
+    commands.bind(
+        "slowlog|reset", Writing.inOrder((args, client, to) -> statistics.slowLog.reset(to)));
+    commands.bind(
+        "latency|doctor",
+        Writing.inOrder((args, client, to) -> to.verbatim("txt", statistics.latency.doctor())));
+    commands.bind(
+        "latency|graph",
+        Writing.inOrder((args, client, to) -> statistics.latency.graph(args.text(1), to)));
+    commands.bind(
+        "latency|history",
+        Writing.inOrder((args, client, to) -> statistics.latency.history(args.text(1), to)));
+    commands.bind(
+        "latency|latest", Writing.inOrder((args, client, to) -> statistics.latency.latest(to)));
+    commands.bind(
+        "latency|reset", Writing.inOrder((args, client, to) -> statistics.latency.reset(args, to)));
+    commands.bind("latency|histogram", Writing.inOrder((args, client, to) -> histogram(args, to)));
+    commands.bind(
+        "config|resetstat",
+        withStatus(
+            (status, to) -> {
+              statistics.reset(status);
+              to.ok();
+            }));
+    commands.bind("role", withStatus(this::role));
+    commands.bindWriting("save", (args, client, to) -> to.ok());
+    commands.bindWriting("config|rewrite", (args, client, to) -> to.ok());
+    commands.bindWriting("bgsave", (args, client, to) -> backgroundSave(args, to));
+    commands.bindWriting(
+        "bgrewriteaof",
+        (args, client, to) -> to.simple("Background append only file rewriting started"));
+    commands.bindWriting(
+        "lastsave", (args, client, to) -> to.integer(facts.clock().wallMillis() / 1000));
+    commands.bindWriting("lolwut", (args, client, to) -> lolwut(args, to));
+    commands.bindWriting("module|list", (args, client, to) -> to.array(0));
+    commands.bindWriting("replicaof", (args, client, to) -> replicaOf(args, to));
+    commands.bindWriting("slaveof", (args, client, to) -> replicaOf(args, to));
+    commands.bind("shutdown", refused("ERR no client stops a cluster: send its processes SIGTERM"));
+    commands.bind(
+        "sync", refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump"));
+    commands.bind(
+        "psync", refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump"));
   }
 
   private static LocalCommand refused(String error) {

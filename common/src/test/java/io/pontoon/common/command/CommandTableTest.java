@@ -96,6 +96,11 @@ class CommandTableTest {
         "\"arity\": 2; \"arity\": 0; arity must not be 0",
         "\"name\": \"get\"; \"name\": \"Get\"; lower case",
         "ONE_GROUP; SOMEWHERE; unknown route",
+        "\"last\": 0; \"last\": -1; give it a strategy",
+        "\"NONE\"; \"NONE\", \"across\": \"NONE\"; clash",
+        "\"NONE\"; \"NONE\", \"across\": \"SCAN\"; clash",
+        "\"NONE\"; \"NONE\", \"across\": \"SOMEHOW\"; unknown across",
+        "\"NONE\"; \"NONE\", \"traits\": [\"odd\"]; unknown trait",
         "\"NONE\"; \"SUM\"; clash",
         "ONE_GROUP; EVERY_GROUP; clash",
         "\"since\": \"1.0.0\"; \"sins\": \"1.0.0\"; unknown field",
@@ -109,6 +114,16 @@ class CommandTableTest {
     assertTrue(
         message.contains(complaint) && message.toLowerCase(java.util.Locale.ROOT).contains("'get'"),
         message);
+  }
+
+  @Test
+  void strategiesFollowFromTheRouteAndTraitsFromTheContainer() {
+    assertEquals(Across.NONE, find("get").across());
+    assertEquals(Across.SPLIT, find("mget").across());
+    assertEquals(Across.GATHER, find("sinter").across());
+    assertEquals(Across.PATTERNS, find("sort_ro").across());
+    assertTrue(CommandTable.standard().find("client|id").has(Trait.KEEPS_CACHING));
+    assertFalse(CommandTable.standard().find("client|id").has(Trait.NOT_IN_MULTI));
   }
 
   @Test

@@ -33,6 +33,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.RouterCore;
 import io.pontoon.router.RouterPorts;
+import io.pontoon.router.request.RouterLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -177,6 +178,10 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   FrontClient client(String host) {
     InetSocketAddress from = new InetSocketAddress(InetAddress.ofLiteral(host), 50_000);
     return new FrontClient(this, from, channel -> core.clientGateway().accept(channel, this));
+  }
+
+  RouterLoop loop() {
+    return core.clientGateway().loops().getFirst();
   }
 
   Metrics metrics() {

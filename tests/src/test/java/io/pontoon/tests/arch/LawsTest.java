@@ -1,10 +1,13 @@
 package io.pontoon.tests.arch;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -18,6 +21,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
+import io.pontoon.common.command.CommandSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -271,8 +275,54 @@ class LawsTest {
           .resideInAnyPackage("io.pontoon.router.transaction..", "io.pontoon.router.script..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.pontoon.router.client..")
+          .resideInAnyPackage("io.pontoon.router.client..", "io.pontoon.router.request..")
           .because("a transaction comes to its end whatever becomes of its client");
+
+  @ArchTest
+  static final ArchRule HANDLERS_KNOW_NEITHER_DISPATCHER_NOR_SOCKET =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.pontoon.router.command..", "io.pontoon.router.request..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "io.pontoon.router.dispatch..", "io.pontoon.router.client..", "io.netty.channel..")
+          .because("every front uses the same handlers");
+
+  @ArchTest
+  static final ArchRule SOCKETS_AND_DISPATCHER_MEET_IN_REQUEST =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pontoon.router.client..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.pontoon.router.dispatch..", "io.pontoon.router.command..");
+
+  @ArchTest
+  static final ArchRule DISPATCHER_KNOWS_NO_SOCKET =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pontoon.router.dispatch..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.pontoon.router.client..", "io.netty.channel..");
+
+  /** Code that cannot read a command's name cannot branch on it. Messages use {@code quoted()}. */
+  @ArchTest
+  static final ArchRule ONLY_ITS_HANDLER_READS_THE_NAME_OF_A_COMMAND =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pontoon.router..")
+          // Handlers that tell their own rows apart.
+          .and()
+          .haveNameNotMatching(
+              ".*\\.(BackupCommands|CatalogCommand|ClusterCommands|ControllerCommands)")
+          // Reports that print the name: INFO, metrics, SLOWLOG, MONITOR and CLIENT LIST.
+          .and()
+          .haveNameNotMatching(".*\\.(ClientState|CommandCounters|CommandExcerpt|Statistics)")
+          .should()
+          .accessTargetWhere(targetOwner(type(CommandSpec.class)).and(target(name("name"))))
+          .because("what others must know about a command is a field of its row: across or traits");
 
   @ArchTest
   static final ArchRule READ_SEES_NO_OTHER_ROOM_OF_THE_ROUTER =

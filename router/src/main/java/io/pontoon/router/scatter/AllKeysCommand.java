@@ -1,5 +1,6 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -22,7 +23,7 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
   /** {@code groups}: those that are to carry it out, ascending. */
   static AllKeysCommand of(
       int place, CommandSpec spec, int flags, Args args, int[] groups, int version) {
-    if (!spec.name().equals("scan") || args.count() == 0) {
+    if (spec.across() != Across.SCAN || args.count() == 0) {
       return new AllKeysCommand(place, spec, flags, args.copy(), null);
     }
     ScanCursor cursor = ScanCursor.of(args, groups, version);
@@ -31,7 +32,7 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
   }
 
   boolean isScan() {
-    return spec.name().equals("scan");
+    return spec.across() == Across.SCAN;
   }
 
   /** Whether this group carries it out. */
@@ -43,7 +44,7 @@ record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCur
   void write(List<byte[]> replies, Randomness randomness, RespWriter to) {
     if (cursor != null) {
       cursor.write(replies, to);
-    } else if (spec.name().equals("randomkey")) {
+    } else if (spec.across() == Across.RANDOM_KEY) {
       List<byte[]> keys = new ArrayList<>(replies);
       keys.removeIf(key -> ReplyScan.isNil(key, 0));
       int chosen = (int) Long.remainderUnsigned(randomness.nextLong(), Math.max(1, keys.size()));

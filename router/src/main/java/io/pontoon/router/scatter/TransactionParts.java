@@ -2,6 +2,7 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Combine;
@@ -10,6 +11,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
@@ -246,19 +248,19 @@ public final class TransactionParts {
       part.keys.add(key);
       allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
 
-      if (spec.name().equals("move")) {
+      if (spec.has(Trait.TO_OTHER_DATABASE)) {
         part.keys.add(ByteBuffer.wrap(moved(args)));
       }
     }
     if (count == 0) { // its arguments do not tell any: whichever group answers the error
       of.add(parts.isEmpty() ? part(table.groupOf(0)) : parts.firstEntry().getValue());
     }
-    if (spec.name().startsWith("sort") && SortSyntax.leavesSlot(args)) {
+    if (spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args)) {
       carriesData = true;
     } else if (of.size() == 1) {
       fits &= of.getFirst().commands.add(spec, args);
       commands.add(new Shared(spec, of, null, List.of()));
-    } else if (spec.name().equals("xread") || spec.name().equals("xreadgroup")) {
+    } else if (spec.across() == Across.STREAMS) {
       commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && isOfNewKeys(spec)) {
@@ -286,7 +288,7 @@ public final class TransactionParts {
 
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
   public static boolean isOfNewKeys(CommandSpec spec) {
-    return spec.name().equals("msetnx");
+    return spec.across() == Across.IF_ALL_NEW;
   }
 
   /** The name that MOVE gives its key, which is of the same slot. */
@@ -345,7 +347,7 @@ public final class TransactionParts {
 
   /** What each group is to hold, and to return the values of, before anything can be done. */
   public void fetch(CommandSpec fetch) {
-    boolean swaps = ofAllKeys.stream().anyMatch(each -> each.spec().name().equals("swapdb"));
+    boolean swaps = ofAllKeys.stream().anyMatch(each -> each.spec().across() == Across.SWAP);
     for (Part part : parts.values()) {
       part.clear();
       for (ByteBuffer key : swaps ? List.copyOf(part.keys) : List.<ByteBuffer>of()) {

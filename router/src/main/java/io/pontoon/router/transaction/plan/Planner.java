@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
@@ -342,7 +343,7 @@ public final class Planner {
     return call.keys.size() == 1
         && call.spec.firstKey() == 1
         && write.keys.equals(call.keys)
-        && !write.spec.name().equals("move")
+        && !write.spec.has(Trait.TO_OTHER_DATABASE)
         && Arrays.equals(write.args.bytes(0), call.args.bytes(0));
   }
 

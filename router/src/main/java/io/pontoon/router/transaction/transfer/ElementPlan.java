@@ -1,8 +1,10 @@
 package io.pontoon.router.transaction.transfer;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplyScan;
@@ -51,34 +53,31 @@ public final class ElementPlan implements Transfer {
   /** Whether the command is one of these, and written so that it can be carried out. */
   static boolean takes(CommandSpec spec, Args args) {
     return isPop(spec)
-        || spec.name().equals("smove")
+        || spec.across() == Across.MOVE_MEMBER
         || from(spec, args) != null && isWellFormed(spec, args);
   }
 
   /** Whether commands of this row are such. */
   public static boolean takesElements(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "smove", "lmove", "blmove", "rpoplpush", "brpoplpush" -> true;
-      default -> isPop(spec);
-    };
+    return spec.across() == Across.MOVE_MEMBER
+        || spec.across() == Across.MOVE_ELEMENT
+        || isPop(spec);
   }
 
   /** Whether the command pops from the first of its keys that is there. */
   private static boolean isPop(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "lmpop", "zmpop", "blmpop", "bzmpop", "blpop", "brpop", "bzpopmin", "bzpopmax" -> true;
-      default -> false;
-    };
+    return spec.across() == Across.POP;
   }
 
   /** From which end LMOVE and its kind take: "lpop" or "rpop"; null for all else. */
   private static String from(CommandSpec spec, Args args) {
-    return switch (spec.name()) {
-      case "rpoplpush", "brpoplpush" -> "rpop";
-      case "lmove", "blmove" ->
-          !isEnd(args, 2) || !isEnd(args, 3) ? null : args.is(2, "LEFT") ? "lpop" : "rpop";
-      default -> null;
-    };
+    if (spec.across() != Across.MOVE_ELEMENT) {
+      return null;
+    }
+    if (!spec.has(Trait.NAMES_ENDS)) {
+      return "rpop";
+    }
+    return !isEnd(args, 2) || !isEnd(args, 3) ? null : args.is(2, "LEFT") ? "lpop" : "rpop";
   }
 
   private static boolean isEnd(Args args, int i) {
@@ -86,7 +85,7 @@ public final class ElementPlan implements Transfer {
   }
 
   private static String to(CommandSpec spec, Args args) {
-    return spec.name().endsWith("move") && args.is(3, "RIGHT") ? "rpush" : "lpush";
+    return spec.has(Trait.NAMES_ENDS) && args.is(3, "RIGHT") ? "rpush" : "lpush";
   }
 
   @Override
@@ -102,7 +101,7 @@ public final class ElementPlan implements Transfer {
         byte[] key = args.bytes(keys.index());
         parts.partOf(key).commands.add(row("exists"), args(key));
       }
-    } else if (spec.name().equals("smove")) {
+    } else if (spec.across() == Across.MOVE_MEMBER) {
       parts.partOf(args.bytes(0)).commands.add(row("exists"), args(args.bytes(0)));
       parts
           .partOf(args.bytes(0))
@@ -121,7 +120,7 @@ public final class ElementPlan implements Transfer {
   public Step next() {
     parts.beginReplies();
     return new Decided(
-        isPop(spec) ? pop() : spec.name().equals("smove") ? moveMember() : moveElement());
+        isPop(spec) ? pop() : spec.across() == Across.MOVE_MEMBER ? moveMember() : moveElement());
   }
 
   private byte[] pop() {
@@ -161,7 +160,7 @@ public final class ElementPlan implements Transfer {
    * group must see as they are, for it to answer Redis's error.
    */
   public static boolean isWellFormed(CommandSpec spec, Args args) {
-    boolean counted = spec.name().endsWith("mpop");
+    boolean counted = spec.countsKeys();
     if (spec.has(CommandSpec.Flag.BLOCKING)
         && !TIMEOUT.matcher(args.text(counted ? 0 : args.count() - 1)).matches()) {
       return false;
@@ -179,9 +178,9 @@ public final class ElementPlan implements Transfer {
             && args.is(end + 1, "COUNT")
             && COUNT.matcher(args.text(end + 2)).matches();
     return (hasCount || args.count() == end + 1)
-        && (spec.name().contains("zm")
-            ? args.is(end, "MIN") || args.is(end, "MAX")
-            : isEnd(args, end));
+        && (spec.has(Trait.NAMES_ENDS)
+            ? isEnd(args, end)
+            : args.is(end, "MIN") || args.is(end, "MAX"));
   }
 
   private byte[] moveElement() {

@@ -1,10 +1,12 @@
 package io.pontoon.router.transaction.transfer;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
@@ -38,7 +40,7 @@ final class StagingPlan implements Transfer {
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
   private record Command(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
     boolean renames() {
-      return spec.name().equals("rename") || spec.name().equals("renamenx");
+      return spec.across() == Across.RENAME || spec.across() == Across.RENAME_IF_NEW;
     }
 
     List<Key> written() {
@@ -123,7 +125,7 @@ final class StagingPlan implements Transfer {
     Set<ByteBuffer> changed = new HashSet<>();
     int values = 0;
     for (Command step : steps) {
-      if (step.spec.name().equals("move")) {
+      if (step.spec.has(Trait.TO_OTHER_DATABASE)) {
         return false; // it changes a key that it does not name
       }
       if (step.carriesData) {
@@ -132,7 +134,7 @@ final class StagingPlan implements Transfer {
           return false;
         }
         Part home =
-            written.isEmpty() || step.spec.name().equals("renamenx")
+            written.isEmpty() || step.spec.across() == Across.RENAME_IF_NEW
                 ? null
                 : written.getLast().part;
         if (step.keys.stream().anyMatch(key -> key.part != home && changed.contains(key.name))) {
@@ -147,7 +149,7 @@ final class StagingPlan implements Transfer {
 
   /** Whether it is a SORT that may read keys which it does not name. */
   private static boolean hasPatterns(Command step) {
-    return step.spec.name().startsWith("sort")
+    return step.spec.across() == Across.PATTERNS
         && IntStream.range(1, step.args.count()).anyMatch(i -> step.args.text(i).contains("*"));
   }
 
@@ -209,7 +211,7 @@ final class StagingPlan implements Transfer {
             ? Collections.max(step.keys, Comparator.comparing(key -> sizes.get(key.name)))
             : step.written().getLast();
     SequencedMap<Part, Args> shares = new LinkedHashMap<>();
-    if (step.spec.name().equals("renamenx") && sizes.get(anchor.name) > 0) {
+    if (step.spec.across() == Across.RENAME_IF_NEW && sizes.get(anchor.name) > 0) {
       shares.put(first.part, withStaged(step, first, key -> ForeignKeys.PRESENT));
     } else {
       Map<ByteBuffer, Integer> values = new HashMap<>();

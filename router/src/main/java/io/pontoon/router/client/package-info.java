@@ -1,6 +1,6 @@
 /**
- * The RESP server: client connections, the dispatch of their commands, and the order of their
- * replies. Started by {@code Router}. Must not know how a group's leader is found, nor what a
- * command does to a key.
+ * The sockets of clients: the RESP and text ports, parsing, back-pressure and the writing of
+ * replies. Started by {@code Router}. Hands commands to a {@code CommandDispatcher}, and must not
+ * know the dispatcher's classes or any handler.
  */
 package io.pontoon.router.client;

@@ -317,9 +317,10 @@ class LawsTest {
           .and()
           .haveNameNotMatching(
               ".*\\.(BackupCommands|CatalogCommand|ClusterCommands|ControllerCommands)")
-          // Reports that print the name: INFO, metrics, SLOWLOG, MONITOR and CLIENT LIST.
+          // Reports that print the name: ACL CAT, CLIENT LIST, metrics, SLOWLOG, MONITOR and INFO.
           .and()
-          .haveNameNotMatching(".*\\.(ClientState|CommandCounters|CommandExcerpt|Statistics)")
+          .haveNameNotMatching(
+              ".*\\.(AclCommands|ClientState|CommandCounters|CommandExcerpt|Statistics)")
           .should()
           .accessTargetWhere(targetOwner(type(CommandSpec.class)).and(target(name("name"))))
           .because("what others must know about a command is a field of its row: across or traits");

@@ -2,6 +2,7 @@ package io.pontoon.common.script;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Publications;
 import io.pontoon.common.lua.syntax.Expression;
 import io.pontoon.common.lua.syntax.Expression.Binary;
 import io.pontoon.common.lua.syntax.Expression.Call;
@@ -22,15 +23,18 @@ import io.pontoon.common.lua.syntax.Expression.Varargs;
 import io.pontoon.common.lua.syntax.Statement;
 import io.pontoon.common.lua.syntax.Variable;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Proves from a syntax tree that a script touches only the keys that it is given.
+ * Proves from a syntax tree that a script touches only the keys that it is given, and that it does
+ * not publish.
  *
  * <p>The proof holds when {@code KEYS} is only read, {@code redis.call} and {@code redis.pcall} are
  * only called, none of them or of {@code redis} is handed to anything, and nothing reaches the
- * globals by another way. A local variable that is never reassigned stands for its definition.
+ * globals by another way. A local variable that is never reassigned stands for its definition, and
+ * the second variable of a loop over {@code ipairs(KEYS)} for an element of {@code KEYS}.
  */
 final class KeyAnalysis {
   private static final Set<String> GUARDED = Set.of("KEYS", "redis", "_G", "load", "loadstring");
@@ -42,17 +46,26 @@ final class KeyAnalysis {
   /** Expressions whose value may go anywhere. */
   private final ArrayDeque<Expression> escaping = new ArrayDeque<>();
 
+  /** Loop variables that hold elements of KEYS. */
+  private final Set<Variable> keyVariables = new LinkedHashSet<>();
+
   private boolean proved = true;
+  private boolean mayPublish;
+
+  /** See the methods of the same names in {@link Script}. */
+  record Result(boolean declaresAllKeys, boolean mayPublish) {
+    static final Result UNKNOWN = new Result(false, true);
+  }
 
   private KeyAnalysis() {}
 
-  static boolean declaresAllKeys(Lambda chunk) {
+  static Result of(Lambda chunk) {
     KeyAnalysis analysis = new KeyAnalysis();
     analysis.escaping.add(chunk);
-    while (analysis.proved && !analysis.escaping.isEmpty()) {
+    while (!analysis.escaping.isEmpty()) {
       analysis.expression(analysis.escaping.pop());
     }
-    return analysis.proved;
+    return new Result(analysis.proved, analysis.mayPublish);
   }
 
   private void block(List<Expression> values, List<Statement> body) {
@@ -77,10 +90,24 @@ final class KeyAnalysis {
       case Statement.While loop -> block(List.of(loop.condition()), loop.body());
       case Statement.Repeat loop -> block(List.of(loop.condition()), loop.body());
       case Statement.NumericFor loop -> block(loop.range(), loop.body());
-      case Statement.GenericFor loop -> block(loop.values(), loop.body());
+      case Statement.GenericFor loop -> genericFor(loop);
       case Statement.Return result -> escaping.addAll(result.values());
       case Statement.Break _ -> {}
     }
+  }
+
+  /** The iterator and KEYS stay in the loop's hidden state, so KEYS does not escape. */
+  private void genericFor(Statement.GenericFor loop) {
+    boolean isOverKeys =
+        loop.values().size() == 1
+            && loop.values().getFirst() instanceof Call call
+            && (isGlobal(call.function(), "ipairs") || isGlobal(call.function(), "pairs"))
+            && call.arguments().size() == 1
+            && isGlobal(call.arguments().getFirst(), "KEYS");
+    if (isOverKeys && loop.variables().size() > 1 && !loop.variables().get(1).isReassigned()) {
+      keyVariables.add(loop.variables().get(1));
+    }
+    block(isOverKeys ? List.of() : loop.values(), loop.body());
   }
 
   /** Another name for something guarded is harmless; its uses are looked at. */
@@ -105,7 +132,10 @@ final class KeyAnalysis {
   }
 
   private void expression(Expression value) {
-    proved &= !isGuarded(value);
+    if (isGuarded(value)) {
+      proved = false;
+      mayPublish |= !isGlobal(value, "KEYS");
+    }
     switch (value) {
       case Constant _, Varargs _, Local _, Upvalue _, Global _ -> {}
       case Index index -> index(index);
@@ -143,7 +173,9 @@ final class KeyAnalysis {
 
   private void call(Call call) {
     if (isCommandCall(call.function())) {
-      proved &= hasDeclaredKeys(call.arguments());
+      CommandSpec command = command(call.arguments());
+      proved &= command != null && hasDeclaredKeys(command, call.arguments());
+      mayPublish |= command == null || Publications.takes(command);
     } else {
       escaping.add(call.function());
     }
@@ -154,15 +186,18 @@ final class KeyAnalysis {
     }
   }
 
-  private static boolean hasDeclaredKeys(List<Expression> words) {
-    if (words.isEmpty()
-        || !(meaning(words.getFirst()) instanceof Constant(String name))
-        || name.length() > NAME_MAX) {
-      return false;
-    }
-    CommandSpec command = CommandTable.standard().find(name);
-    if (command == null
-        || command.hasSubcommands()
+  /** Null unless the first word is a constant that names a command. */
+  private static CommandSpec command(List<Expression> words) {
+    return !words.isEmpty()
+            && meaning(words.getFirst()) instanceof Constant(String name)
+            && name.length() <= NAME_MAX
+        ? CommandTable.standard().find(name)
+        : null;
+  }
+
+  private boolean hasDeclaredKeys(CommandSpec command, List<Expression> words) {
+    if (command.hasSubcommands()
+        || command.hasShardChannels()
         || command.has(CommandSpec.Flag.MOVABLEKEYS)
         || INDIRECT.contains(command.name())) {
       return false;
@@ -190,8 +225,10 @@ final class KeyAnalysis {
   }
 
   /** Whether all its values are elements of KEYS, or nil, which no command takes. */
-  private static boolean isKey(Expression word) {
+  private boolean isKey(Expression word) {
     return switch (meaning(word)) {
+      case Local local -> keyVariables.contains(local.variable());
+      case Upvalue upvalue -> keyVariables.contains(upvalue.variable());
       case Index index -> isGlobal(index.table(), "KEYS");
       case Call call ->
           isGlobal(call.function(), "unpack")

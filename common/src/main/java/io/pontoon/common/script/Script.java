@@ -38,15 +38,19 @@ public final class Script {
   private final List<ScriptFunction> functions;
   private final Map<String, ScriptFunction> byName;
   private final Map<String, LuaFunction> sharedCallbacks;
-  private final boolean declaresAllKeys;
+  private final KeyAnalysis.Result analysis;
   private final long heapBytes;
 
   private Script(
-      byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, boolean declaresAllKeys) {
+      byte[] source,
+      Chunk chunk,
+      Dialect dialect,
+      ScriptFunction body,
+      KeyAnalysis.Result analysis) {
     this.dialect = dialect;
     this.source = source.clone();
     this.chunk = chunk;
-    this.declaresAllKeys = declaresAllKeys;
+    this.analysis = analysis;
     sha1 = sha1(source);
     libraryName = null;
     functions = List.of(body);
@@ -61,7 +65,7 @@ public final class Script {
     this.chunk = chunk;
     this.libraryName = libraryName;
     sha1 = sha1(source);
-    declaresAllKeys = false;
+    analysis = KeyAnalysis.Result.UNKNOWN;
     Meter meter = new Meter(LOAD_MEMORY_MAX);
     Registrations loaded = load(chunk, dialect, meter);
     functions = List.copyOf(loaded.functions);
@@ -92,7 +96,7 @@ public final class Script {
     try {
       Expression.Lambda tree = Parser.parse(Shebang.body(text));
       Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree, dialect), source.length);
-      return new Script(source, chunk, dialect, body, KeyAnalysis.declaresAllKeys(tree));
+      return new Script(source, chunk, dialect, body, KeyAnalysis.of(tree));
     } catch (SyntaxException e) {
       throw new ScriptException(
           "Error compiling script (new function): " + Chunk.describe(name, e));
@@ -194,10 +198,16 @@ public final class Script {
 
   /**
    * Whether it is proved that every command of every run is TIME or has only elements of KEYS as
-   * its keys. Never true of a library.
+   * its keys. A group refuses such a script only for its budget, its source or its user's
+   * permissions. Never true of a library.
    */
   public boolean declaresAllKeys() {
-    return declaresAllKeys;
+    return analysis.declaresAllKeys();
+  }
+
+  /** False if it is proved that no run calls PUBLISH or SPUBLISH. Always true of a library. */
+  public boolean mayPublish() {
+    return analysis.mayPublish();
   }
 
   Dialect dialect() {

@@ -87,6 +87,9 @@ redis.register_function{
         "local key = KEYS[1] local function f() redis.pcall('expire', key, tonumber(ARGV[1])) end",
         "local call, keys = redis.call, KEYS for i = 1, #keys do call('incr', keys[i]) end",
         "redis.call('time') redis.call('mset', KEYS[1], 'a', KEYS[2], 'b')",
+        "for i, key in ipairs(KEYS) do redis.call('set', key, ARGV[i]) end return #KEYS",
+        "for _, key in pairs(KEYS) do local k = key redis.pcall('del', k) end",
+        "for i = 1, #KEYS do redis.call('del', KEYS[i]) end",
         "redis.call('del', unpack(KEYS)) return redis.status_reply('done')"
       })
   void keysAreProvedToBeDeclared(String source) {
@@ -117,9 +120,24 @@ redis.register_function{
         "redis['ca' .. 'll']('get', 'k')",
         "(redis).call('get', 'k')",
         "_G.redis.call('get', 'k')",
+        "for i, key in ipairs(KEYS) do redis.call('get', i) end",
+        "for _, key in ipairs(ARGV) do redis.call('get', key) end",
+        "for _, key in ipairs(KEYS) do key = key .. 'x' redis.call('get', key) end",
+        "local ipairs = cjson.decode for _, key in ipairs(KEYS) do redis.call('get', key) end",
+        "local f, t = ipairs(KEYS) t[1] = 'k' redis.call('get', KEYS[1])",
+        "redis.call('spublish', KEYS[1], 'm')",
+        "redis.call('object', 'idletime', KEYS[1])",
         "loadstring(ARGV[1])()"
       })
   void whatMayReachAnotherKeyIsNotProved(String source) {
     assertFalse(compile(source).declaresAllKeys());
+  }
+
+  @Test
+  void aScriptMayPublishUnlessAllItsCommandsAreKnown() {
+    assertFalse(compile("local c = redis.call table.sort(KEYS) c('get', 'k')").mayPublish());
+    assertTrue(compile("redis.call('get', 'k') redis.pcall('PUBLISH', 'c', 'm')").mayPublish());
+    assertTrue(compile("redis.call(ARGV[1], 'c', 'm')").mayPublish());
+    assertTrue(compile("pcall(redis.call, 'publish', 'c', 'm')").mayPublish());
   }
 }

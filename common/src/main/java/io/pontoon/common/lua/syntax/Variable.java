@@ -30,6 +30,11 @@ public final class Variable {
     return reassigned && captured;
   }
 
+  /** Whether an assignment anywhere changes it. */
+  public boolean isReassigned() {
+    return reassigned;
+  }
+
   /** The expression whose value it holds all its life; null when there is no such expression. */
   public Expression definition() {
     return reassigned ? null : initializer;

@@ -38,7 +38,9 @@ public final class CompoundCommand {
   private final CommandTable table;
   private final CommandSpec transaction;
   private final CommandSpec ofReads;
+  private final CommandSpec withScripts;
   private final CommandSpec block;
+  private final CommandSpec time;
   private final CommandSpec gather;
   private final CommandSpec compute;
   private final CommandSpec prepare;
@@ -70,7 +72,9 @@ public final class CompoundCommand {
     this.table = table;
     this.transaction = table.internal("exec");
     this.ofReads = table.internal("exec_ro");
+    this.withScripts = table.internal("exec_scripts");
     this.block = table.internal("block");
+    this.time = table.find("time");
     this.gather = table.internal("gather");
     this.compute = table.internal("compute");
     this.prepare = table.internal("prepare");
@@ -117,6 +121,14 @@ public final class CompoundCommand {
   /** The row for a transaction that changes something, or nothing. */
   public CommandSpec transaction(boolean write) {
     return write ? transaction : ofReads;
+  }
+
+  /**
+   * The row for a transaction that holds {@link ScriptRequest}s or PUBLISH, and may be refused like
+   * a script. A TIME in it has the router's Unix time in microseconds as an argument of 8 bytes.
+   */
+  public CommandSpec withScripts() {
+    return withScripts;
   }
 
   /** The row for a command that may wait. */
@@ -173,6 +185,7 @@ public final class CompoundCommand {
   /** Whether commands of this row hold others. */
   public boolean is(CommandSpec spec) {
     return isTransaction(spec)
+        || spec == withScripts
         || spec == block
         || spec == prepare
         || spec == snapshotRead
@@ -342,11 +355,9 @@ public final class CompoundCommand {
       int end = at + args.length(i);
       CommandSpec command = args.length(i) < 4 ? null : command(args, i);
       if (command == null
-          || command.isInternal() && !mayHold(spec, command)
-          || command.route() == CommandSpec.Route.ROUTER
-          || !command.hasKeys() && !(ofAllKeys && command.isOfAllKeys())
-          || command.isWrite() && !spec.isWrite()
-          || CommandCodec.readArgs(args.array(), at, end, scratch) != end) {
+          || CommandCodec.readArgs(args.array(), at, end, scratch) != end
+          || !(spec == withScripts && isOnlyWithScripts(command, scratch)
+              || mayHoldKeyed(spec, command, ofAllKeys))) {
         throw new IllegalArgumentException(
             "damaged batch: command " + (i - firstCommand(args)) + " within another");
       }
@@ -354,6 +365,22 @@ public final class CompoundCommand {
         check(command, scratch, new Args());
       }
     }
+  }
+
+  private boolean mayHoldKeyed(CommandSpec spec, CommandSpec command, boolean ofAllKeys) {
+    return (!command.isInternal() || mayHold(spec, command))
+        && command.route() != CommandSpec.Route.ROUTER
+        && (command.hasKeys() || ofAllKeys && command.isOfAllKeys())
+        && (!command.isWrite() || spec.isWrite());
+  }
+
+  private boolean isOnlyWithScripts(CommandSpec command, Args args) {
+    if (command == time) {
+      return args.count() == 1 && args.length(0) == Long.BYTES;
+    }
+    boolean isScript = ScriptRequest.is(command) && command != withScripts;
+    return (isScript || Publications.takes(command) && !command.isInternal())
+        && command.accepts(args.count());
   }
 
   private void checkPlanned(CommandSpec spec, Args args, Args scratch) {

@@ -4,7 +4,9 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The PUBLISH and SPUBLISH commands of a script. They are put off until it has committed, since a
@@ -19,6 +21,11 @@ public final class Publications {
   /** One after the other, as {@link CommandCodec} writes them. */
   private final ByteWriter commands = new ByteWriter(0);
 
+  /** A PUBLISH or SPUBLISH. {@code place}: see {@link #addQueued}, or {@link #OF_SCRIPT}. */
+  public record Message(CommandSpec spec, Args args, int place) {
+    public static final int OF_SCRIPT = -1;
+  }
+
   /** Whether commands of this row belong here. */
   public static boolean takes(CommandSpec spec) {
     return spec.name().equals("publish") || spec.name().equals("spublish");
@@ -27,6 +34,15 @@ public final class Publications {
   public void add(CommandSpec spec, Args args) {
     int at = commands.extend(CommandCodec.sizeBound(args));
     commands.truncate(CommandCodec.write(commands.array(), at, spec.id(), 0, args));
+  }
+
+  /**
+   * Adds one that a transaction has queued. Element {@code place} of the transaction's reply is a
+   * placeholder for its number of receivers.
+   */
+  public void addQueued(CommandSpec spec, Args args, int place) {
+    byte[] number = Integer.toString(place).getBytes(StandardCharsets.US_ASCII);
+    add(spec, Args.of(List.of(args.bytes(0), args.bytes(1), number)));
   }
 
   /** What they take; 0 when there are none. */
@@ -38,14 +54,22 @@ public final class Publications {
     commands.clear();
   }
 
-  /** Visits them in their order; the arguments stay valid until {@link #clear}. */
-  public void forEach(CommandTable table, BiConsumer<CommandSpec, Args> visitor) {
+  /** In their order; the arguments stay valid until {@link #clear}. */
+  public List<Message> messages(CommandTable table) {
+    List<Message> messages = new ArrayList<>();
     for (int at = 0; at < commands.length(); ) {
       CommandSpec spec = table.byId(CommandCodec.id(commands.array(), at));
       Args args = new Args();
       at = CommandCodec.readArgs(commands.array(), at, commands.length(), args);
-      visitor.accept(spec, args);
+      messages.add(
+          args.count() == 2
+              ? new Message(spec, args, Message.OF_SCRIPT)
+              : new Message(
+                  spec,
+                  Args.of(List.of(args.bytes(0), args.bytes(1))),
+                  Integer.parseInt(args.text(2))));
     }
+    return messages;
   }
 
   /** Writes what stands before the reply: nothing when there are none. */

@@ -9,7 +9,10 @@ public enum ScriptRefusal {
   NO_SOURCE,
   /** A transaction holds a key that the script has not declared. */
   LOCKED,
-  /** It needs keys of other slots, or something that only a router or a single replica knows. */
+  /**
+   * It needs keys of another group or of a frozen slot, or something that only a router or a single
+   * replica knows.
+   */
   NOT_LOCAL,
   /** It needs more steps or memory than a script gets at apply. */
   OVER_BUDGET,

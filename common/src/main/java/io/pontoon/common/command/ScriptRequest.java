@@ -38,6 +38,12 @@ public final class ScriptRequest {
    */
   public static final int TIMED = 16;
 
+  /**
+   * The script may use any key that the group owns, and the group posts its messages if it has the
+   * channels. Without this flag it is confined to the slots of its declared keys.
+   */
+  public static final int WHOLE_GROUP = 32;
+
   private static final int HEADER = 41;
 
   private ScriptRequest() {}
@@ -84,7 +90,7 @@ public final class ScriptRequest {
     return args.length(0) == at ? "" : args.text(0).substring(at);
   }
 
-  /** Whether the row is one of the two. */
+  /** Whether the row is one of the two, or a transaction that holds them. */
   public static boolean is(CommandSpec spec) {
     return spec.across() == Across.SCRIPT;
   }

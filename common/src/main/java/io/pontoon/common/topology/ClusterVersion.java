@@ -66,6 +66,9 @@ public final class ClusterVersion {
   /** From here on the ring may hold pins, and routers report slots that are used together. */
   public static final int PINS = 6;
 
+  /** From here on a script may use any key of its group, and a MULTI with scripts runs there. */
+  public static final int GROUP_SCRIPTS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -188,6 +188,11 @@ public final class Execution {
     return lookedAt;
   }
 
+  /** Elements that the current command, and those before it within the same one, have looked at. */
+  public long lookedAt() {
+    return lookedAt;
+  }
+
   /** The commands of one batch follow. */
   public void beginBatch() {
     script.beginBatch();
@@ -250,7 +255,7 @@ public final class Execution {
 
   /** Whether keys may be looked for that the command does not name, wherever they are. */
   public boolean mayFindOthers() {
-    return fetched != null;
+    return fetched != null || script.reachesAllKeys();
   }
 
   /** The entry of a key that no argument names, or {@link Keyspace#ABSENT}. */

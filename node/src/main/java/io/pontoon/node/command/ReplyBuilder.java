@@ -277,6 +277,13 @@ public final class ReplyBuilder {
     return false;
   }
 
+  /** Removes whatever this command has answered so far. */
+  public void discard() {
+    reply.truncate(replyStart);
+    ownBytes = 0;
+    inAnyOrder = false;
+  }
+
   /** Replaces whatever this command has answered so far by an error. */
   public void fail(String error) {
     reply.truncate(replyStart);

@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.ring.OwnedSlots;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,6 +14,8 @@ public final class ScriptState {
 
   private ScriptClock scriptClock = new ScriptClock();
 
+  private OwnedSlots slots = OwnedSlots.NONE;
+  private boolean reachesAllKeys;
   private boolean overMemory;
 
   private boolean calledByScript;
@@ -29,6 +32,7 @@ public final class ScriptState {
   void reset() {
     overMemory = false;
     calledByScript = false;
+    reachesAllKeys = false;
   }
 
   void beginBatch() {
@@ -47,6 +51,27 @@ public final class ScriptState {
 
   public ScriptSources sources() {
     return sources;
+  }
+
+  /** Sets the group's slots. */
+  public void slots(OwnedSlots ofGroup) {
+    slots = ofGroup;
+  }
+
+  public OwnedSlots slots() {
+    return slots;
+  }
+
+  /**
+   * After {@link Execution#beginCall}: the group has all keys of the cluster, and none is locked.
+   */
+  public void reachAllKeys() {
+    reachesAllKeys = true;
+  }
+
+  /** Whether the current command may read keys that it does not name. */
+  public boolean reachesAllKeys() {
+    return reachesAllKeys;
   }
 
   /** Sets the group's clock for scripts. */

@@ -1,12 +1,14 @@
 package io.pontoon.node.message;
 
 import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.ring.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,10 +28,15 @@ public final class EventBuffer {
    */
   public record Reader(long mailbox, long position, boolean again) {}
 
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+
   private final Mailboxes mailboxes;
   private final LongSupplier movesEpoch;
   private final List<Notice> pending = new ArrayList<>();
   private final List<Reader> readers = new ArrayList<>();
+
+  /** Of the messages added since the last {@link #post}. */
+  private long messageBytes;
 
   /** Where in {@link #pending} the batch's current command begins. */
   private int commandStart;
@@ -245,13 +252,46 @@ public final class EventBuffer {
     }
   }
 
+  /**
+   * Adds a message that is posted with the events around it, or undone with them. Returns how many
+   * receive it.
+   */
+  public long publish(ChannelKind kind, String channel, byte[] message) {
+    long receivers = mailboxes.subscriptions().receivers(kind, channel, _ -> {});
+    if (receivers > 0) {
+      pending.add(new Notice.Published(kind == ChannelKind.SHARD, channel, message));
+      messageBytes += channel.length() + message.length;
+    }
+    return receivers;
+  }
+
+  /** Posts early if messages take much heap. Not between a {@link #mark} and its rollback. */
+  public void postIfLarge(long now) {
+    if (messageBytes > MESSAGE_BYTES_MAX) {
+      post(now);
+    }
+  }
+
+  private Collection<Mailbox> receivers(Notice notice) {
+    if (notice instanceof Notice.Published message) {
+      Map<Long, Mailbox> to = new TreeMap<>();
+      ChannelKind kind = message.shard() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
+      mailboxes
+          .subscriptions()
+          .receivers(kind, message.channel(), id -> to.put(id, mailboxes.find(id)));
+      return to.values();
+    }
+    boolean isEvent = notice instanceof Notice.KeyEvent || notice instanceof Notice.PartEvents;
+    return isEvent ? mailboxes.forEvents() : mailboxes.forInvalidations();
+  }
+
   /** Moves all to the mailboxes that want it; {@code now} is the log's time, ms. */
   public void post(long now) {
     for (int i = 0; i < pending.size(); i++) {
       Notice notice = pending.get(i);
-      boolean isEvent = notice instanceof Notice.KeyEvent || notice instanceof Notice.PartEvents;
-      mailboxes.post(notice, isEvent ? mailboxes.forEvents() : mailboxes.forInvalidations(), now);
+      mailboxes.post(notice, receivers(notice), now);
     }
+    messageBytes = 0;
     pending.clear();
     commandStart = 0;
     previousStart = 0;

@@ -87,7 +87,12 @@ public final class SubscriptionTable {
 
   /** Whether matching a channel of this length with all patterns takes a bearable time. */
   public boolean canMatch(int channelLength) {
-    return patternBytes * channelLength <= ChannelKind.MATCH_STEPS_MAX;
+    return matchSteps(channelLength) <= ChannelKind.MATCH_STEPS_MAX;
+  }
+
+  /** The most steps that matching a channel of this length with all patterns takes. */
+  public long matchSteps(int channelLength) {
+    return patternBytes * channelLength;
   }
 
   /** Counts the subscriptions that a message meets, and names their mailboxes, some repeatedly. */

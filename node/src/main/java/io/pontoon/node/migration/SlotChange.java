@@ -49,11 +49,23 @@ public sealed interface SlotChange {
   /** Some keys of a slot that has gone are removed. */
   record Clear(int slot, byte[] keys) implements SlotChange {}
 
+  /**
+   * The slots that a map gives to a founding group, as {@code BitSet} encodes them. See {@link
+   * SlotOwnership#owns}.
+   */
+  record Confirm(byte[] slots) implements SlotChange {
+    @Override
+    public int slot() {
+      return 0;
+    }
+  }
+
   byte FREEZE = 1;
   byte GONE = 2;
   byte PIECE = 3;
   byte CLEAR = 4;
   byte PIECE_WITH_MAILBOXES = 5;
+  byte CONFIRM = 6;
 
   /** As bytes. */
   default byte[] encode() {
@@ -61,6 +73,7 @@ public sealed interface SlotChange {
       case Freeze f -> begin(FREEZE, f.slot, 12).putInt(f.to).putLong(f.move).array();
       case Gone g -> begin(GONE, g.slot, 16).putLong(g.move).putLong(g.epoch).array();
       case Piece p -> encode(p);
+      case Confirm c -> begin(CONFIRM, 0, c.slots.length).put(c.slots).array();
       case Clear c -> begin(CLEAR, c.slot, c.keys.length).put(c.keys).array();
     };
   }
@@ -109,6 +122,7 @@ public sealed interface SlotChange {
                 in.getLong(),
                 kind == PIECE ? new byte[0] : sized(in),
                 rest(in));
+        case CONFIRM -> new Confirm(rest(in));
         case CLEAR -> new Clear(slot, rest(in));
         default -> throw new IllegalArgumentException("a change of slots of unknown kind " + kind);
       };

@@ -1,10 +1,13 @@
 package io.pontoon.node.migration;
 
+import io.pontoon.common.ring.OwnedSlots;
 import io.pontoon.common.ring.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Which slots a group answers for: part of its replicated state, changed only by what stands in its
@@ -15,7 +18,7 @@ import java.util.TreeMap;
  * by a map of before a slot left, or of before it came back, is turned away even when the slot is
  * here again: otherwise two commands of one client could overtake each other.
  */
-public final class SlotOwnership {
+public final class SlotOwnership implements OwnedSlots {
   private static final byte VERSION = 1;
   private static final byte HELD = 0;
   private static final byte FROZEN = 1;
@@ -51,6 +54,12 @@ public final class SlotOwnership {
   private final TreeMap<Integer, Incoming> incoming = new TreeMap<>();
   private long lastChange;
 
+  /** The slots that a map has given to this founding group; null until the log has said so. */
+  private BitSet confirmed;
+
+  /** Caches {@link #ownsAll}; null after a change. */
+  private Boolean ownsAll;
+
   /** {@code slotsAtFirst}: whether the group holds what the first map gave it. */
   public SlotOwnership(boolean slotsAtFirst) {
     this.atFirst = slotsAtFirst ? HELD : ABSENT;
@@ -73,6 +82,37 @@ public final class SlotOwnership {
   /** Whether a slot is here and not on its way out. */
   public boolean holds(int slot) {
     return states[slot] == HELD;
+  }
+
+  /**
+   * Whether a slot is known to be this group's and is not frozen. {@link #holds} is not enough for
+   * a key that no router has routed: a founding group starts with all slots marked as held.
+   */
+  @Override
+  public boolean owns(int slot) {
+    return states[slot] == HELD
+        && (atFirst == ABSENT || confirmed != null && confirmed.get(slot) || since(slot) > 0);
+  }
+
+  @Override
+  public boolean ownsAll() {
+    if (ownsAll == null) {
+      ownsAll = IntStream.range(0, Slots.COUNT).allMatch(this::owns);
+    }
+    return ownsAll;
+  }
+
+  /** Whether {@link #owns} is false for slots that the group has had since its founding. */
+  public boolean needsConfirmation() {
+    return atFirst == HELD && confirmed == null;
+  }
+
+  /** A map of any age will do: what has moved before or since is recorded here. */
+  void confirm(byte[] slots) {
+    if (needsConfirmation()) {
+      confirmed = BitSet.valueOf(slots);
+      ownsAll = null;
+    }
   }
 
   /** The epoch of a map that knows every group to which a slot has gone, or is frozen to go. */
@@ -100,7 +140,7 @@ public final class SlotOwnership {
     if (states[leaving.slot] != HELD) {
       return false;
     }
-    states[leaving.slot] = FROZEN;
+    set(leaving.slot, FROZEN);
     outgoing.put(leaving.slot, leaving);
     return true;
   }
@@ -112,7 +152,7 @@ public final class SlotOwnership {
       return false;
     }
     outgoing.remove(slot);
-    states[slot] = ABSENT;
+    set(slot, ABSENT);
     moved(slot, move);
     lastChange = Math.max(lastChange, epoch);
     return true;
@@ -137,7 +177,7 @@ public final class SlotOwnership {
             ? number == 0
             : move == known.move && attempt == known.attempt && number == known.next;
     if (expected) {
-      states[slot] = ABSENT;
+      set(slot, ABSENT);
       incoming.put(slot, new Incoming(slot, from, move, attempt, number + 1));
     }
     return expected;
@@ -146,9 +186,14 @@ public final class SlotOwnership {
   /** The last piece is here: the slot is this group's. */
   void take(int slot) {
     Incoming arrived = incoming.remove(slot);
-    states[slot] = HELD;
+    set(slot, HELD);
     moved(slot, arrived.move);
     lastChange = Math.max(lastChange, arrived.move);
+  }
+
+  private void set(int slot, byte state) {
+    states[slot] = state;
+    ownsAll = null;
   }
 
   private void moved(int slot, long move) {
@@ -170,7 +215,11 @@ public final class SlotOwnership {
 
   /** Whether every slot is as it was at first. */
   private boolean isPlain() {
-    return since == null && incoming.isEmpty() && outgoing.isEmpty() && lastChange == 0;
+    return since == null
+        && incoming.isEmpty()
+        && outgoing.isEmpty()
+        && lastChange == 0
+        && confirmed == null;
   }
 
   /** All of it as bytes, for a snapshot and for the digest; empty when nothing has ever moved. */
@@ -178,6 +227,10 @@ public final class SlotOwnership {
     if (isPlain()) {
       return new byte[0];
     }
+    byte[] slots =
+        confirmed == null
+            ? new byte[0]
+            : Arrays.copyOf(confirmed.toByteArray(), Slots.COUNT / Byte.SIZE);
     ByteBuffer out =
         ByteBuffer.allocate(
             1
@@ -188,7 +241,8 @@ public final class SlotOwnership {
                 + 4
                 + outgoing.size() * (4 + 4 + 8)
                 + 4
-                + incoming.size() * (4 + 4 + 8 + 8 + 4));
+                + incoming.size() * (4 + 4 + 8 + 8 + 4)
+                + slots.length);
     out.put(VERSION).putLong(lastChange).put(states).put((byte) (since == null ? 0 : 1));
     if (since != null) {
       out.asLongBuffer().put(since);
@@ -203,7 +257,7 @@ public final class SlotOwnership {
       out.putInt(each.slot).putInt(each.from).putLong(each.move);
       out.putLong(each.attempt).putInt(each.next);
     }
-    return out.array();
+    return out.put(slots).array();
   }
 
   /**
@@ -215,6 +269,8 @@ public final class SlotOwnership {
     outgoing.clear();
     incoming.clear();
     since = null;
+    confirmed = null;
+    ownsAll = null;
     lastChange = 0;
     Arrays.fill(states, atFirst);
     if (!in.hasRemaining()) {
@@ -240,6 +296,7 @@ public final class SlotOwnership {
       long move = in.getLong();
       incoming.put(slot, new Incoming(slot, from, move, in.getLong(), in.getInt()));
     }
+    confirmed = in.hasRemaining() ? BitSet.valueOf(in) : null;
   }
 
   /** Whether the keys of a slot may be seen by commands that name no key. */

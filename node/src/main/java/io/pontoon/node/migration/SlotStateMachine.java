@@ -114,6 +114,7 @@ public final class SlotStateMachine {
       case SlotChange.Piece p -> {
         return piece(p, now);
       }
+      case SlotChange.Confirm c -> table.confirm(c.slots());
       case SlotChange.Clear c -> {
         if (isLeftOver(c.slot())) {
           SlotKeyCodec.read(c.keys(), c.slot(), keyspace.rules(), keyspace);

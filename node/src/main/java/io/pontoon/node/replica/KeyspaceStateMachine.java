@@ -195,6 +195,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     execution.events(events);
     execution.script.sources(scripts);
     execution.script.clock(scriptClock);
+    execution.script.slots(slots.table());
   }
 
   public Keyspace keyspace() {

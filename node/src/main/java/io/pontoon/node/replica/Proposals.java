@@ -6,6 +6,7 @@ import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.migration.GroupRules;
+import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
@@ -240,6 +241,10 @@ final class Proposals {
     if (replica.slots().lacksRules()) {
       before = replica.stampNow();
       reads.addRules(GroupRules.settle(replica.slots().map()));
+      readers.add(null);
+    }
+    if (!isEmpty() && replica.slots().confirmation() instanceof SlotChange.Confirm slots) {
+      reads.addSlot(slots.encode());
       readers.add(null);
     }
     if (hasSettings()) {

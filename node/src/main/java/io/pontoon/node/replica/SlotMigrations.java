@@ -1,6 +1,8 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.migration.KeyChangeListener;
@@ -10,6 +12,7 @@ import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.migration.SlotStateMachine;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
@@ -100,6 +103,22 @@ public final class SlotMigrations implements KeyChangeListener {
   /** Whether this replica leads, and its map has prefix rules that its group has not applied. */
   boolean lacksRules() {
     return map != null && replica.leads() && slots() != null && slots().rules().isBehind(map);
+  }
+
+  /** What tells the group which slots it was founded with; null unless it should be proposed. */
+  SlotChange.Confirm confirmation() {
+    if (map == null
+        || map.version() < ClusterVersion.GROUP_SCRIPTS
+        || !replica.leads()
+        || slots() == null
+        || !slots().table().needsConfirmation()) {
+      return null;
+    }
+    BitSet own = new BitSet(Slots.COUNT);
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      own.set(slot, map.slots().of(slot) == replica.group());
+    }
+    return new SlotChange.Confirm(own.toByteArray());
   }
 
   /** Whether there is work that hibernation must not interrupt. */
@@ -339,7 +358,7 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
       case SlotChange.Gone gone -> goneAt = Long.MIN_VALUE;
-      case SlotChange.Clear cleared -> {}
+      case SlotChange.Clear _, SlotChange.Confirm _ -> {}
     }
   }
 

@@ -233,6 +233,11 @@ final class GroupRouting implements Routing {
   }
 
   @Override
+  public void runWithScripts(Request exec) {
+    scripts.exec(exec);
+  }
+
+  @Override
   public void lock(Submitter session, CommandSpec spec, Args own, ReplySink sink) {
     coordinator.run(session, spec, own, loop.now(), sink);
   }

@@ -5,6 +5,7 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
@@ -160,10 +161,10 @@ public final class Transaction {
   }
 
   /**
-   * Moves each TIME to its place among scripts, which may read the same clock. Returns false when
-   * there is no room.
+   * Moves each TIME and PUBLISH to its place among scripts, which may read the same clock and
+   * publish too. Returns false when there is no room.
    */
-  public boolean placeTimesAmongScripts() {
+  public boolean placeAmongScripts() {
     if (!hasScripts || besides.isEmpty()) {
       return true;
     }
@@ -172,7 +173,7 @@ public final class Transaction {
     int copied = 0;
     for (int i = 0; i < besides.size(); i++) {
       Beside beside = besides.get(i);
-      if (isTime(beside)) {
+      if (belongsAmongScripts(beside)) {
         all.addAll(commands, copied, beside.place - i);
         copied = beside.place - i;
         fits &= all.add(beside.spec, 0, beside.args);
@@ -180,12 +181,12 @@ public final class Transaction {
     }
     all.addAll(commands, copied, commands.count());
     commands = all;
-    besides.removeIf(Transaction::isTime);
+    besides.removeIf(Transaction::belongsAmongScripts);
     return fits;
   }
 
-  private static boolean isTime(Beside beside) {
-    return beside.spec.has(Trait.READS_CLOCK);
+  private static boolean belongsAmongScripts(Beside beside) {
+    return beside.spec.has(Trait.READS_CLOCK) || Publications.takes(beside.spec);
   }
 
   public List<Beside> besides() {

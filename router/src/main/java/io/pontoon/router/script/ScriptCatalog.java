@@ -4,6 +4,7 @@ import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
@@ -18,6 +19,7 @@ import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionLoop;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The scripts and functions of the cluster, as one loop has cached them. Sources of scripts are
@@ -49,6 +52,7 @@ public final class ScriptCatalog {
   private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
   private final CommandTable table;
+  private final CompoundCommand compound;
   private final TransactionLoop loop;
   private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
@@ -68,6 +72,7 @@ public final class ScriptCatalog {
   public ScriptCatalog(
       CommandTable table, TransactionLoop loop, RetryDriver<PlannedTransaction> planned) {
     this.table = table;
+    this.compound = new CompoundCommand(table);
     this.loop = loop;
     this.planned = planned;
     this.leaseEnd = loop.now();
@@ -127,6 +132,57 @@ public final class ScriptCatalog {
     } else {
       add(args.bytes(0), false, found, failed);
     }
+  }
+
+  /** What the scripts of a transaction run, if all are {@link #cached}; else null. */
+  public List<Invocation> cachedIn(Args exec) {
+    List<Invocation> scripts = new ArrayList<>();
+    for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
+      CommandSpec spec = compound.command(exec, i);
+      if (isInvocation(spec)) {
+        Invocation script = cached(spec, CompoundCommand.held(exec, i));
+        if (script == null) {
+          return null;
+        }
+        scripts.add(script);
+      }
+    }
+    return scripts;
+  }
+
+  /**
+   * Finds what the scripts of a transaction run. If one has an error, {@code failed} runs instead:
+   * planning the transaction puts that error in its place. {@code exec} is kept.
+   */
+  public void resolveIn(Args exec, Consumer<List<Invocation>> then, Runnable failed) {
+    int first = compound.firstCommand(exec);
+    int[] places =
+        IntStream.range(first, exec.count())
+            .filter(i -> isInvocation(compound.command(exec, i)))
+            .toArray();
+    Invocation[] scripts = new Invocation[places.length];
+    Runnable found =
+        new Countdown(
+            places.length + 1,
+            () -> {
+              if (Arrays.asList(scripts).contains(null)) {
+                failed.run();
+              } else {
+                then.accept(List.of(scripts));
+              }
+            });
+    for (int i = 0; i < places.length; i++) {
+      int index = i;
+      resolve(
+          compound.command(exec, places[i]),
+          CompoundCommand.held(exec, places[i]),
+          script -> {
+            scripts[index] = script;
+            found.run();
+          },
+          error -> found.run());
+    }
+    found.run();
   }
 
   private static ScriptFunction function(Script script, Args args) {

@@ -9,90 +9,68 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.RouteTable;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
 /**
  * Chooses where a script runs, and learns from what groups refuse. Owned by one loop.
  *
  * <p>A script whose declared keys are in one group is sent there. As the group may refuse it, the
- * client's next commands must wait, or they would overtake its second run. They need not when its
- * source shows that it uses declared keys only, and no group has ever refused it.
+ * client's next commands must not overtake it: they would run before its second attempt. They may
+ * when its source shows that it uses declared keys only, and it has always kept its budget.
  */
 public final class ScriptRouting {
   /** In place of a group: the router runs the script. */
   public static final int ROUTER = -1;
 
-  /** Up to this length a source travels with every call; a longer one is kept by the groups. */
+  /** Up to this length a source travels with every call, and no group keeps it. */
+  static final int TINY_MAX = 128;
+
+  /** The longest source, and permissions, that may travel with every call. */
   private static final int INLINE_MAX = 4 << 10;
 
   /** A longer source is not compiled on a lane. */
   private static final int SOURCE_MAX = 256 << 10;
 
-  /** For so long after a refusal the same script is not sent to a group. */
-  private static final long REFUSED_NANOS = 1_000_000_000;
-
   private static final int REMEMBERED_MAX = 4096;
+  private static final byte[] NONE = {};
 
   private final CommandSpec write;
   private final CommandSpec read;
 
   /** By SHA1 and function, the least recently used first. */
-  private final LinkedHashMap<Name, History> histories = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Name, ScriptHistory> histories = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Name(String sha1, String function) {}
-
-  private static final class History {
-    private boolean finished;
-    private boolean refused;
-    private long refusedAt;
-  }
 
   public ScriptRouting(CommandTable table) {
     this.write = table.internal("run_script");
     this.read = table.internal("run_script_ro");
   }
 
-  private History history(Invocation invocation) {
+  ScriptHistory history(Invocation invocation) {
     if (histories.size() > REMEMBERED_MAX) {
       histories.pollFirstEntry();
     }
     return histories.computeIfAbsent(
-        new Name(invocation.script().sha1(), invocation.function().name()), none -> new History());
+        new Name(invocation.script().sha1(), invocation.function().name()),
+        none -> new ScriptHistory());
   }
 
-  /** The group that is to run it, or {@link #ROUTER}. {@code now}: monotonic nanoseconds. */
-  public int group(Invocation invocation, RouteTable routes, long now) {
-    History history = history(invocation);
-    if (history.refused && now - history.refusedAt < REFUSED_NANOS
-        || invocation.script().source().length > SOURCE_MAX) {
+  /** The group that is to run it, or {@link #ROUTER}. */
+  public int group(Invocation invocation, ScriptContext context) {
+    if (!mayTravel(invocation, context)) {
       return ROUTER;
     }
-    return common(invocation, routes::groupOf);
-  }
-
-  /** Whether the client's next commands may follow at once. Keys of one hash tag never part. */
-  public boolean mayPipeline(Invocation invocation) {
-    Script script = invocation.script();
-    History history = history(invocation);
     List<byte[]> keys = invocation.keys();
-    return history.finished
-        && !history.refused
-        && script.declaresAllKeys()
-        && script.source().length <= INLINE_MAX
-        && !keys.isEmpty()
-        && keys.stream().allMatch(key -> Slots.hashAlike(key, keys.getFirst()));
-  }
-
-  /** What all declared keys map to; {@link #ROUTER} when that differs or there is none. */
-  private static int common(Invocation invocation, ToIntFunction<byte[]> ofKey) {
+    if (context.routes().groups().length == 1) {
+      boolean mayRun = !keys.isEmpty() || hasWholeGroup(invocation.readOnly(), context);
+      return mayRun ? context.routes().groups()[0] : ROUTER;
+    }
     int common = ROUTER;
-    for (byte[] key : invocation.keys()) {
-      int its = ofKey.applyAsInt(key);
+    for (byte[] key : keys) {
+      int its = context.routes().groupOf(key);
       if (common != ROUTER && its != common) {
         return ROUTER;
       }
@@ -101,61 +79,112 @@ public final class ScriptRouting {
     return common;
   }
 
-  /** A group has run it to its end. */
-  public void finished(Invocation invocation) {
-    history(invocation).finished = true;
+  /** Whether a group may run it, wherever its keys are. */
+  boolean mayTravel(Invocation invocation, ScriptContext context) {
+    // Only the router can track the undeclared keys that a script reads.
+    return (!context.tracksKeys() || invocation.script().declaresAllKeys())
+        && mayTravel(context.permissions())
+        && invocation.script().source().length <= SOURCE_MAX
+        && !history(invocation).isAvoided(context.now());
   }
 
-  /** A group could not run it, and would most likely fail again. */
-  public void refused(Invocation invocation, long now) {
-    History history = history(invocation);
-    history.refused = true;
-    history.refusedAt = now;
-  }
-
-  /** Whether groups can run the scripts of a user: its permissions travel with each call. */
-  public static boolean mayTravel(Permissions permissions) {
+  /** A user's permissions travel with each call. */
+  private static boolean mayTravel(Permissions permissions) {
     return permissions.isUnrestricted()
         || permissions.keyspace().isEmpty() && permissions.encoded().length() <= INLINE_MAX;
   }
 
-  /** The row by which it travels to a group. */
-  public CommandSpec row(Invocation invocation) {
-    return invocation.readOnly() ? read : write;
+  /**
+   * Whether the client's next commands may overtake it. Then it has a {@link #group}, which refuses
+   * it only for its budget or its user's permissions. Keys of one hash tag never part.
+   */
+  public boolean mayPipeline(Invocation invocation, ScriptContext context) {
+    Script script = invocation.script();
+    List<byte[]> keys = invocation.keys();
+    if (!script.declaresAllKeys() || script.source().length > INLINE_MAX || keys.isEmpty()) {
+      return false;
+    }
+    for (int i = 1; i < keys.size(); i++) {
+      if (!Slots.hashAlike(keys.get(i), keys.getFirst())) {
+        return false;
+      }
+    }
+    ScriptHistory history = history(invocation);
+    return history.hasFinished() && !history.hasExceededBudget() && mayTravel(invocation, context);
   }
 
   /**
-   * The arguments of that row.
+   * What is sent to its {@link #group}.
    *
-   * @param command those of the client's EVAL or FCALL
-   * @param flags {@link ScriptRequest#STORE}, {@link ScriptRequest#PIPELINED} or 0
-   * @param version the cluster version
-   * @param micros the router's Unix time
+   * @param command the arguments of the client's EVAL or FCALL
+   * @param mayBeOvertaken only if {@link #mayPipeline}. The request then carries its source, since
+   *     it cannot be sent again
    */
-  public static Args request(
+  public GroupRequest request(
       Invocation invocation,
       Args command,
-      int flags,
-      Permissions permissions,
-      int version,
-      long micros) {
+      int group,
+      ScriptContext context,
+      boolean mayBeOvertaken) {
+    ScriptHistory history = history(invocation);
+    int length = invocation.script().source().length;
+    // A script that runs only once is not worth keeping, and a read cannot store its source.
+    boolean isInline =
+        mayBeOvertaken
+            || invocation.readOnly()
+            || length <= (history.hasFinished() ? TINY_MAX : INLINE_MAX);
+    int source =
+        isInline ? 0 : history.isStored(group) ? ScriptRequest.STORED : ScriptRequest.STORE;
+    int flags =
+        source
+            | (mayBeOvertaken || mayPipeline(invocation, context) ? ScriptRequest.PIPELINED : 0)
+            | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0);
+    return new GroupRequest(
+        group,
+        row(invocation),
+        arguments(invocation, command, flags, context),
+        List.of(new GroupRequest.Use(history, source)));
+  }
+
+  private static boolean hasWholeGroup(boolean readOnly, ScriptContext context) {
+    return context.version() >= ClusterVersion.GROUP_SCRIPTS
+        && !(readOnly && context.readsReplicas());
+  }
+
+  CommandSpec row(Invocation invocation) {
+    return invocation.readOnly() ? read : write;
+  }
+
+  /** The arguments of its {@link #row}; {@code flags}: of {@link ScriptRequest}. */
+  static Args arguments(Invocation invocation, Args command, int flags, ScriptContext context) {
     Script script = invocation.script();
-    boolean isStored = flags == 0 && !invocation.readOnly() && script.source().length > INLINE_MAX;
-    int all =
-        flags
-            | (isStored ? ScriptRequest.STORED : 0)
-            | (script.isLibrary() ? ScriptRequest.LIBRARY : 0);
-    List<byte[]> words = new ArrayList<>(command.count() + 2);
-    String restrictions = permissions.isUnrestricted() ? "" : permissions.encoded();
-    words.add(
-        version >= ClusterVersion.TIMED_SCRIPTS
-            ? ScriptRequest.header(all, script.sha1(), micros, restrictions)
-            : ScriptRequest.header(all, script.sha1(), restrictions));
-    words.add(invocation.function().name().getBytes(StandardCharsets.ISO_8859_1));
-    words.add(isStored ? new byte[0] : script.source());
+    int all = flags | (script.isLibrary() ? ScriptRequest.LIBRARY : 0);
+    String restrictions =
+        context.permissions().isUnrestricted() ? "" : context.permissions().encoded();
+    byte[] header =
+        context.version() >= ClusterVersion.TIMED_SCRIPTS
+            ? ScriptRequest.header(all, script.sha1(), context.micros(), restrictions)
+            : ScriptRequest.header(all, script.sha1(), restrictions);
+    byte[] function = invocation.function().name().getBytes(StandardCharsets.ISO_8859_1);
+    byte[] source = (flags & ScriptRequest.STORED) != 0 ? NONE : script.source();
+    int size = header.length + function.length + source.length;
     for (int i = 1; i < command.count(); i++) {
-      words.add(command.bytes(i));
+      size += command.length(i);
     }
-    return Args.of(words);
+    Args args = new Args();
+    args.reset(new byte[size]);
+    int at = append(args, 0, header, 0, header.length);
+    at = append(args, at, function, 0, function.length);
+    at = append(args, at, source, 0, source.length);
+    for (int i = 1; i < command.count(); i++) {
+      at = append(args, at, command.array(), command.offset(i), command.length(i));
+    }
+    return args;
+  }
+
+  private static int append(Args to, int at, byte[] from, int offset, int length) {
+    System.arraycopy(from, offset, to.array(), at, length);
+    to.add(at, length);
+    return at + length;
   }
 }

@@ -141,6 +141,52 @@ class ScriptsTest {
   }
 
   @Test
+  void aTransactionThatAGroupRefusesRunsOnceAndKeepsItsWatch() {
+    client.call("WATCH", "a");
+    client.call("MULTI");
+    client.call("INCR", "a");
+    client.call("EVAL", "redis.call('incr', KEYS[1]) return redis.call('dbsize')", "1", "a");
+    assertEquals(2, client.call("EXEC").parts().size());
+    assertEquals("2", client.call("GET", "a").text());
+  }
+
+  @Test
+  void aTransactionPublishesInTheOrderOfItsCommandsInEveryGroup(Target target) {
+    String script = "redis.call('publish', 'news', ARGV[1]) return redis.call('incr', KEYS[1])";
+    try (RespConnection subscriber = target.connect()) {
+      subscriber.call("SUBSCRIBE", "news");
+      for (String key : List.of("", "a", "b", "c", "d", "e")) {
+        client.call("MULTI");
+        client.call("PUBLISH", "news", "first");
+        client.call("EVAL", script, "1", key, "second");
+        client.call("PUBLISH", "other", "unheard");
+        client.call("PUBLISH", "news", "third");
+        assertEquals(
+            List.of(1L, 1L, 0L, 1L),
+            client.call("EXEC").parts().stream().map(Reply::number).toList());
+        for (String expected : List.of("first", "second", "third")) {
+          assertEquals(expected, subscriber.read().texts().getLast());
+        }
+      }
+    }
+  }
+
+  @Test
+  void aStoredSourceIsSentAgainAfterItsGroupHasLostIt() {
+    String script = "return redis.call('incr', KEYS[1]) -- " + "long ".repeat(50);
+    List<String> keys = List.of("", "a", "b", "c", "d", "e", "f", "g");
+    for (int round = 1; round <= 4; round++) {
+      for (String key : keys) {
+        assertEquals(round, eval(script, key).number());
+        client.call("MULTI");
+        client.call("EVAL", script + "!", "1", "{" + key + "}2");
+        assertEquals(round, client.call("EXEC").parts().getFirst().number());
+      }
+      client.call("SCRIPT", "FLUSH");
+    }
+  }
+
+  @Test
   void aNumberedScriptThatIsSentAgainRunsOnce(TestCluster cluster) {
     for (int i = 0; i < 2; i++) {
       try (RespConnection again = cluster.connect()) {

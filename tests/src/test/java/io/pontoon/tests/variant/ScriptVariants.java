@@ -14,7 +14,7 @@ final class ScriptVariants {
       List.of(
           Variant.of(
                   "a script that its group refuses is not undone",
-                  COMMANDS + "AppliedScript.java",
+                  COMMANDS + "ScriptScope.java",
                   "x.keyspace.undo();",
                   "x.keyspace.keep();",
                   20,

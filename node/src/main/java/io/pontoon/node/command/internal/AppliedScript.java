@@ -11,6 +11,7 @@ import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.node.command.CommandRunner;
@@ -24,20 +25,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * One script as a replica runs it, within one entry of the log. Its budget is counted and not
- * timed, so all replicas come to the same end. When it cannot be finished here, all that it did is
- * undone and the reply is a {@link ScriptRefusal}.
+ * One script as a replica runs it, within one entry of the log. When it cannot be finished here,
+ * its {@link ScriptScope} undoes all that it did.
  */
 final class AppliedScript {
-  /** Some 10 ms of a lane. */
-  private static final long STEPS = 2_000_000;
-
-  /** For a script that the router cannot run again, since later commands have followed it. */
-  private static final long STEPS_PIPELINED = 5 * STEPS;
-
-  /** Each script of a batch that exceeds its budget halves that of the next, down to this. */
-  private static final long STEPS_LEAST = 50_000;
-
   /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
   private static final int TOUCHED_OF_STEP = 128;
 
@@ -47,18 +38,25 @@ final class AppliedScript {
   private static final long MEMORY = 32 << 20;
 
   private final Execution x;
+  private final ScriptScope scope;
   private final CommandRunner commands;
   private final Invocation invocation;
   private final SplittableRandom random;
   private final KeyNames keyNames = new KeyNames();
   private final KeyCursor cursor = new KeyCursor();
-  private final Publications publications = new Publications();
+  private final LockTable locks;
+
+  /** See {@link ScriptRequest#WHOLE_GROUP}. */
+  private final boolean hasWholeGroup;
+
+  /** Whether no key need be checked: the group owns all slots, and nothing is locked. */
+  private final boolean reachesAllKeys;
 
   /** Null until the script uses another key than its first. */
   private Set<ByteBuffer> declared;
 
   private BitSet slots;
-
+  private int database;
   private int calls;
   private long bytes;
   private long elements;
@@ -69,68 +67,58 @@ final class AppliedScript {
 
   private boolean mayGrow;
 
-  /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
-  private long lastTime;
-
-  AppliedScript(Execution x, CommandRunner commands, Invocation invocation) {
+  AppliedScript(Execution x, ScriptScope scope, CommandRunner commands, Invocation invocation) {
     this.x = x;
+    this.scope = scope;
     this.random = new SplittableRandom(x.seed);
     this.commands = commands;
     this.invocation = invocation;
-    this.mayGrow = !x.script.isOverMemory() || invocation.allowsOom();
+    this.locks = x.transactions.locks();
+    this.database = x.database();
+    this.mayGrow = !scope.group().isOverMemory() || invocation.allowsOom();
+    this.hasWholeGroup = ScriptRequest.has(x.args, ScriptRequest.WHOLE_GROUP);
+    this.reachesAllKeys = hasWholeGroup && locks.isIdle() && scope.group().slots().ownsAll();
   }
 
-  void run(Permissions permissions) {
-    if (x.script.isOverMemory() && invocation.needsMemory()) {
+  /** Writes the script's reply and returns null, or returns why it cannot be finished here. */
+  ScriptRefusal run(Permissions permissions) {
+    if (scope.group().isOverMemory() && invocation.needsMemory()) {
       x.reply.error(CommandErrors.OUT_OF_MEMORY);
-      return;
+      return null;
     }
-    int begin = x.reply.length();
     boolean resp3 = x.reply.resp3();
     ScriptRun run = invocation.start(MEMORY, random.nextLong());
     run.permit(permissions);
-    int events = x.events.mark();
-    x.keyspace.begin();
     ScriptRefusal refusal = finish(run);
     if (refusal == ScriptRefusal.OVER_BUDGET) {
-      x.script.overrun();
+      scope.group().overrun();
     }
     x.reply.protocol(resp3);
-    if (refusal == null) {
-      publications.write(x.reply);
-      run.writeResult(x.reply);
-      refusal = x.result.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
+    if (refusal != null) {
+      return refusal;
     }
-    if (refusal == null) {
-      x.keyspace.keep();
-      if (lastTime != 0) {
-        x.script.clock().advance(x, lastTime);
-      }
-    } else {
-      x.keyspace.undo();
-      x.events.rollBack(events);
-      x.reply.truncate(begin);
-      x.reply.raw(refusal.reply());
-    }
+    scope.spend(steps(run) + (touched - touchedMost) / TOUCHED_OF_STEP);
+    run.writeResult(x.reply);
+    return x.result.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
+  }
+
+  private long steps(ScriptRun run) {
+    return run.steps()
+        + calls * STEPS_OF_CALL
+        + elements * STEPS_OF_ELEMENT
+        + bytes / BYTES_OF_STEP;
   }
 
   /** Runs the script to its end; returns null, or why that cannot be here. */
   private ScriptRefusal finish(ScriptRun run) {
-    long whole = ScriptRequest.has(x.args, ScriptRequest.PIPELINED) ? STEPS_PIPELINED : STEPS;
-    long budget = Math.max(STEPS_LEAST, whole >> Math.min(x.script.overruns(), Integer.SIZE));
     int begin = x.reply.length();
     while (true) {
-      long left =
-          budget
-              - run.steps()
-              - calls * STEPS_OF_CALL
-              - elements * STEPS_OF_ELEMENT
-              - bytes / BYTES_OF_STEP;
+      long left = scope.budget() - steps(run);
       ScriptRun.State state = left > 0 ? run.run(left) : ScriptRun.State.PAUSED;
       if (state != ScriptRun.State.CALL) {
         return state == ScriptRun.State.DONE ? null : ScriptRefusal.OVER_BUDGET;
       }
-      if (touched - touchedMost > budget * TOUCHED_OF_STEP) {
+      if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP) {
         return ScriptRefusal.OVER_BUDGET;
       }
       if (!run.isPermitted()) {
@@ -139,7 +127,7 @@ final class AppliedScript {
       calls++;
       bytes += CommandCodec.sizeBound(run.args());
       x.reply.protocol(run.resp3());
-      ScriptRefusal refusal = call(run.command(), run.args(), run.isResultUsed());
+      ScriptRefusal refusal = call(run.command(), run.args(), run);
       if (refusal != null) {
         return refusal;
       }
@@ -150,7 +138,7 @@ final class AppliedScript {
   }
 
   /** Writes the command's reply; returns null, or why it cannot be called here. */
-  private ScriptRefusal call(CommandSpec spec, Args args, boolean isResultUsed) {
+  private ScriptRefusal call(CommandSpec spec, Args args, ScriptRun run) {
     String error = invocation.refusal(spec, args);
     if (error != null) {
       x.reply.error(error);
@@ -159,41 +147,92 @@ final class AppliedScript {
     } else if (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER) {
       return callOnKeys(spec, args);
     } else if (spec.name().equals("time")) {
-      long micros = time();
-      x.reply.array(2);
-      x.reply.bulk(Long.toString(micros / 1_000_000));
-      x.reply.bulk(Long.toString(micros % 1_000_000));
-    } else if (Publications.takes(spec) && !isResultUsed) {
-      publications.add(spec, args);
+      scope.replyTime(
+          ScriptRequest.has(x.args, ScriptRequest.TIMED)
+              ? scope.nextTime(ScriptRequest.sentMicros(x.args))
+              : x.toUnix(x.now) * 1000);
+    } else if (Publications.takes(spec)) {
+      return publish(spec, args, run.isResultUsed());
+    } else {
+      return hasWholeGroup ? callWithoutKeys(spec, args) : ScriptRefusal.NOT_LOCAL;
+    }
+    return null;
+  }
+
+  /** A message that the group cannot take is dropped, as it would be after a planned script. */
+  private ScriptRefusal publish(CommandSpec spec, Args args, boolean isResultUsed) {
+    if (hasWholeGroup && scope.hasChannels()) {
+      if (scope.publish(spec, args) != null) {
+        x.reply.integer(0);
+      }
+    } else if (isResultUsed) {
+      return ScriptRefusal.NOT_LOCAL;
+    } else {
+      scope.deferred().add(spec, args);
       x.reply.integer(0);
+    }
+    return null;
+  }
+
+  private ScriptRefusal callWithoutKeys(CommandSpec spec, Args args) {
+    String name = spec.name();
+    if (name.equals("ping") && args.count() == 0) {
+      x.reply.simple("PONG");
+    } else if ((name.equals("ping") || name.equals("echo")) && args.count() == 1) {
+      x.reply.bulk(args.array(), args.offset(0), args.length(0));
+    } else if (name.equals("select") && Database.isNumber(args.text(0))) {
+      database = Integer.parseInt(args.text(0));
+      x.reply.ok();
+    } else if (name.equals("dbsize") || name.equals("keys")) {
+      return callOnAllKeys(spec, args, name.equals("keys") ? x.keyspace.size() : 0);
     } else {
       return ScriptRefusal.NOT_LOCAL;
     }
     return null;
   }
 
-  private long time() {
-    if (!ScriptRequest.has(x.args, ScriptRequest.TIMED)) {
-      return x.toUnix(x.now) * 1000;
+  /** The bytes that it touches are not counted: they depend on the replica's hash table. */
+  private ScriptRefusal callOnAllKeys(CommandSpec spec, Args args, long keysVisited) {
+    if (!reachesAllKeys) {
+      return whyNotAllKeys();
     }
-    lastTime =
-        lastTime != 0 ? lastTime + 1 : x.script.clock().first(x, ScriptRequest.sentMicros(x.args));
-    return lastTime;
+    scope.spend(keysVisited * STEPS_OF_ELEMENT);
+    return scope.budget() > 0 ? execute(spec, args) : ScriptRefusal.OVER_BUDGET;
+  }
+
+  private ScriptRefusal whyNotAllKeys() {
+    return hasWholeGroup && scope.group().slots().ownsAll()
+        ? ScriptRefusal.LOCKED
+        : ScriptRefusal.NOT_LOCAL;
   }
 
   private ScriptRefusal callOnKeys(CommandSpec spec, Args args) {
-    Args named = keyNames.of(x.database(), spec, args);
-    LockTable locks = x.transactions.locks();
+    Args named = keyNames.of(database, spec, args);
+    ScriptRefusal refusal = reachesAllKeys ? null : checkKeys(spec, args, named);
+    if (refusal != null) {
+      return refusal;
+    }
+    long before = x.keyspace.traffic().touched();
+    refusal = execute(spec, named);
+    long its = x.keyspace.traffic().touched() - before;
+    touched += its;
+    touchedMost = Math.max(touchedMost, its);
+    return refusal;
+  }
+
+  /** Returns null if all keys of the command are here and free. Declared keys are. */
+  private ScriptRefusal checkKeys(CommandSpec spec, Args args, Args named) {
     if (SortSyntax.hasPatterns(spec, args)) {
-      return ScriptRefusal.NOT_LOCAL;
+      return whyNotAllKeys();
     }
     for (cursor.reset(spec, args); cursor.next(); ) {
       int key = cursor.index();
-      if (isDeclared(args, key)) {
+      int slot = cursor.slot(x.keyspace.rules());
+      boolean isOwned = hasWholeGroup && scope.group().slots().owns(slot);
+      if (isOwned && locks.isIdle() || isDeclared(args, key)) {
         continue;
       }
-      // Only routers know who has which slot. That of a declared key is here.
-      if (!slots.get(cursor.slot(x.keyspace.rules()))) {
+      if (!isOwned && !slots.get(slot)) {
         return ScriptRefusal.NOT_LOCAL;
       }
       if (locks.isEverythingTaken()
@@ -201,21 +240,27 @@ final class AppliedScript {
         return ScriptRefusal.LOCKED;
       }
     }
+    return null;
+  }
+
+  private ScriptRefusal execute(CommandSpec spec, Args named) {
     Execution each = x.nested();
     each.args.reset(named.array());
     for (int i = 0; i < named.count(); i++) {
       each.args.add(named.offset(i), named.length(i));
     }
-    each.database(x.database());
+    each.database(database);
     each.beginCall(x, spec, x.now, random.nextLong());
-    long before = x.keyspace.traffic().touched();
+    if (reachesAllKeys) {
+      each.script.reachAllKeys();
+    }
     commands.run(each);
-    long its = x.keyspace.traffic().touched() - before;
-    touched += its;
-    touchedMost = Math.max(touchedMost, its);
-    elements = x.endCall(each);
+    long before = x.lookedAt();
+    elements += x.endCall(each) - before;
     mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end
-    return each.result.isAlike() ? null : ScriptRefusal.NOT_LOCAL;
+    return each.result.isAlike() || hasWholeGroup && !scope.isReplicated()
+        ? null
+        : ScriptRefusal.NOT_LOCAL;
   }
 
   private boolean isDeclared(Args args, int i) {

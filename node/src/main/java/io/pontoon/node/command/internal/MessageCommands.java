@@ -28,9 +28,8 @@ public final class MessageCommands {
   private static final String DROPPED =
       "TRYAGAIN the cluster has given up this router's subscriptions; not executed";
   private static final String TOO_MANY = "BUSY the cluster has too many subscriptions";
-  private static final String UNREAD =
-      "BUSY routers have too many messages yet to deliver; not executed";
-  private static final String TOO_LONG =
+  static final String UNREAD = "BUSY routers have too many messages yet to deliver; not executed";
+  static final String TOO_LONG =
       "ERR channels and patterns are too long to be matched; not executed";
   private static final ChannelKind[] KINDS = ChannelKind.values();
 

@@ -15,6 +15,7 @@ import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.ScriptSources;
 import java.util.Arrays;
 
 /**
@@ -37,6 +38,8 @@ public final class ScriptCommands {
     ScriptCommands functions = new ScriptCommands(commands);
     binder.bind(table.internal("run_script"), functions::run);
     binder.bind(table.internal("run_script_ro"), functions::run);
+    binder.bind(
+        table.internal("exec_scripts"), new ScriptedTransaction(table, commands, functions)::run);
     binder.bind(table.internal("store_script"), ScriptCommands::store);
     binder.bind(table.internal("script_source"), ScriptCommands::source);
     binder.bind(table.internal("flush_scripts"), ScriptCommands::flush);
@@ -62,20 +65,29 @@ public final class ScriptCommands {
   }
 
   private void run(Execution x) {
+    boolean isPipelined =
+        ScriptRequest.hasHeader(x.args) && ScriptRequest.has(x.args, ScriptRequest.PIPELINED);
+    ScriptScope scope =
+        new ScriptScope(x, isPipelined ? ScriptScope.STEPS_LONG : ScriptScope.STEPS);
+    scope.end(run(x, scope));
+  }
+
+  /** Writes the reply to the request in {@code x} and returns null, or returns a refusal. */
+  ScriptRefusal run(Execution x, ScriptScope scope) {
     Args args = x.args;
     if (!ScriptRequest.hasHeader(args)
         || Invocation.numkeysError(args, ScriptRequest.NUMKEYS, false) != null) {
       x.reply.error(DAMAGED);
-      return;
+      return null;
     }
     String sha1 = ScriptRequest.sha1(args);
+    ScriptSources sources = scope.group().sources();
     byte[] source =
         ScriptRequest.has(args, ScriptRequest.STORED)
-            ? x.script.sources().get(sha1)
+            ? sources.get(sha1)
             : args.bytes(ScriptRequest.SOURCE);
     if (source == null) {
-      x.reply.raw(ScriptRefusal.NO_SOURCE.reply());
-      return;
+      return ScriptRefusal.NO_SOURCE;
     }
     boolean isVersion5 = !ScriptRequest.has(args, ScriptRequest.TIMED);
     Script script =
@@ -85,14 +97,20 @@ public final class ScriptCommands {
     Permissions permissions = permissions(ScriptRequest.permissions(args));
     if (function == null || permissions == null) {
       x.reply.error(DAMAGED);
-      return;
+      return null;
     }
-    boolean writes = x.spec().isWrite();
-    if (writes && ScriptRequest.has(args, ScriptRequest.STORE)) {
-      x.script.sources().add(source, false);
+    if (scope.isReplicated()
+        && ScriptRequest.has(args, ScriptRequest.STORE)
+        && !(ScriptRequest.has(args, ScriptRequest.WHOLE_GROUP)
+            && Arrays.equals(sources.get(sha1), source))) {
+      sources.add(source, false);
     }
-    new AppliedScript(
-            x, commands, Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !writes))
+    boolean readOnly = !x.spec().isWrite();
+    return new AppliedScript(
+            x,
+            scope,
+            commands,
+            Invocation.of(script, function, args, ScriptRequest.NUMKEYS, readOnly))
         .run(permissions);
   }
 

@@ -37,7 +37,7 @@ public final class TransactionCommands {
     return functions;
   }
 
-  private static long watchId(Args args) {
+  static long watchId(Args args) {
     return args.length(0) == CompoundCommand.WATCH_ID
         ? ByteBuffer.wrap(args.array()).getLong(args.offset(0))
         : 0;
@@ -107,7 +107,7 @@ public final class TransactionCommands {
   }
 
   /** Ends a watch; returns whether no watched key has changed. */
-  private static boolean isUnchanged(Execution x, long watch) {
+  static boolean isUnchanged(Execution x, long watch) {
     removeExpired(x, watch);
     return x.watches.end(watch);
   }

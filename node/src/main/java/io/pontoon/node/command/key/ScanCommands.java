@@ -10,6 +10,9 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Numbers;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Which keys there are: KEYS, SCAN, RANDOMKEY, each over this group alone; the router puts the
@@ -42,8 +45,25 @@ public final class ScanCommands {
         break;
       }
     }
+    if (x.script.reachesAllKeys()) {
+      sortFound(x);
+    } else {
+      x.result.repliedInAnyOrder();
+    }
     x.result.foundKeys();
-    x.result.repliedInAnyOrder();
+  }
+
+  /** A script must see the same order on all replicas. */
+  private static void sortFound(Execution x) {
+    Map<byte[], Long> byName = new TreeMap<>(Arrays::compareUnsigned);
+    for (int i = 0; i < x.scratch.foundCount(); i++) {
+      long entry = x.scratch.found(i);
+      byte[] name = new byte[x.keyspace.keyLength(entry)];
+      x.keyspace.readKey(entry, name, 0);
+      byName.put(name, entry);
+    }
+    x.scratch.forgetFound();
+    byName.values().forEach(x.scratch::addFound);
   }
 
   private static void scan(Execution x) {

@@ -265,7 +265,7 @@ public final class Transactions {
       request.fail(error);
       return;
     }
-    if (!transaction.placeTimesAmongScripts()) {
+    if (!transaction.placeAmongScripts()) {
       end(client);
       request.fail(TOO_LARGE);
       return;
@@ -289,6 +289,7 @@ public final class Transactions {
     routing.observe(queued);
     boolean numbered = number > 0 && queued.spec().isWrite();
     boolean ofAllKeys = transaction.isOfAllKeys();
+    boolean scripted = transaction.hasScripts() && !transaction.isWatchOfSeveral();
     boolean several =
         transaction.isWatchOfSeveral()
             || ofAllKeys
@@ -300,6 +301,8 @@ public final class Transactions {
       queued.fail(OF_ALL_KEYS);
     } else if (numbered) {
       numberedWrites.runTransaction(queued, number, several);
+    } else if (scripted) {
+      routing.runWithScripts(queued);
     } else if (several) { // even if one group has all keys now: it need not have seen all changes
       routing.runAcross(queued);
     } else {

@@ -6,8 +6,8 @@ import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
-import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -15,6 +15,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.read.Level;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
@@ -23,7 +24,10 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.script.CatalogCommand;
+import io.pontoon.router.script.ExecRouting;
+import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptCatalog;
+import io.pontoon.router.script.ScriptContext;
 import io.pontoon.router.script.ScriptProcedure;
 import io.pontoon.router.script.ScriptRouting;
 import io.pontoon.router.transaction.Endings;
@@ -63,6 +67,7 @@ public final class ScriptCommands {
   private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCatalog catalog;
   private final ScriptRouting scriptRouting;
+  private final ExecRouting execRouting;
 
   public ScriptCommands(
       CommandTable table,
@@ -79,6 +84,7 @@ public final class ScriptCommands {
     this.planned = PlannedBatch.driver(coordinator);
     this.catalog = new ScriptCatalog(table, loop, planned);
     this.scriptRouting = new ScriptRouting(table);
+    this.execRouting = new ExecRouting(table, scriptRouting);
     loop.counters().cachedScripts(catalog::cachedScripts);
   }
 
@@ -108,9 +114,7 @@ public final class ScriptCommands {
     Request own = request.keep();
     Invocation known = catalog.cached(own.spec(), own.args());
     Call call = new Call(own);
-    if (known != null
-        && scriptRouting.mayPipeline(known)
-        && ScriptRouting.mayTravel(own.client().state().permissions())) {
+    if (known != null && scriptRouting.mayPipeline(known, context(own))) {
       call.pipeline(known);
     } else if (known != null) {
       call.alone(() -> call.route(known));
@@ -128,20 +132,20 @@ public final class ScriptCommands {
   /** One EVAL or FCALL outside of a transaction. As a sink it takes the reply of its group. */
   private final class Call implements ReplySink {
     private final Request request;
-    private final ClientContext client;
     private Invocation invocation;
+    private GroupRequest sent;
 
     /** Null while the client's next commands need not wait. */
     private ScriptResult result;
 
     Call(Request own) {
       this.request = own;
-      this.client = own.client();
     }
 
     void pipeline(Invocation found) {
       invocation = found;
-      routing.start(part(ScriptRequest.PIPELINED));
+      ScriptContext context = context(request);
+      routing.start(part(scriptRouting.group(found, context), context, true));
     }
 
     /** Goes on when the commands before it have their replies; those behind it wait for its own. */
@@ -155,35 +159,24 @@ public final class ScriptCommands {
 
     void route(Invocation found) {
       invocation = found;
-      send(0);
+      send();
     }
 
-    private void send(int flags) {
-      int group = scriptRouting.group(invocation, loop.clusterClient().table(), loop.now());
-      // Only the router can track the undeclared keys that a script reads.
-      if (group == ScriptRouting.ROUTER
-          || !ScriptRouting.mayTravel(client.state().permissions())
-          || client.tracking() != null && !invocation.script().declaresAllKeys()) {
+    private void send() {
+      ScriptContext context = context(request);
+      int group = scriptRouting.group(invocation, context);
+      if (group == ScriptRouting.ROUTER) {
         plan();
         return;
       }
       endings.sendCommits();
-      routing.send(part(flags), group);
+      routing.send(part(group, context, false), group);
     }
 
     /** The script as its group gets it; this call gets the reply. */
-    private Request part(int flags) {
-      loop.counters().scriptSent();
-      int version = loop.clusterClient().table().map().version();
-      Args args =
-          ScriptRouting.request(
-              invocation,
-              request.args(),
-              flags,
-              client.state().permissions(),
-              version,
-              loop.wallMicros());
-      return request.part(scriptRouting.row(invocation), args, this);
+    private Request part(int group, ScriptContext context, boolean isPipelined) {
+      sent = scriptRouting.request(invocation, request.args(), group, context, isPipelined);
+      return partFor(request, sent, this);
     }
 
     private void plan() {
@@ -194,22 +187,23 @@ public final class ScriptCommands {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
-      if (refusal == ScriptRefusal.NO_SOURCE) {
-        send(ScriptRequest.STORE);
-      } else if (refusal != null) {
-        refused(refusal);
-      } else if (result == null) {
-        request.reply().onReply(from, offset, length);
+      if (refusal == null) {
+        sent.finished();
+        (result == null ? request.reply() : result).onReply(from, offset, length);
+      } else if (sent.refused(refusal, loop.now())) {
+        send();
       } else {
-        scriptRouting.finished(invocation);
-        result.onReply(from, offset, length);
+        refused(refusal);
       }
     }
 
+    /** A script without keys has been redirected behind a command whose slot has moved. */
+    @Override
+    public void onMoved() {
+      refused(ScriptRefusal.NOT_LOCAL);
+    }
+
     private void refused(ScriptRefusal refusal) {
-      if (refusal != ScriptRefusal.LOCKED && refusal != ScriptRefusal.DENIED) {
-        scriptRouting.refused(invocation, loop.now());
-      }
       if (result != null) {
         plan();
       } else if (request.reply().next == null) {
@@ -222,6 +216,86 @@ public final class ScriptCommands {
     @Override
     public void onError(Failure failure) {
       (result == null ? request.reply() : result).onError(failure);
+    }
+  }
+
+  private ScriptContext context(Request request) {
+    ClientContext client = request.client();
+    return new ScriptContext(
+        loop.clusterClient().table(),
+        loop.now(),
+        loop.wallMicros(),
+        client.state().permissions(),
+        client.tracking() != null,
+        request.session().consistency().level() != Level.STRONG);
+  }
+
+  private Request partFor(Request request, GroupRequest sent, ReplySink sink) {
+    loop.counters().scriptSent();
+    if (request.client().isSubscribed()) {
+      request.client().pushes().awaitReply(); // its own messages come behind the reply
+    }
+    return request.part(sent.row(), sent.args(), sink);
+  }
+
+  /** Runs a transaction with scripts in its group, or else plans it. */
+  public void exec(Request request) {
+    request.afterEarlier(own -> new Exec(own).begin());
+  }
+
+  /** One transaction with scripts. As a sink it takes the reply of its group. */
+  private final class Exec implements ReplySink {
+    private final Request request;
+    private final ScriptResult result;
+    private List<Invocation> scripts;
+    private GroupRequest sent;
+
+    Exec(Request own) {
+      this.request = own;
+      this.result = new ScriptResult(table, routing, own, true);
+    }
+
+    void begin() {
+      catalog.resolveIn(request.args(), this::send, this::plan);
+    }
+
+    private void send(List<Invocation> found) {
+      scripts = found;
+      sent = execRouting.request(request.args(), scripts, context(request));
+      if (sent == null) {
+        plan();
+      } else {
+        endings.sendCommits();
+        routing.send(partFor(request, sent, this), sent.group());
+      }
+    }
+
+    private void plan() {
+      loop.cachedReads().wrote(request.spec(), request.args());
+      ScriptCommands.this.plan(request, result);
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
+      if (refusal == null) {
+        sent.finished();
+        result.onReply(from, offset, length);
+      } else if (sent.refused(refusal, loop.now())) {
+        send(scripts);
+      } else {
+        plan();
+      }
+    }
+
+    @Override
+    public void onMoved() {
+      plan();
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      result.onError(failure);
     }
   }
 
@@ -261,6 +335,11 @@ public final class ScriptCommands {
 
   /** Runs what {@link #mustPlan}; the client has nothing else under way. */
   public void plan(Request request) {
+    boolean isExec = compound.isTransaction(request.spec(), request.args());
+    plan(request, new ScriptResult(table, routing, request, isExec));
+  }
+
+  private void plan(Request request, ScriptResult result) {
     ClientSession session = request.session();
     CommandSpec outer = request.spec();
     Args own = request.keep().args();
@@ -268,7 +347,6 @@ public final class ScriptCommands {
     CommandSpec spec = numbered == null ? outer : numbered.spec();
     Args args = numbered == null ? own : numbered.args();
     boolean isExec = compound.isTransaction(spec);
-    ScriptResult result = new ScriptResult(table, routing, request, isExec);
     Consumer<Procedure> run =
         procedure -> {
           PlannedTransaction transaction = result.transaction(session, spec, args, procedure);
@@ -315,6 +393,8 @@ public final class ScriptCommands {
           error -> then.accept(failing(error)));
     } else if (spec.has(Trait.READS_CLOCK)) {
       then.accept((planner, reply) -> result.runAtRouter(spec, args, reply));
+    } else if (Publications.takes(spec)) {
+      then.accept((planner, reply) -> result.publishQueued(spec, args, reply));
     } else if (!spec.hasWholeKeys(args.count())) {
       then.accept(failing(CommandErrors.wrongArity(spec)));
     } else {

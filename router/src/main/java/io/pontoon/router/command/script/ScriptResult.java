@@ -16,13 +16,13 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.script.PublishingReply;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -122,6 +122,15 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     return publications.bytes() <= ClientBatch.COMMAND_MAX;
   }
 
+  /** Plans a PUBLISH that a transaction has queued; it is sent after the commit. */
+  void publishQueued(CommandSpec spec, Args args, Consumer<byte[]> reply) {
+    publications.add(spec, args);
+    receivers(
+        spec,
+        args,
+        count -> reply.accept((":" + count + "\r\n").getBytes(StandardCharsets.US_ASCII)));
+  }
+
   @Override
   public void receivers(CommandSpec spec, Args args, LongConsumer then) {
     client
@@ -142,16 +151,13 @@ final class ScriptResult implements ScriptCaller, ReplySink {
       sink.onReply(from, offset, length);
       return;
     }
-    byte[] reply =
-        Arrays.copyOfRange(from, offset + Publications.prefixLength(from, offset), offset + length);
-    List<Map.Entry<CommandSpec, Args>> commands = new ArrayList<>();
-    publications.forEach(table, (spec, args) -> commands.add(Map.entry(spec, args)));
-    publish(commands, reply);
+    publish(publications.messages(table), new PublishingReply(from, offset, length));
   }
 
-  private void publish(List<Map.Entry<CommandSpec, Args>> left, byte[] reply) {
+  private void publish(List<Publications.Message> left, PublishingReply reply) {
     if (left.isEmpty()) {
-      sink.onReply(reply, 0, reply.length);
+      byte[] bytes = reply.bytes();
+      sink.onReply(bytes, 0, bytes.length);
       return;
     }
     int count = Math.min(left.size(), MESSAGES_AT_ONCE);
@@ -159,8 +165,14 @@ final class ScriptResult implements ScriptCaller, ReplySink {
         new Countdown(
             count,
             () -> client.loop().later(0, () -> publish(left.subList(count, left.size()), reply)));
-    for (Map.Entry<CommandSpec, Args> next : left.subList(0, count)) {
-      runAtRouter(next.getKey(), next.getValue(), receivers -> published.run());
+    for (Publications.Message next : left.subList(0, count)) {
+      runAtRouter(
+          next.spec(),
+          next.args(),
+          receivers -> {
+            reply.published(next, receivers);
+            published.run();
+          });
     }
   }
 

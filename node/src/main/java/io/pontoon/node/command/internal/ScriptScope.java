@@ -1,0 +1,155 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.ScriptState;
+import io.pontoon.node.message.SubscriptionTable;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is kept or undone as a whole: one script, or a transaction with scripts. It has one undo
+ * journal, one budget and one sequence of times. The budget is counted and not timed, so all
+ * replicas come to the same result.
+ */
+@NullMarked
+final class ScriptScope {
+  /** Some 10 ms of a lane. */
+  static final long STEPS = 2_000_000;
+
+  /** For a transaction, or a script that later commands may have overtaken. */
+  static final long STEPS_LONG = 5 * STEPS;
+
+  /** Each scope of a batch that exceeds its budget halves that of the next, down to this. */
+  private static final long STEPS_LEAST = 50_000;
+
+  /** The bound on matching patterns is far above the usual cost. */
+  private static final int MATCH_STEPS_OF_STEP = 256;
+
+  /** The execution of the outermost command. */
+  private final Execution x;
+
+  private final int replyStart;
+  private final int events;
+  private long budget;
+
+  /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
+  private long lastTime;
+
+  /** Messages that the router must publish; null if there are none. */
+  private @Nullable Publications deferred;
+
+  /** Begins the scope; {@link #end} must follow. */
+  ScriptScope(Execution x, long steps) {
+    this.x = x;
+    budget = Math.max(STEPS_LEAST, steps >> Math.min(x.script.overruns(), Integer.SIZE));
+    replyStart = x.reply.length();
+    x.events.postIfLarge(x.now);
+    events = x.events.mark();
+    x.keyspace.begin();
+  }
+
+  /** The group's sources, slots and state of memory. */
+  ScriptState group() {
+    return x.script;
+  }
+
+  /** Whether every replica executes the scope and must come to the same reply. */
+  boolean isReplicated() {
+    return x.spec().isWrite();
+  }
+
+  /** The steps that are left. */
+  long budget() {
+    return budget;
+  }
+
+  void spend(long steps) {
+    budget -= steps;
+  }
+
+  /** The next value of TIME, in microseconds. */
+  long nextTime(long sentMicros) {
+    lastTime = lastTime != 0 ? lastTime + 1 : x.script.clock().first(x, sentMicros);
+    return lastTime;
+  }
+
+  /** Writes the reply to TIME. */
+  void replyTime(long micros) {
+    x.reply.array(2);
+    x.reply.bulk(Long.toString(micros / 1_000_000));
+    x.reply.bulk(Long.toString(micros % 1_000_000));
+  }
+
+  /** Whether this group has the subscriptions, and so posts messages itself. */
+  boolean hasChannels() {
+    return x.script.slots().owns(ChannelKind.SLOT);
+  }
+
+  /**
+   * If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
+   * receivers. Returns null, or instead the error of PUBLISH.
+   */
+  @Nullable String publish(CommandSpec spec, Args args) {
+    SubscriptionTable subscriptions = x.events.mailboxes().subscriptions();
+    if (!x.events.mailboxes().makeRoom(x.now)) {
+      return MessageCommands.UNREAD;
+    }
+    if (!subscriptions.canMatch(args.length(0))) {
+      return MessageCommands.TOO_LONG;
+    }
+    spend(subscriptions.matchSteps(args.length(0)) / MATCH_STEPS_OF_STEP);
+    ChannelKind kind = spec.hasShardChannels() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
+    x.reply.integer(x.events.publish(kind, args.text(0), args.bytes(1)));
+    return null;
+  }
+
+  /** The messages that are returned in front of the reply. */
+  Publications deferred() {
+    if (deferred == null) {
+      deferred = new Publications();
+    }
+    return deferred;
+  }
+
+  /**
+   * Keeps what was done, or undoes all of it and replaces the reply by a refusal. Returns whether
+   * it was kept.
+   *
+   * @param refusal null if all commands have finished
+   */
+  boolean end(@Nullable ScriptRefusal refusal) {
+    if (refusal == null && !prependMessages()) {
+      return end(ScriptRefusal.OVER_BUDGET);
+    }
+    if (refusal != null) {
+      x.keyspace.undo();
+      x.events.rollBack(events);
+      x.result.discard();
+      x.reply.raw(refusal.reply());
+      return false;
+    }
+    x.keyspace.keep();
+    if (lastTime != 0) {
+      x.script.clock().advance(x, lastTime);
+    }
+    return true;
+  }
+
+  /** Returns whether the reply still fits. */
+  private boolean prependMessages() {
+    if (deferred == null) {
+      return true;
+    }
+    byte[] reply = Arrays.copyOfRange(x.reply.array(), replyStart, x.reply.length());
+    x.reply.truncate(replyStart);
+    deferred.write(x.reply);
+    x.reply.raw(reply);
+    return x.result.fits(-x.result.ownBytes());
+  }
+}

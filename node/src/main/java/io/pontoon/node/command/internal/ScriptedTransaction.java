@@ -1,0 +1,107 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Execution;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction in one group that holds scripts or PUBLISH: {@link CompoundCommand#withScripts}. As
+ * in Redis, an error of one command undoes nothing. If a script is refused, everything is undone,
+ * the watch included, and the refusal is the whole reply. One instance serves all lanes.
+ */
+@NullMarked
+final class ScriptedTransaction {
+  private static final String OUT_OF_MEMORY =
+      "EXECABORT Transaction discarded because of: " + CommandErrors.OUT_OF_MEMORY;
+
+  private final CompoundCommand compound;
+  private final CommandRunner commands;
+  private final ScriptCommands scripts;
+
+  ScriptedTransaction(CommandTable table, CommandRunner commands, ScriptCommands scripts) {
+    this.compound = new CompoundCommand(table);
+    this.commands = commands;
+    this.scripts = scripts;
+  }
+
+  void run(Execution x) {
+    if (x.script.isOverMemory() && grows(x.args)) {
+      x.reply.error(OUT_OF_MEMORY);
+      return;
+    }
+    boolean isWatched = x.args.length(0) > 0;
+    long watch = TransactionCommands.watchId(x.args);
+    List<ByteBuffer> watched = isWatched ? x.watches.keys(watch) : List.of();
+    if (isWatched && !TransactionCommands.isUnchanged(x, watch)) {
+      x.reply.nilArray();
+      return;
+    }
+    ScriptScope scope = new ScriptScope(x, ScriptScope.STEPS_LONG);
+    if (!scope.end(runAll(x, scope)) && isWatched) {
+      x.watches.begin(watch);
+      watched.forEach(key -> x.watches.add(watch, key.array(), 0, key.limit()));
+    }
+  }
+
+  /** Whether a command besides the scripts, which check for themselves, may need more memory. */
+  private boolean grows(Args args) {
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      CommandSpec spec = compound.command(args, i);
+      if (spec.denyOom() && !ScriptRequest.is(spec)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable ScriptRefusal runAll(Execution x, ScriptScope scope) {
+    Args args = x.args;
+    int first = compound.firstCommand(args);
+    x.reply.array(args.count() - first);
+    Execution each = x.nested();
+    for (int i = first; i < args.count(); i++) {
+      int at = args.offset(i);
+      CommandCodec.readArgs(args.array(), at, at + args.length(i), each.args);
+      each.database(CommandCodec.flags(args.array(), at) >>> CommandCodec.DATABASE_SHIFT);
+      each.beginWithin(x, compound.command(args, i), i - first);
+      ScriptRefusal refusal = runOne(each, scope, i - first);
+      if (refusal != null) {
+        return refusal;
+      }
+      x.endWithin(each);
+    }
+    return null;
+  }
+
+  private @Nullable ScriptRefusal runOne(Execution each, ScriptScope scope, int place) {
+    CommandSpec spec = each.spec();
+    if (ScriptRequest.is(spec)) {
+      return scripts.run(each, scope);
+    }
+    if (spec.route() != CommandSpec.Route.ROUTER) {
+      commands.run(each);
+    } else if (!Publications.takes(spec)) {
+      scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
+    } else if (!scope.hasChannels()) {
+      scope.deferred().addQueued(spec, each.args, place);
+      each.reply.integer(0);
+    } else if (scope.budget() <= 0) {
+      return ScriptRefusal.OVER_BUDGET;
+    } else if (scope.publish(spec, each.args) instanceof String error) {
+      each.reply.error(error);
+    }
+    return null;
+  }
+}

@@ -1,0 +1,150 @@
+package io.pontoon.router.script;
+
+import static io.pontoon.router.script.ScriptRouting.ROUTER;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.RouteTable;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a transaction with scripts or PUBLISH to the one group that has its keys, as {@link
+ * CompoundCommand#withScripts}. Owned by one loop.
+ */
+@NullMarked
+public final class ExecRouting {
+  private final CompoundCommand compound;
+  private final CommandSpec time;
+  private final ScriptRouting routing;
+  private final KeyCursor cursor = new KeyCursor();
+
+  public ExecRouting(CommandTable table, ScriptRouting routing) {
+    this.compound = new CompoundCommand(table);
+    this.time = table.find("time");
+    this.routing = routing;
+  }
+
+  /**
+   * The request for its group; null if no group can execute it.
+   *
+   * @param exec the arguments of an {@code exec}, which may hold EVAL, FCALL, PUBLISH and TIME as
+   *     clients send them
+   * @param scripts what its EVALs and FCALLs run, in their order
+   */
+  public @Nullable GroupRequest request(
+      Args exec, List<Invocation> scripts, ScriptContext context) {
+    if (context.version() < ClusterVersion.GROUP_SCRIPTS
+        || !scripts.stream().allMatch(script -> routing.mayTravel(script, context))) {
+      return null;
+    }
+    List<byte[]> keys = keys(exec);
+    if (keys == null) {
+      return null;
+    }
+    int group = group(keys, !scripts.isEmpty(), context.routes());
+    return group == ROUTER ? null : request(exec, scripts, keys, group, context);
+  }
+
+  /** Those of its commands and of its watch; null if a command needs more than one group has. */
+  private @Nullable List<byte[]> keys(Args exec) {
+    List<byte[]> keys = new ArrayList<>();
+    for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
+      CommandSpec spec = compound.command(exec, i);
+      if (spec == time || Publications.takes(spec)) {
+        continue;
+      }
+      Args args = CompoundCommand.held(exec, i);
+      if (!spec.hasKeys()
+          || !spec.hasWholeKeys(args.count())
+          || SortSyntax.hasPatterns(spec, args)) {
+        return null;
+      }
+      for (cursor.reset(spec, args); cursor.next(); ) {
+        keys.add(args.bytes(cursor.index()));
+      }
+    }
+    if (exec.length(0) > 0) {
+      keys.addAll(compound.watched(exec));
+    }
+    return keys;
+  }
+
+  private static int group(List<byte[]> keys, boolean hasScripts, RouteTable routes) {
+    if (routes.groups().length == 1 || keys.isEmpty() && !hasScripts) {
+      return routes.groupOf(ChannelKind.SLOT);
+    }
+    int group = keys.isEmpty() ? ROUTER : routes.groupOf(keys.getFirst());
+    return keys.stream().allMatch(key -> routes.groupOf(key) == group) ? group : ROUTER;
+  }
+
+  private @Nullable GroupRequest request(
+      Args exec, List<Invocation> scripts, List<byte[]> keys, int group, ScriptContext context) {
+    List<byte[]> words = new ArrayList<>();
+    words.add(exec.bytes(0));
+    words.add(Integer.toString(keys.size()).getBytes(StandardCharsets.US_ASCII));
+    words.addAll(keys);
+    long size = exec.length(0) + keys.stream().mapToLong(ExecRouting::sizeBound).sum();
+    Map<ScriptHistory, GroupRequest.Use> uses = new LinkedHashMap<>();
+    Iterator<Invocation> next = scripts.iterator();
+    for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
+      CommandSpec spec = compound.command(exec, i);
+      if (ScriptCatalog.isInvocation(spec)) {
+        Invocation script = next.next();
+        int flags = ScriptRequest.WHOLE_GROUP | sourceFlag(script, group, uses);
+        Args args = ScriptRouting.arguments(script, CompoundCommand.held(exec, i), flags, context);
+        words.add(
+            encode(routing.row(script), CommandCodec.flags(exec.array(), exec.offset(i)), args));
+      } else if (spec == time) {
+        byte[] micros = ByteBuffer.allocate(Long.BYTES).putLong(context.micros()).array();
+        words.add(encode(time, 0, Args.of(List.of(micros))));
+      } else {
+        words.add(exec.bytes(i));
+      }
+      size += sizeBound(words.getLast());
+      if (size > ClientBatch.COMMAND_MAX - Long.SIZE) {
+        return null;
+      }
+    }
+    return new GroupRequest(
+        group, compound.withScripts(), Args.of(words), List.copyOf(uses.values()));
+  }
+
+  /** Only the first call of a script in a transaction carries its source. */
+  private int sourceFlag(Invocation script, int group, Map<ScriptHistory, GroupRequest.Use> uses) {
+    ScriptHistory history = routing.history(script);
+    boolean isTiny = script.script().source().length <= ScriptRouting.TINY_MAX;
+    boolean stores = !isTiny && !history.isStored(group) && !uses.containsKey(history);
+    int flag = isTiny ? 0 : stores ? ScriptRequest.STORE : ScriptRequest.STORED;
+    uses.putIfAbsent(history, new GroupRequest.Use(history, flag));
+    return flag;
+  }
+
+  private static long sizeBound(byte[] argument) {
+    return argument.length + 5L;
+  }
+
+  private static byte[] encode(CommandSpec spec, int flags, Args args) {
+    byte[] to = new byte[CommandCodec.sizeBound(args)];
+    return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
+  }
+}

@@ -1,0 +1,28 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.router.cluster.RouteTable;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What {@link ScriptRouting} must know about the moment and the client.
+ *
+ * @param now monotonic nanoseconds
+ * @param micros the router's Unix time
+ * @param tracksKeys whether the client has {@code CLIENT TRACKING} on
+ * @param readsReplicas whether its reads may go to a replica that lags, and so may not know that a
+ *     slot has left
+ */
+@NullMarked
+public record ScriptContext(
+    RouteTable routes,
+    long now,
+    long micros,
+    Permissions permissions,
+    boolean tracksKeys,
+    boolean readsReplicas) {
+
+  int version() {
+    return routes.map().version();
+  }
+}

@@ -42,8 +42,8 @@ final class ClusterVariants {
           Variant.of(
                   "a leader reads without asking anybody",
                   NODE + "replica/LocalReads.java",
-                  "new Input.Read(ticket, kind.mode(), queue.atLeast())",
-                  "new Input.Read(ticket, leads() ? ReadKind.LOCAL.mode() : kind.mode(), 0)",
+                  "new Input.Read(ticket, kind.mode(), queue.atLeast()));",
+                  "new Input.Read(ticket, leads() ? ReadKind.LOCAL.mode() : kind.mode(), 0));",
                   110,
                   "^stale:")
               .under("partition,one-way,pause", 10),

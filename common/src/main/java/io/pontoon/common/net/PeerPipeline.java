@@ -1,6 +1,7 @@
 package io.pontoon.common.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -36,6 +37,14 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
 
   private static final int STRANGERS_MAX = 1_000;
 
+  /**
+   * Acknowledgements and entries alternate on a link. Netty would shrink its buffer to the size of
+   * the former, and then need several system calls for each of the latter.
+   */
+  private static final int READ_BYTES_MIN = 8 << 10;
+
+  private static final int READ_BYTES_MAX = 64 << 10;
+
   private final PeerTarget target;
   private final Hello self;
   private final PeerHandler handler;
@@ -54,6 +63,11 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     Transport.giveUpSoon(channel);
     channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
+                .maxMessagesPerRead(channel.metadata().defaultMaxMessagesPerRead()));
     FrameDecoder decoder = new FrameDecoder();
     channel.pipeline().addLast(decoder, new PeerPipeline(decoder, target, self, handler));
   }

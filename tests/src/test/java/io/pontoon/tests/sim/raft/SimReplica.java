@@ -318,7 +318,7 @@ final class SimReplica {
         SimOptions.PROMISE * stretch,
         options.preferred() && id == preferred,
         0,
-        world.seed % 3 == 0 ? 2 * SimOptions.TICK : 0,
+        world.sabotage == Sabotage.NONE && world.seed % 3 == 0 ? 2 * SimOptions.TICK : 0,
         world.random.next());
   }
 

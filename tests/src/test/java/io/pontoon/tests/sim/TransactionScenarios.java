@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.node.replica.KeyspaceStateMachine;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,7 +44,10 @@ public final class TransactionScenarios extends Scenario {
           Map.entry("change-while-exec-waits", TransactionScenarios::changeWhileExecWaits),
           Map.entry("watched-keys-split", TransactionScenarios::watchedKeysSplit),
           Map.entry("lost-late-reply", TransactionScenarios::lostLateReply),
-          Map.entry("two-consumers", TransactionScenarios::twoConsumers));
+          Map.entry("two-consumers", TransactionScenarios::twoConsumers),
+          Map.entry("script-meets-lock", TransactionScenarios::scriptMeetsLock),
+          Map.entry("script-meets-frozen-slot", TransactionScenarios::scriptMeetsFrozenSlot),
+          Map.entry("stopped-script-publishes", TransactionScenarios::stoppedScriptPublishes));
 
   private String first;
   private String second;
@@ -246,6 +251,51 @@ public final class TransactionScenarios extends Scenario {
     assertNull(reply.get(), "the reply came before the move");
     judge();
     ask(watcher, router(1), keyed("MULTI; SET <a> 1; EXEC"), NIL, true);
+  }
+
+  /** A script for the first group that increments {@code <a>} and does not declare it. */
+  private String undeclaredIncrement() {
+    return "EVAL return(redis.call('incr',ARGV[1])) 1 " + key(1) + " <a>";
+  }
+
+  /** A script uses an undeclared key that a transaction holds. */
+  private void scriptMeetsLock() {
+    String increment = undeclaredIncrement();
+    expect(increment, ":1");
+    holdUp("MULTI; INCR <a>; INCR <b>; EXEC", "[:2, :1]");
+    expect(increment, ":3");
+  }
+
+  /** A script uses an undeclared key after its slot was copied, and before the map shows that. */
+  private void scriptMeetsFrozenSlot() {
+    String increment = undeclaredIncrement();
+    expect(increment, ":1");
+    KeyspaceStateMachine source =
+        (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
+    int unfrozen = source.slotsDigest();
+    move(first);
+    for (long end = world.time() + 10 * SECOND;
+        source.slotsDigest() == unfrozen;
+        pass(MILLI / 20)) {
+      assertTrue(world.time() < end, "the slot does not freeze");
+    }
+    delay(leader(2), leader(1), HELD);
+    pass(SECOND / 10);
+    expect(increment, ":2");
+    await("the move", () -> groupOf(first) == 2);
+    expect("GET <a>", "$2");
+  }
+
+  /** A script publishes in the group that has the channels, and then exceeds every memory limit. */
+  private void stoppedScriptPublishes() {
+    SimClient subscriber = client();
+    ask(subscriber, router(1), "SUBSCRIBE news", "[$subscribe, $news, :1]", false);
+    judge();
+    String key = key(world.watch().map().slots().of(ChannelKind.SLOT));
+    String reply = call("EVAL redis.call('publish','news','x');string.rep('x',2^30) 1 " + key);
+    assertTrue(reply.startsWith("-ERR the script was stopped"), reply);
+    pass(SECOND);
+    ask(subscriber, router(1), "PING", "[$pong, $]", true);
   }
 
   /** A node dies while its reply to a client that has waited is on its way. */

@@ -272,5 +272,29 @@ final class TransactionVariants {
                   "",
                   10,
                   "XREADGROUP .* was: .*1-1")
-              .under("two-consumers", 0));
+              .under("two-consumers", 0),
+          Variant.of(
+                  "a script ignores the lock of an undeclared key",
+                  NODE + "command/internal/AppliedScript.java",
+                  "isOwned && locks.isIdle()",
+                  "isOwned",
+                  10,
+                  "EVAL .* was: <:2>")
+              .under("script-meets-lock", 0),
+          Variant.of(
+                  "a script takes a key of a frozen slot",
+                  NODE + "migration/SlotOwnership.java",
+                  "return states[slot] == HELD\n",
+                  "return states[slot] != ABSENT\n",
+                  10,
+                  "GET .* was: <.1>")
+              .under("script-meets-frozen-slot", 0),
+          Variant.of(
+                  "an undone script publishes",
+                  NODE + "command/internal/ScriptScope.java",
+                  "x.events.rollBack(events);",
+                  "",
+                  10,
+                  "^a reply too many")
+              .under("stopped-script-publishes", 0));
 }

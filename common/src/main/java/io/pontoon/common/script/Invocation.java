@@ -3,27 +3,40 @@ package io.pontoon.common.script;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.lua.vm.LuaTable;
+import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * One EVAL or FCALL: the script with its keys and arguments, and the rules that hold wherever it
- * runs, in a group or in a router. Immutable.
- *
- * @param keys as the client knows them, without the prefix of a database
- * @param readOnly by the command (EVAL_RO) or by the flag {@code no-writes}
+ * runs, in a group or in a router. It points into the command's arguments, which must not change
+ * while it is used. Any thread may read it.
  */
-public record Invocation(
-    Script script,
-    ScriptFunction function,
-    List<byte[]> keys,
-    List<byte[]> argv,
-    boolean readOnly) {
+public final class Invocation {
   /** Heap for each argument beside its bytes, about. */
   private static final int ARGUMENT_OVERHEAD = 128;
+
+  private final Script script;
+  private final ScriptFunction function;
+  private final Args args;
+  private final int firstKey;
+  private final int firstArgument;
+  private final boolean readOnly;
+
+  /** Null until {@link #keys} is called. Immutable, so threads may race for it. */
+  private List<byte[]> keys;
+
+  private Invocation(Script script, ScriptFunction function, Args args, int at, boolean readOnly) {
+    this.script = script;
+    this.function = function;
+    this.args = args;
+    this.firstKey = at + 1;
+    this.firstArgument = firstKey + Integer.parseInt(args.text(at));
+    this.readOnly = readOnly || hasNoWrites(function);
+  }
 
   /** Redis's error when argument {@code at} is no number of keys that follow it; else null. */
   public static String numkeysError(Args args, int at, boolean isFunction) {
@@ -45,23 +58,65 @@ public record Invocation(
     return count < 0 ? "ERR Number of keys can't be negative" : null;
   }
 
-  /**
-   * Copies the keys and arguments behind argument {@code at}, which has no {@link #numkeysError}.
-   */
+  /** With the keys and arguments behind argument {@code at}, which has no {@link #numkeysError}. */
   public static Invocation of(
       Script script, ScriptFunction function, Args args, int at, boolean readOnly) {
-    int firstArgument = at + 1 + Integer.parseInt(args.text(at));
-    List<byte[]> keys = new ArrayList<>(firstArgument - at - 1);
-    List<byte[]> argv = new ArrayList<>(args.count() - firstArgument);
-    for (int i = at + 1; i < firstArgument; i++) {
-      int from = args.offset(i);
-      int prefix = Database.prefixLength(args.array(), from, args.length(i));
-      keys.add(Arrays.copyOfRange(args.array(), from + prefix, from + args.length(i)));
+    return new Invocation(script, function, args, at, readOnly);
+  }
+
+  public Script script() {
+    return script;
+  }
+
+  public ScriptFunction function() {
+    return function;
+  }
+
+  /** By the command (EVAL_RO) or by the flag {@code no-writes}. */
+  public boolean readOnly() {
+    return readOnly;
+  }
+
+  /** As the client knows them, without the prefix of a database. */
+  public List<byte[]> keys() {
+    List<byte[]> known = keys;
+    if (known == null) {
+      known = words(firstKey, firstArgument);
+      keys = known;
     }
-    for (int i = firstArgument; i < args.count(); i++) {
-      argv.add(args.bytes(i));
+    return known;
+  }
+
+  public List<byte[]> argv() {
+    return words(firstArgument, args.count());
+  }
+
+  private List<byte[]> words(int from, int to) {
+    byte[][] words = new byte[to - from][];
+    for (int i = from; i < to; i++) {
+      words[i - from] = Arrays.copyOfRange(args.array(), start(i), args.offset(i) + args.length(i));
     }
-    return new Invocation(script, function, keys, argv, readOnly || hasNoWrites(function));
+    return List.of(words);
+  }
+
+  /** Where argument {@code i} begins for the script. */
+  private int start(int i) {
+    int from = args.offset(i);
+    return i < firstArgument
+        ? from + Database.prefixLength(args.array(), from, args.length(i))
+        : from;
+  }
+
+  private int length(int i) {
+    return args.offset(i) + args.length(i) - start(i);
+  }
+
+  private LuaTable table(Meter meter, int from, int to) {
+    LuaTable table = LuaTable.forList(meter, to - from);
+    for (int i = from; i < to; i++) {
+      table.set(i - from + 1, meter.string(args.array(), start(i), length(i)));
+    }
+    return table;
   }
 
   /** Whether the function has promised to write nothing. */
@@ -74,8 +129,17 @@ public record Invocation(
    * math.random.
    */
   public ScriptRun start(long memoryMax, long seed) {
+    long bytes = 0;
+    for (int i = firstKey; i < args.count(); i++) {
+      bytes += length(i) + ARGUMENT_OVERHEAD;
+    }
     ScriptRun run =
-        new ScriptRun(script, function.name(), keys, argv, memoryMax + bytes(keys) + bytes(argv));
+        new ScriptRun(
+            script,
+            function.name(),
+            meter -> table(meter, firstKey, firstArgument),
+            meter -> table(meter, firstArgument, args.count()),
+            memoryMax + bytes);
     run.seed(seed);
     return run;
   }
@@ -88,14 +152,6 @@ public record Invocation(
   /** Whether it does not even begin while memory is short. */
   public boolean needsMemory() {
     return function.hasFlags() && !readOnly && !allowsOom();
-  }
-
-  private static long bytes(List<byte[]> words) {
-    long bytes = 0;
-    for (byte[] word : words) {
-      bytes += word.length + ARGUMENT_OVERHEAD;
-    }
-    return bytes;
   }
 
   /** Redis's error when the script may not call this command; else null. */

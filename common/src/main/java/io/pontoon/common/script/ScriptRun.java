@@ -15,6 +15,7 @@ import io.pontoon.common.lua.vm.Values;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One execution of a script. Its owner calls {@link #run} until it is done, and answers each
@@ -60,6 +61,16 @@ public final class ScriptRun {
    */
   public ScriptRun(
       Script script, String function, List<byte[]> keys, List<byte[]> argv, long memoryMax) {
+    this(script, function, meter -> list(meter, keys), meter -> list(meter, argv), memoryMax);
+  }
+
+  /** The same with functions that build KEYS and ARGV. */
+  ScriptRun(
+      Script script,
+      String function,
+      Function<Meter, LuaTable> keys,
+      Function<Meter, LuaTable> argv,
+      long memoryMax) {
     this.script = script;
     this.function = script.function(function);
     if (this.function == null) {
@@ -68,15 +79,15 @@ public final class ScriptRun {
     meter = new Meter(memoryMax);
     machine = new Machine(meter, Library.stringMetatable(), script.dialect(), context);
     try {
-      keyTable = list(keys);
-      argumentTable = list(argv);
+      keyTable = keys.apply(meter);
+      argumentTable = argv.apply(meter);
       start();
     } catch (MemoryExceeded e) {
       state = State.OUT_OF_MEMORY;
     }
   }
 
-  private LuaTable list(List<byte[]> items) {
+  private static LuaTable list(Meter meter, List<byte[]> items) {
     LuaTable table = LuaTable.forList(meter, items.size());
     int key = 0;
     for (byte[] item : items) {

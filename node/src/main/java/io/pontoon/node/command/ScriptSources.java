@@ -56,6 +56,14 @@ public final class ScriptSources {
     (isLoaded ? loaded : evaluated).add(source);
   }
 
+  /**
+   * Replaces the array that {@link #get} returns by an equal one. Arrays that are identical are
+   * compared at once.
+   */
+  public void share(String sha1, byte[] equal) {
+    (evaluated.sources.containsKey(sha1) ? evaluated : loaded).sources.replace(sha1, equal);
+  }
+
   public void clear() {
     evaluated.clear();
     loaded.clear();

@@ -129,7 +129,7 @@ final class EntryWriter {
       index.insert(slot, hash, entry, expireAt);
       databases.changed(cell, slot, 1);
       if (journal != null) {
-        journal.made(cell);
+        journal.made(cell, hash);
       }
       tell(slot, entry);
     }
@@ -298,7 +298,7 @@ final class EntryWriter {
       walk.leaving(entry, slot, hash);
     }
     if (journal != null) {
-      journal.changing(arena.address(entry));
+      journal.changing(arena.address(entry), hash);
     }
     tell(slot, entry);
   }

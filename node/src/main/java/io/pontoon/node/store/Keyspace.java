@@ -75,7 +75,8 @@ public final class Keyspace implements AutoCloseable {
   private KeyIndex index;
   private EntryWriter writer;
   private EntryListener listener;
-  private UndoJournal journal;
+  private final UndoJournal journal = new UndoJournal();
+  private boolean isUndoable;
   private LongPredicate spared = id -> false;
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
@@ -420,7 +421,7 @@ public final class Keyspace implements AutoCloseable {
    * is copied once. {@link #clear} cannot be undone.
    */
   public void begin() {
-    journal = new UndoJournal();
+    isUndoable = true;
     writer.keepsIn(journal);
   }
 
@@ -431,7 +432,7 @@ public final class Keyspace implements AutoCloseable {
 
   /** Whether {@link #undo} may follow. */
   public boolean isUndoable() {
-    return journal != null;
+    return isUndoable;
   }
 
   /** Undoes everything since {@link #begin}. */
@@ -443,8 +444,8 @@ public final class Keyspace implements AutoCloseable {
 
   /** What has changed since {@link #begin} stays. */
   public void keep() {
-    journal.close();
-    journal = null;
+    journal.clear();
+    isUndoable = false;
     writer.keepsIn(null);
   }
 

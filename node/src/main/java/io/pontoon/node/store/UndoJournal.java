@@ -1,13 +1,11 @@
 package io.pontoon.node.store;
 
+import io.pontoon.common.codec.ByteWriter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.Arrays;
 
 /**
  * What entries were before they changed, so that all changes since can be undone: each entry once,
@@ -19,14 +17,30 @@ final class UndoJournal {
    */
   private static final int HEAP_BYTES_MAX = 4 << 20;
 
-  /** An entry that was there has either {@code value} or {@code spilled}; the other is null. */
+  private static final int KEPT_BYTES_MAX = 64 << 10;
+  private static final int TABLE_LENGTH = 64;
+  private static final int ABSENT = -1;
+
+  /**
+   * Its key is in {@link #bytes} at {@code keyAt}, and its value behind that or in {@code spilled}.
+   *
+   * @param hash of the key, with the keyspace's seed
+   * @param valueLength {@link #ABSENT} for an entry that was not there
+   */
   private record Before(
-      ValueType type, byte[] key, byte[] value, MemorySegment spilled, long expireAt) {}
+      ValueType type,
+      long hash,
+      int keyAt,
+      int keyLength,
+      int valueLength,
+      MemorySegment spilled,
+      long expireAt) {}
 
-  private final List<Before> changes = new ArrayList<>();
+  private final ArrayList<Before> changes = new ArrayList<>();
+  private ByteWriter bytes = new ByteWriter(0);
 
-  /** The names of these entries: whether it is a key, and its bytes. */
-  private final Set<ByteBuffer> known = new LinkedHashSet<>();
+  /** Open addressing by hash: one more than an index in {@link #changes}, or 0. */
+  private int[] known = new int[TABLE_LENGTH];
 
   private int heapBytes;
 
@@ -34,60 +48,118 @@ final class UndoJournal {
   private Arena spill;
 
   /** An entry is about to be changed or removed. */
-  void changing(long cell) {
-    add(cell, true);
+  void changing(long cell, long hash) {
+    add(cell, hash, true);
   }
 
   /** An entry has been made. */
-  void made(long cell) {
-    add(cell, false);
+  void made(long cell, long hash) {
+    add(cell, hash, false);
   }
 
-  private void add(long cell, boolean wasThere) {
+  private void add(long cell, long hash, boolean wasThere) {
     ValueType type = ValueType.of(Cell.type(cell));
-    byte[] name = new byte[1 + Cell.keyLength(cell)];
-    name[0] = (byte) (type.isKey() ? 0 : type.code());
-    NativeMemory.copyOut(Cell.keyAt(cell), name, 1, name.length - 1);
-    if (!known.add(ByteBuffer.wrap(name))) {
+    int keyLength = Cell.keyLength(cell);
+    int keyAt = bytes.extend(keyLength);
+    NativeMemory.copyOut(Cell.keyAt(cell), bytes.array(), keyAt, keyLength);
+    int place = find(type, hash, keyAt, keyLength);
+    if (known[place] != 0) {
+      bytes.truncate(keyAt);
       return;
     }
     int length = Cell.valueLength(cell);
-    byte[] value = null;
     MemorySegment spilled = null;
     if (wasThere && length <= HEAP_BYTES_MAX - heapBytes) {
       heapBytes += length;
-      value = new byte[length];
-      NativeMemory.copyOut(Cell.valueAt(cell), value, 0, length);
+      int valueAt = bytes.extend(length);
+      NativeMemory.copyOut(Cell.valueAt(cell), bytes.array(), valueAt, length);
     } else if (wasThere) {
       spill = spill == null ? Arena.ofConfined() : spill;
       spilled = spill.allocate(length);
       NativeMemory.copy(Cell.valueAt(cell), spilled.address(), length);
     }
-    byte[] key = new byte[name.length - 1];
-    System.arraycopy(name, 1, key, 0, key.length);
     changes.add(
-        new Before(type, key, value, spilled, wasThere ? Cell.expireAt(cell) : Keyspace.NO_EXPIRY));
+        new Before(
+            type,
+            hash,
+            keyAt,
+            keyLength,
+            wasThere ? length : ABSENT,
+            spilled,
+            Cell.expireAt(cell)));
+    known[place] = changes.size();
+    if (2 * changes.size() > known.length) {
+      grow();
+    }
+  }
+
+  /**
+   * The place of an entry in {@link #known}, or the free one for it. All keys share one namespace.
+   */
+  private int find(ValueType type, long hash, int keyAt, int keyLength) {
+    byte[] all = bytes.array();
+    int place = (int) hash & known.length - 1;
+    for (; known[place] != 0; place = place + 1 & known.length - 1) {
+      Before other = changes.get(known[place] - 1);
+      if (other.hash == hash
+          && (other.type == type || other.type.isKey() && type.isKey())
+          && Arrays.equals(
+              all, other.keyAt, other.keyAt + other.keyLength, all, keyAt, keyAt + keyLength)) {
+        break;
+      }
+    }
+    return place;
+  }
+
+  private void grow() {
+    known = new int[2 * known.length];
+    for (int i = 0; i < changes.size(); i++) {
+      Before each = changes.get(i);
+      known[find(each.type, each.hash, each.keyAt, each.keyLength)] = i + 1;
+    }
   }
 
   /** Makes all entries what they were; must not be the writer's journal any more. */
   void undo(Keyspace keyspace) {
+    byte[] all = bytes.array();
     for (Before before : changes.reversed()) {
-      long now = keyspace.findEntry(before.type, before.key, 0, before.key.length);
-      byte[] value =
-          before.spilled == null ? before.value : before.spilled.toArray(ValueLayout.JAVA_BYTE);
-      if (value != null) {
+      if (before.valueLength != ABSENT) {
+        boolean isSpilled = before.spilled != null;
+        byte[] value = isSpilled ? before.spilled.toArray(ValueLayout.JAVA_BYTE) : all;
+        int valueAt = isSpilled ? 0 : before.keyAt + before.keyLength;
         keyspace.putEntry(
-            before.type, before.key, 0, before.key.length, value, 0, value.length, before.expireAt);
-      } else if (now != Keyspace.ABSENT) {
-        keyspace.removeEntry(now);
+            before.type,
+            all,
+            before.keyAt,
+            before.keyLength,
+            value,
+            valueAt,
+            before.valueLength,
+            before.expireAt);
+        continue;
+      }
+      long made = keyspace.findEntry(before.type, all, before.keyAt, before.keyLength);
+      if (made != Keyspace.ABSENT) {
+        keyspace.removeEntry(made);
       }
     }
   }
 
-  /** Frees what is kept outside of the heap. */
-  void close() {
+  /** Forgets everything. Buffers are kept for the next use unless they are large. */
+  void clear() {
     if (spill != null) {
       spill.close();
+      spill = null;
+    }
+    changes.clear();
+    bytes = bytes.array().length > KEPT_BYTES_MAX ? new ByteWriter(0) : bytes;
+    bytes.clear();
+    heapBytes = 0;
+    if (known.length == TABLE_LENGTH) {
+      Arrays.fill(known, 0);
+    } else {
+      known = new int[TABLE_LENGTH];
+      changes.trimToSize();
     }
   }
 }

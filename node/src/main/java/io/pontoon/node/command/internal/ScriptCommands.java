@@ -99,6 +99,9 @@ public final class ScriptCommands {
       x.reply.error(DAMAGED);
       return null;
     }
+    if (ScriptRequest.has(args, ScriptRequest.STORED) && source != script.source()) {
+      sources.share(sha1, script.source());
+    }
     if (scope.isReplicated()
         && ScriptRequest.has(args, ScriptRequest.STORE)
         && !(ScriptRequest.has(args, ScriptRequest.WHOLE_GROUP)

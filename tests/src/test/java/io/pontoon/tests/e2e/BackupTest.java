@@ -10,7 +10,6 @@ import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.tests.harness.Launcher;
@@ -106,7 +105,7 @@ class BackupTest {
     }
     assertEquals(saved.keys(), BackupSummary.read(file).keys());
     assertEquals(List.of(file), files(), "nothing else is left");
-    assertThrows(ServerException.class, () -> new BackupFile(at(target), file).save());
+    assertThrows(IllegalStateException.class, () -> new BackupFile(at(target), file).save());
     try (RedisServer redis = new RedisServer("--dir", directory.toString());
         RespConnection restored = redis.connect()) {
       judge(restored, 3);

@@ -29,9 +29,12 @@ public final class Authorization {
   private static final String ONLY_AT_ROUTERS =
       "ERR a user with a private keyspace is served by routers, not at a node's port";
 
-  /** For who comes before the users are known: what tells nothing of them, the cluster or keys. */
+  /**
+   * For who comes before the users are known: what tells nothing of them, the cluster or keys. If
+   * MULTI were refused, the commands behind it could be executed one by one once the map has come.
+   */
   private static final Permissions HARMLESS =
-      User.stored("", List.of("+@connection", "-@admin", "+info", "+time")).permissions();
+      User.stored("", List.of("+@connection", "-@admin", "+info", "+time", "+multi")).permissions();
 
   private final RouterLoop loop;
   private final AccessControl access;

@@ -89,7 +89,7 @@ final class RecordSchema implements Schema<Object[]> {
       return list(form(list.getActualTypeArguments()[0]));
     }
     Class<?> plain = (Class<?>) type;
-    if (plain == int.class) {
+    if (plain == int.class || plain == Integer.class) {
       return new Form(
           0, (out, n, v) -> out.writeSInt32(n, (int) v, false), (in, b) -> in.readSInt32());
     }

@@ -107,6 +107,15 @@ public final class Frame {
   /** Between the leaders of groups: how a transaction over both has ended, or must end. */
   public static final byte TRANSACTION = 30;
 
+  /** Between leaders of groups: keys to which the next prefix rules give another slot. */
+  public static final byte RULE_PIECE = 35;
+
+  /** The reply to {@link #RULE_PIECE}. */
+  public static final byte RULE_REPLY = 36;
+
+  /** To the meta group: a group has completed a phase of a change of the prefix rules. */
+  public static final byte RULE_REPORT = 37;
+
   /** Asks for a snapshot that belongs to a backup. Body: the group (4), {@link BackupRequest}. */
   public static final byte BACKUP_REQUEST = 40;
 

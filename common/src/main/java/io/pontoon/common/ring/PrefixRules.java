@@ -76,7 +76,7 @@ public final class PrefixRules implements Packed {
     if (pattern.isEmpty() || pattern.length() > LENGTH_MAX) {
       throw new IllegalArgumentException("a prefix rule has 1 to " + LENGTH_MAX + " characters");
     }
-    if (!pattern.chars().allMatch(c -> c > ' ' && c < 0x7f && ",{}".indexOf(c) < 0)) {
+    if (!pattern.chars().allMatch(PrefixRules::isAllowed)) {
       throw new IllegalArgumentException(
           "a prefix rule consists of printable ASCII characters without spaces, commas and braces");
     }
@@ -85,6 +85,11 @@ public final class PrefixRules implements Packed {
           "each * of a prefix rule must stand between two other characters, as in bull:*:");
     }
     return pattern;
+  }
+
+  /** Whether a pattern may contain this character. */
+  public static boolean isAllowed(int character) {
+    return character > ' ' && character < 0x7f && ",{}".indexOf(character) < 0;
   }
 
   private static byte[] bytes(String text) {

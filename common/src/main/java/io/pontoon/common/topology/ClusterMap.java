@@ -21,8 +21,8 @@ import java.util.List;
  * @param groups in order of id, the meta group first
  * @param slots which group owns each slot
  * @param moves slots that are on their way, in order of slot
- * @param slotsEpoch the epoch in which a slot last changed its owner: what was sent by an older map
- *     since then has found the right group all the same
+ * @param slotsEpoch the epoch in which a slot last changed its owner, or keys their slots: what was
+ *     sent by an older map since then has found the right group all the same
  * @param nextGroup the id of the next group to be added; never falls
  * @param version what its members may say and write, see {@link ClusterVersion}
  * @param settings what {@code CONFIG SET} has set for all members
@@ -198,6 +198,12 @@ public record ClusterMap(
   /** The same as the first map of a cluster that starts with these prefix rules. */
   public ClusterMap founded(PrefixRules initial) {
     return with(epoch, slotsEpoch, ClusterRules.initial(initial));
+  }
+
+  /** The next map. If it has other rules, keys have changed their slots. */
+  public ClusterMap withRules(ClusterRules changed) {
+    return with(
+        epoch + 1, changed.revision() == rules.revision() ? slotsEpoch : epoch + 1, changed);
   }
 
   private ClusterMap with(long newEpoch, long newSlotsEpoch, ClusterRules changed) {

@@ -3,7 +3,9 @@ package io.pontoon.node.controller;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
@@ -55,6 +57,8 @@ final class AdminRequests {
         case "LOCALITY PIN" -> pins.pin(map, words.subList(2, words.size()));
         case "LOCALITY UNPIN" -> pins.unpin(map, words.get(2));
         case "UPGRADE FINISH" -> finishUpgrade();
+        case "LOCALITY ADD" -> changeRules(words, map.rules().current().with(words.get(2)));
+        case "LOCALITY REMOVE" -> changeRules(words, map.rules().current().without(words.get(2)));
         case "CONFIG SET" ->
             configure(Long.parseLong(words.get(2)), words.subList(3, words.size()));
         default ->
@@ -232,6 +236,26 @@ final class AdminRequests {
         ? AdminOutcome.refused(UNKNOWN)
         : new AdminOutcome(
             null, List.of(change), change::isOver, Long.toString(map.settings().revision()));
+  }
+
+  /**
+   * The last word is the number of the latest change that the router has found. No change begins if
+   * there is a later one, or one in progress. The router is told the number to wait for.
+   */
+  private AdminOutcome changeRules(List<String> words, PrefixRules next) {
+    ClusterRules rules = map.rules();
+    long found = Long.parseLong(words.get(3));
+    if (map.version() < ClusterVersion.PREFIX_RULES) {
+      return AdminOutcome.refused(UNKNOWN);
+    }
+    if (rules.latest() != found || rules.change().isInProgress() || next.equals(rules.current())) {
+      return AdminOutcome.told(Long.toString(rules.latest()));
+    }
+    return new AdminOutcome(
+        null,
+        List.of(new MapChange.RulesRequested(found, next)),
+        shown -> shown.rules().latest() > found,
+        Long.toString(found + 1));
   }
 
   /** The router has checked the rules. It is told the revision that was found here. */

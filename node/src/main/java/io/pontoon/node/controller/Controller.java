@@ -74,6 +74,7 @@ public final class Controller {
   private final Environment around;
   private final Planner planner = new Planner();
   private final RebalanceProgress rebalanceProgress = new RebalanceProgress();
+  private final RuleChangeTimer ruleChangeTimer = new RuleChangeTimer();
   private MoveRateLimiter moveRateLimiter = new MoveRateLimiter(Integer.MAX_VALUE);
   private final TreeMap<Integer, Long> deadSince = new TreeMap<>();
   private final TreeMap<Integer, Long> emptySince = new TreeMap<>();
@@ -147,6 +148,7 @@ public final class Controller {
       return;
     }
     rebalanceProgress.tick(now);
+    ruleChangeTimer.tick(map, now).ifPresent(around::request);
     look(map);
     if (map.clusterId() == 0) {
       around.request(new MapChange.Named(clusterId));

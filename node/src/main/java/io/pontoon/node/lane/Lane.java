@@ -5,6 +5,9 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
@@ -326,7 +329,7 @@ public final class Lane implements ReplicaHost {
       Replica replica = replicas.at(i);
       announce(replica, replica.softState()); // the map tells which node a leader is on
       replica.slots().follow(changed.map());
-      if (replica.settings(settings) || replica.slots().isBusy()) {
+      if (replica.settings(settings) || replica.slots().isBusy() || replica.rules().isBusy()) {
         prepare(replica);
       }
     }
@@ -429,6 +432,21 @@ public final class Lane implements ReplicaHost {
   @Override
   public void replyToPiece(int node, int group, SlotReply reply) {
     slots.reply(node, group, reply);
+  }
+
+  @Override
+  public void sendRulePiece(int node, int group, RuleStep.Piece piece) {
+    slots.rulePiece(node, group, piece);
+  }
+
+  @Override
+  public void replyToRulePiece(int node, int group, RuleReply reply) {
+    slots.ruleReply(node, group, reply);
+  }
+
+  @Override
+  public void reportRules(MapChange.RulesReported report) {
+    slots.reportRules(replicaLifecycle.map(), report);
   }
 
   @Override

@@ -81,6 +81,8 @@ final class LaneConnection implements PeerHandler {
           Frame.SNAPSHOT_REPLY,
           Frame.SLOT_PIECE,
           Frame.SLOT_REPLY,
+          Frame.RULE_PIECE,
+          Frame.RULE_REPLY,
           Frame.TRANSACTION -> {
         if (nodeMessageHandler.isListenedTo(from)) {
           toLanes(from, kind, body);

@@ -75,7 +75,12 @@ final class LaneFrames {
       case Frame.RAFT_PIECE -> onRaftPiece(body);
       case Frame.SNAPSHOT_CHUNK -> onSnapshotChunk(body);
       case Frame.SNAPSHOT_REPLY -> onSnapshotReply(body);
-      case Frame.SLOT_PIECE, Frame.SLOT_REPLY, Frame.TRANSACTION -> onSlotFrame(kind, body);
+      case Frame.SLOT_PIECE,
+          Frame.SLOT_REPLY,
+          Frame.TRANSACTION,
+          Frame.RULE_PIECE,
+          Frame.RULE_REPLY ->
+          onSlotFrame(kind, body);
       default ->
           throw new IllegalArgumentException("a frame of kind " + kind + " is not for lanes");
     }

@@ -7,6 +7,9 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.replica.Replica;
@@ -20,6 +23,8 @@ import io.pontoon.node.transaction.Inquiry;
  *   SLOT_PIECE    destination group 4 | sending node 4 | SlotChange.Piece
  *   SLOT_REPLY    source group 4 | sending node 4 | SlotReply
  *   TRANSACTION   group 4 | sending node 4 | Inquiry
+ *   RULE_PIECE    destination group 4 | sending node 4 | RuleStep.Piece
+ *   RULE_REPLY    source group 4 | sending node 4 | RuleReply
  * </pre>
  *
  * Owned by the lane's thread.
@@ -48,6 +53,27 @@ public final class SlotMessages {
 
   void reply(int node, int group, SlotReply reply) {
     send(node, Frame.SLOT_REPLY, group, MessageCodec.encode(reply));
+  }
+
+  void rulePiece(int node, int group, RuleStep.Piece piece) {
+    if (node == nodeId || parts.links().takesBulk(node)) {
+      send(node, Frame.RULE_PIECE, group, MessageCodec.encode(piece));
+    }
+  }
+
+  void ruleReply(int node, int group, RuleReply reply) {
+    send(node, Frame.RULE_REPLY, group, MessageCodec.encode(reply));
+  }
+
+  /** Tells every node that may lead the meta group. */
+  void reportRules(ClusterMap map, MapChange.RulesReported report) {
+    for (GroupInfo.ReplicaInfo replica : map.group(GroupInfo.META).replicas()) {
+      if (replica.node() == nodeId) {
+        parts.nodeMessageHandler().request(report);
+      } else if (replica.node() != GroupInfo.ReplicaInfo.NOWHERE) {
+        parts.links().send(replica.node(), Frame.of(parts.allocator(), Frame.RULE_REPORT, report));
+      }
+    }
   }
 
   void inquire(int node, int group, Inquiry inquiry) {
@@ -89,6 +115,10 @@ public final class SlotMessages {
     body.readBytes(said);
     if (kind == Frame.TRANSACTION) {
       replica.transactions().onInquiry(from, MessageCodec.decode(Inquiry.class, said));
+    } else if (kind == Frame.RULE_PIECE) {
+      replica.rules().onPiece(from, MessageCodec.decode(RuleStep.Piece.class, said));
+    } else if (kind == Frame.RULE_REPLY) {
+      replica.rules().onReply(from, MessageCodec.decode(RuleReply.class, said));
     } else if (kind == Frame.SLOT_REPLY) {
       replica.slots().onReply(from, MessageCodec.decode(SlotReply.class, said));
     } else if (SlotChange.decode(said, 0, said.length) instanceof SlotChange.Piece piece) {

@@ -2,10 +2,12 @@ package io.pontoon.node.meta;
 
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.config.HostPort;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.RuleChange;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.raft.config.GroupConfig;
 import java.util.List;
@@ -127,6 +129,16 @@ public sealed interface MapChange {
   /** Users are added, replaced or removed, unless any of them has changed meanwhile. */
   record UsersChanged(UserChange change) implements MapChange {}
 
+  /** A change of the prefix rules begins, unless another one came after the one that was found. */
+  record RulesRequested(long found, PrefixRules next) implements MapChange {}
+
+  /** A group has completed a phase of a change of the prefix rules, for so many of its keys. */
+  record RulesReported(long number, RuleChange.Phase phase, int group, long keys, long bytes)
+      implements MapChange {}
+
+  /** A change of the prefix rules is aborted, unless it is decided. */
+  record RulesRefused(long number, String why) implements MapChange {}
+
   /** The map after this change and, if anything has changed, an epoch later; else the same. */
   static ClusterMap apply(ClusterMap map, MapChange change) {
     return switch (change) {
@@ -150,6 +162,9 @@ public sealed interface MapChange {
       case Arrived arrived -> SlotChanges.arrived(map, arrived.move);
       case Pin pin -> SlotChanges.pinned(map, map.ring().pins().with(pin.anchor, pin.slots));
       case Unpin unpin -> SlotChanges.pinned(map, map.ring().pins().without(unpin.slots));
+      case RulesRequested request -> RuleChanges.begin(map, request);
+      case RulesReported report -> RuleChanges.reported(map, report);
+      case RulesRefused refused -> RuleChanges.refuse(map, refused);
       case Upgraded(int version) -> version > map.version() ? map.upgraded(version) : map;
       case Configured set ->
           set.isOver(map) ? map : map.configured(map.settings().with(set.values));

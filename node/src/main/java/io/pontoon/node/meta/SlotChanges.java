@@ -56,7 +56,10 @@ final class SlotChanges {
 
   static ClusterMap removeGroup(ClusterMap map, MapChange.RemoveGroup gone) {
     GroupInfo group = map.group(gone.group());
-    if (group == null || !group.isLeaving() || map.slots().count(group.id()) > 0) {
+    if (group == null
+        || !group.isLeaving()
+        || map.slots().count(group.id()) > 0
+        || map.rules().change().isInProgress()) {
       return map;
     }
     for (SlotMove move : map.moves()) {
@@ -77,7 +80,8 @@ final class SlotChanges {
         || map.slots().of(slot) != depart.from()
         || map.group(depart.to()) == null
         || depart.to() == GroupInfo.META
-        || map.move(slot) != null) {
+        || map.move(slot) != null
+        || map.rules().change().isInProgress()) {
       return map;
     }
     List<SlotMove> moves = new ArrayList<>(map.moves());

@@ -4,22 +4,56 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The prefix rules of one group: part of its replicated state, changed only by its log. A group
- * starts without rules. Its leader puts those of the map before the first command or slot.
+ * The prefix rules of one group, and its part in a change of them: replicated state, changed only
+ * by its log.
+ *
+ * <p>A group starts without rules, and its leader puts those of the map before the first command or
+ * slot. For a change the group freezes and collects the transfers of the other groups beside its
+ * keyspace. Its keys stay untouched until one entry switches rules and keys together.
  */
 @NullMarked
 public final class GroupRules {
+  /** The transfer from one group, as far as it has arrived. */
+  private static final class Received {
+    private final ByteWriter bytes = new ByteWriter(256);
+    private final long attempt;
+    private int next;
+    private boolean complete;
+
+    private Received(long attempt) {
+      this.attempt = attempt;
+    }
+  }
+
   private final Keyspace keyspace;
   private final SlotOwnership table;
+  private final Mailboxes mailboxes;
+
+  /** By source group. Empty unless frozen. */
+  private final TreeMap<Integer, Received> received = new TreeMap<>();
+
   private long revision;
 
-  GroupRules(Keyspace keyspace, SlotOwnership table) {
+  /** The latest change that the group has frozen for or settled. */
+  private long latest;
+
+  private boolean frozen;
+
+  /** The slots epoch of the last switch. */
+  private long epoch;
+
+  GroupRules(Keyspace keyspace, SlotOwnership table, Mailboxes mailboxes) {
     this.keyspace = keyspace;
     this.table = table;
+    this.mailboxes = mailboxes;
   }
 
   /** The revision of the keyspace's rules. */
@@ -27,37 +61,133 @@ public final class GroupRules {
     return revision;
   }
 
+  /** Whether the group has neither frozen for this change nor settled it. */
+  public boolean isNew(long number) {
+    return number > latest;
+  }
+
+  public boolean isFrozenFor(long number) {
+    return frozen && latest == number;
+  }
+
   /** Whether the map has decided something that this group has not applied. */
   public boolean isBehind(ClusterMap map) {
-    return revision < map.rules().revision();
+    return revision < map.rules().revision() || frozen && latest <= map.rules().decided();
   }
 
-  /** The step that brings a group up to this map. */
-  public static RuleStep.Settle settle(ClusterMap map) {
-    return new RuleStep.Settle(map.rules().revision(), map.rules().current());
+  /** How much of the transfer from a group is here, for the reply of {@code group} to it. */
+  public RuleReply progress(long number, int from, int group, int leader) {
+    Received transfer = isFrozenFor(number) ? received.get(from) : null;
+    return transfer == null
+        ? new RuleReply(number, group, leader, 0, 0, false)
+        : new RuleReply(number, group, leader, transfer.attempt, transfer.next, transfer.complete);
   }
 
-  /** Applies a step of the log. */
-  public void apply(RuleStep step) {
+  /** Bytes on the heap, about. */
+  public long bytes() {
+    return frozen ? received.values().stream().mapToLong(each -> each.bytes.length()).sum() : 0;
+  }
+
+  /**
+   * Applies a step of the log. Returns the group's time afterwards, which is no earlier than {@code
+   * now} and than that of any group whose keys have arrived.
+   */
+  public long apply(RuleStep step, long now, long seed) {
+    long time = now;
     switch (step) {
-      case RuleStep.Settle settle -> {
-        if (settle.revision() > revision && keyspace.size() == 0 && table.incoming().isEmpty()) {
-          revision = settle.revision();
-          keyspace.rules(settle.rules());
+      case RuleStep.Freeze freeze -> {
+        if (isNew(freeze.number())) {
+          latest = freeze.number();
+          frozen = true;
+          received.clear();
         }
       }
+      case RuleStep.Piece piece -> receive(piece);
+      case RuleStep.Settle settle -> time = settle(settle, now, seed);
+    }
+    table.followRules(frozen, epoch);
+    return time;
+  }
+
+  /**
+   * A complete transfer is never replaced: its source may have reported it, and the change may be
+   * committed at any moment.
+   */
+  private void receive(RuleStep.Piece piece) {
+    Received transfer = received.get(piece.from());
+    if (!isFrozenFor(piece.number()) || transfer != null && transfer.complete) {
+      return;
+    }
+    if (piece.index() == 0 && (transfer == null || piece.attempt() > transfer.attempt)) {
+      transfer = new Received(piece.attempt());
+      received.put(piece.from(), transfer);
+    }
+    if (transfer != null && piece.attempt() == transfer.attempt && piece.index() == transfer.next) {
+      append(transfer, piece.bytes());
+      transfer.next++;
+      transfer.complete = piece.last();
     }
   }
 
-  /** For snapshots and digests; empty if the group never had rules. */
+  private static void append(Received transfer, byte[] bytes) {
+    int at = transfer.bytes.extend(bytes.length);
+    System.arraycopy(bytes, 0, transfer.bytes.array(), at, bytes.length);
+  }
+
+  private long settle(RuleStep.Settle settle, long now, long seed) {
+    long time = now;
+    if (settle.revision() > revision && isFrozenFor(settle.revision())) {
+      time = switchTo(settle, now, seed);
+    } else if (settle.revision() > revision && keyspace.size() == 0 && table.incoming().isEmpty()) {
+      revision = settle.revision();
+      keyspace.rules(settle.rules());
+    }
+    if (settle.decided() >= latest) {
+      latest = settle.decided();
+      frozen = false;
+      received.clear();
+    }
+    return time;
+  }
+
+  private long switchTo(RuleStep.Settle settle, long now, long seed) {
+    List<RuleTransfer> transfers =
+        received.entrySet().stream()
+            .filter(each -> each.getValue().complete)
+            .map(each -> new RuleTransfer(each.getKey(), each.getValue().bytes))
+            .toList();
+    transfers.forEach(transfer -> transfer.removeLeaving(keyspace));
+    revision = settle.revision();
+    epoch = settle.epoch();
+    keyspace.rules(settle.rules());
+    table.restrictTo(BitSet.valueOf(settle.owned()), epoch);
+    long time = now;
+    for (RuleTransfer transfer : transfers) {
+      time = Math.max(time, transfer.storeArriving(keyspace, mailboxes, now, seed));
+    }
+    return time;
+  }
+
+  /** For snapshots and digests; empty if the group never had to do with rules. */
   public byte[] write() {
-    if (revision == 0) {
+    if (revision == 0 && latest == 0) {
       return new byte[0];
     }
     ByteWriter to = new ByteWriter(64);
     byte[] rules = keyspace.rules().pack();
     to.putSized(rules, 0, rules.length);
     to.putVarint(revision);
+    to.putVarint(latest);
+    to.putVarint(epoch);
+    to.putByte(frozen ? 1 : 0);
+    received.forEach(
+        (from, transfer) -> {
+          to.putVarint(from);
+          to.putVarint(transfer.attempt);
+          to.putVarint(transfer.next);
+          to.putByte(transfer.complete ? 1 : 0);
+          to.putSized(transfer.bytes.array(), 0, transfer.bytes.length());
+        });
     return to.toBytes();
   }
 
@@ -66,6 +196,19 @@ public final class GroupRules {
     ByteReader from = new ByteReader(written, 0, written.length);
     keyspace.rules(from.hasMore() ? new PrefixRules(from.nextSized()) : PrefixRules.NONE);
     revision = from.hasMore() ? from.nextVarint() : 0;
+    latest = from.hasMore() ? from.nextVarint() : 0;
+    epoch = from.hasMore() ? from.nextVarint() : 0;
+    frozen = from.hasMore() && from.nextByte() != 0;
+    received.clear();
+    while (from.hasMore()) {
+      int source = (int) from.nextVarint();
+      Received transfer = new Received(from.nextVarint());
+      transfer.next = (int) from.nextVarint();
+      transfer.complete = from.nextByte() != 0;
+      append(transfer, from.nextSized());
+      received.put(source, transfer);
+    }
+    table.followRules(frozen, epoch);
   }
 
   /** The rules in what {@link #write} wrote. */

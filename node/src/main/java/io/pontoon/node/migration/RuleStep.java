@@ -2,21 +2,63 @@ package io.pontoon.node.migration;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.ring.PrefixRules;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterRules;
+import io.pontoon.common.topology.SlotOwners;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 
 /** What a group's log says about prefix rules. The encoding is durable. */
 @NullMarked
 public sealed interface RuleStep {
   byte SETTLE = 1;
+  byte FREEZE = 2;
+  byte PIECE = 3;
 
-  /** The rules that the leader's map shows. */
-  record Settle(long revision, PrefixRules rules) implements RuleStep {}
+  /**
+   * What the leader's map has decided. A group that is frozen for the change with the number {@code
+   * revision} switches to the rules; one that is frozen for another decided change resumes.
+   *
+   * @param decided all changes up to this number are committed or aborted
+   * @param epoch the map's slots epoch: commands routed by an older map are redirected
+   * @param owned the group's slots in the map, as {@link BitSet#toByteArray}
+   */
+  record Settle(long revision, PrefixRules rules, long decided, long epoch, byte[] owned)
+      implements RuleStep {
+    /** The step that brings a group up to this map. */
+    public static Settle of(ClusterMap map, int group) {
+      BitSet owned = new BitSet();
+      for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
+        owned.set(slot, map.slots().of(slot) == group);
+      }
+      ClusterRules rules = map.rules();
+      return new Settle(
+          rules.revision(),
+          rules.current(),
+          rules.decided(),
+          map.slotsEpoch(),
+          owned.toByteArray());
+    }
+  }
+
+  /** The group serves no key until this change is settled. */
+  record Freeze(long number, PrefixRules next) implements RuleStep {}
+
+  /**
+   * A piece of the {@link RuleTransfer} from a group to this one.
+   *
+   * @param attempt the term of the leader that sends it; a later one starts again at index 0
+   */
+  record Piece(long number, int from, long attempt, int index, boolean last, byte[] bytes)
+      implements RuleStep {}
 
   default byte[] encode() {
     byte kind =
         switch (this) {
           case Settle _ -> SETTLE;
+          case Freeze _ -> FREEZE;
+          case Piece _ -> PIECE;
         };
     byte[] message = MessageCodec.encode((Record) this);
     return ByteBuffer.allocate(1 + message.length).put(kind).put(message).array();
@@ -29,6 +71,8 @@ public sealed interface RuleStep {
     byte kind = in.hasRemaining() ? in.get() : 0;
     return switch (kind) {
       case SETTLE -> MessageCodec.decode(Settle.class, in);
+      case FREEZE -> MessageCodec.decode(Freeze.class, in);
+      case PIECE -> MessageCodec.decode(Piece.class, in);
       default -> throw new IllegalArgumentException("a step of prefix rules of kind " + kind);
     };
   }

@@ -60,6 +60,12 @@ public final class SlotOwnership implements OwnedSlots {
   /** Caches {@link #ownsAll}; null after a change. */
   private Boolean ownsAll;
 
+  /** Whether all slots are frozen for a change of the prefix rules; see {@link GroupRules}. */
+  private boolean frozenForRules;
+
+  /** Commands routed by a map before this epoch were routed by other prefix rules. */
+  private long rulesEpoch;
+
   /** {@code slotsAtFirst}: whether the group holds what the first map gave it. */
   public SlotOwnership(boolean slotsAtFirst) {
     this.atFirst = slotsAtFirst ? HELD : ABSENT;
@@ -71,12 +77,12 @@ public final class SlotOwnership implements OwnedSlots {
    * sender knew where everything is.
    */
   public boolean mustCheck(long epoch) {
-    return epoch < lastChange || !outgoing.isEmpty();
+    return epoch < lastChange || !outgoing.isEmpty() || frozenForRules;
   }
 
   /** Whether a command for this slot, sent by the map of this epoch, is not for this group. */
   public boolean redirects(int slot, long epoch) {
-    return states[slot] != HELD || since != null && epoch < since[slot];
+    return !serves(slot) || epoch < rulesEpoch || since != null && epoch < since[slot];
   }
 
   /** Whether a slot is here and not on its way out. */
@@ -90,7 +96,7 @@ public final class SlotOwnership implements OwnedSlots {
    */
   @Override
   public boolean owns(int slot) {
-    return states[slot] == HELD
+    return serves(slot)
         && (atFirst == ABSENT || confirmed != null && confirmed.get(slot) || since(slot) > 0);
   }
 
@@ -113,6 +119,34 @@ public final class SlotOwnership implements OwnedSlots {
       confirmed = BitSet.valueOf(slots);
       ownsAll = null;
     }
+  }
+
+  /**
+   * Whether the keys of a slot may be changed: it is held, and the prefix rules are not changing.
+   */
+  public boolean serves(int slot) {
+    return holds(slot) && !frozenForRules;
+  }
+
+  /** {@link GroupRules} keeps these two in snapshots. */
+  void followRules(boolean frozen, long epoch) {
+    frozenForRules = frozen;
+    ownsAll = null;
+    rulesEpoch = epoch;
+  }
+
+  /**
+   * Gives up the slots that the map of this epoch shows elsewhere. A founding group takes every
+   * slot that never moved for its own; after a change of the prefix rules it must know better,
+   * since a transaction may bring a key that was routed by the old ones.
+   */
+  void restrictTo(BitSet owned, long epoch) {
+    for (int slot = owned.nextClearBit(0);
+        slot < Slots.COUNT;
+        slot = owned.nextClearBit(slot + 1)) {
+      set(slot, ABSENT);
+    }
+    lastChange = Math.max(lastChange, epoch);
   }
 
   /** The epoch of a map that knows every group to which a slot has gone, or is frozen to go. */

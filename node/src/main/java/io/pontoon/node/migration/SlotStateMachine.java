@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.message.Mailboxes;
+import io.pontoon.node.store.EntryListener;
 import io.pontoon.node.store.Keyspace;
 
 /**
@@ -27,12 +28,13 @@ public final class SlotStateMachine {
   private final Mailboxes mailboxes = new Mailboxes();
   private final KeyCursor keys = new KeyCursor();
   private KeyChangeListener watch;
+  private EntryListener survey;
 
   public SlotStateMachine(Keyspace keyspace, boolean slotsAtFirst) {
     this.keyspace = keyspace;
     this.slotsAtFirst = slotsAtFirst;
     this.table = new SlotOwnership(slotsAtFirst);
-    this.rules = new GroupRules(keyspace, table);
+    this.rules = new GroupRules(keyspace, table, mailboxes);
   }
 
   public SlotOwnership table() {
@@ -60,7 +62,30 @@ public final class SlotStateMachine {
   /** Who is told what changes in slots that are being copied; null for nobody. */
   public void watch(KeyChangeListener changed) {
     watch = changed;
-    keyspace.listen(changed);
+    listen();
+  }
+
+  /** Who is told of all changes for a {@link RuleSurvey}; null for nobody. */
+  void survey(EntryListener changed) {
+    survey = changed;
+    listen();
+  }
+
+  private void listen() {
+    if (watch == null || survey == null) {
+      keyspace.listen(watch == null ? survey : watch);
+    } else {
+      keyspace.listen(
+          (slot, entry) -> {
+            watch.changed(slot, entry);
+            survey.changed(slot, entry);
+          });
+    }
+  }
+
+  /** Whether no slot is leaving or arriving, and nothing is left over of one. Not for the log. */
+  public boolean isAtRest() {
+    return table.outgoing().isEmpty() && table.incoming().isEmpty() && keyspace.nextHidden(0) < 0;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.pontoon.node.recover;
 
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.node.transaction.Transactions.State;
@@ -102,6 +103,13 @@ public final class RecoveryPlan {
   /** Each transaction that was under way, and whether it is committed. */
   public Map<Transactions.Id, Boolean> transactions() {
     return committed;
+  }
+
+  /** The newest prefix rules that the map or any group shows: their change is committed. */
+  public ClusterRules rules() {
+    return groups().stream()
+        .map(SurvivingGroup::rules)
+        .reduce(map.rules(), (one, other) -> other.revision() > one.revision() ? other : one);
   }
 
   /** Whether every write is there that was acknowledged. */

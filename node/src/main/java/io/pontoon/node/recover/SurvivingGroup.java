@@ -1,5 +1,6 @@
 package io.pontoon.node.recover;
 
+import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.raft.quorum.Quorum;
@@ -24,7 +25,8 @@ public record SurvivingGroup(
     boolean complete,
     BitSet slots,
     SlotOwnership ownership,
-    Transactions transactions) {
+    Transactions transactions,
+    ClusterRules rules) {
 
   /**
    * {@code survives}: whether the log of the replica with this id is among those that were
@@ -40,7 +42,8 @@ public record SurvivingGroup(
         complete,
         replica.slots(),
         replica.ownership(),
-        replica.transactions());
+        replica.transactions(),
+        replica.rules());
   }
 
   /** Whether the lost replicas cannot have committed anything among themselves. */

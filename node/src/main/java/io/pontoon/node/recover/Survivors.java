@@ -74,6 +74,7 @@ public final class Survivors implements AutoCloseable {
       try (OfflineReplica replica = empty(group)) {
         newest(group.id()).load(group, replica);
         replica.commit(plan.transactions()::get);
+        replica.commit(plan.rules());
         keys += replica.export(plan.slots(group.id()), to);
       }
     }

@@ -179,9 +179,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.mailboxes = slots.mailboxes();
     this.events = new EventBuffer(mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
-    this.sweep = new ExpirySweep(keyspace, slot -> slots.table().holds(slot));
+    this.sweep = new ExpirySweep(keyspace, slots.table()::serves);
     keyspace.sparePages(transactions::hasStaged);
-    this.evictor = new Evictor(keyspace, slot -> slots.table().holds(slot));
+    this.evictor = new Evictor(keyspace, slots.table()::serves);
     this.runs = new RunState(table, transactions);
     freshReply();
   }
@@ -291,7 +291,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         case LogPayload.DROPPED_MAILBOX -> mailboxes.drop(reader.content().getLong());
         case LogPayload.CHECKSUM -> asksDigest = true;
         case LogPayload.SLOT -> change(SlotChange.decode(payload, reader.start(), reader.end()));
-        case LogPayload.RULES -> slots.rules().apply(RuleStep.decode(reader.content()));
+        case LogPayload.RULES ->
+            change(RuleStep.decode(reader.content()), mix(reader.seed() + section));
         case LogPayload.ROUTERS -> {
           LateReplies.apply(reader.content(), blocked, stamp);
           wake(mix(reader.seed() + section));
@@ -329,6 +330,16 @@ public final class KeyspaceStateMachine implements StateMachine {
     stamp = Math.max(stamp, slots.apply(change, stamp));
     transactions.rest().allChanged();
     slotChanged.accept(change);
+  }
+
+  private void change(RuleStep step, long seed) {
+    if (step instanceof RuleStep.Freeze freeze && slots.rules().isNew(freeze.number())) {
+      Predicate<byte[]> moves = key -> keyspace.rules().slot(key) != freeze.next().slot(key);
+      watches.keysLeft(moves);
+      blocked.keysLeft(moves, stamp);
+    }
+    stamp = slots.rules().apply(step, stamp, seed);
+    transactions.rest().allChanged();
   }
 
   /** A leader has found out how a transaction ends whose router does not say it. */
@@ -705,6 +716,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         + watches.bytes()
         + blocked.bytes()
         + scripts.bytes()
+        + slots.rules().bytes()
         + transactions.bytes();
   }
 

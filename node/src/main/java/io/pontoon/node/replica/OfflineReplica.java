@@ -2,7 +2,10 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.RuleChange;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.config.GroupConfig;
@@ -115,6 +118,28 @@ public final class OfflineReplica implements AutoCloseable {
       }
     }
     if (!entry.isEmpty()) {
+      machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
+    }
+  }
+
+  /** The prefix rules that it has switched to. */
+  public ClusterRules rules() {
+    return new ClusterRules(
+        machine.slots().rules().revision(), machine.keyspace().rules(), RuleChange.NONE);
+  }
+
+  /**
+   * Switches to these rules if it is frozen for their change, which is known to be committed: other
+   * groups may have removed the keys that wait here.
+   */
+  public void commit(ClusterRules rules) {
+    if (machine.slots().rules().isFrozenFor(rules.revision())) {
+      BitSet all = new BitSet();
+      all.set(0, Slots.COUNT);
+      LogPayload.Builder entry = new LogPayload.Builder();
+      entry.addRules(
+          new RuleStep.Settle(
+              rules.revision(), rules.current(), rules.revision(), 0, all.toByteArray()));
       machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
     }
   }

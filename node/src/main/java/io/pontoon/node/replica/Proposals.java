@@ -5,7 +5,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
-import io.pontoon.node.migration.GroupRules;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
@@ -192,6 +192,11 @@ final class Proposals {
     remember(null, builder.sections() - 1);
   }
 
+  void addRules(RuleStep step) {
+    builder.addRules(step);
+    remember(null, builder.sections() - 1);
+  }
+
   /** Adds an encoded {@link TransactionEnd}. */
   void addTransaction(byte[] end) {
     builder.addTransaction(end);
@@ -232,15 +237,15 @@ final class Proposals {
         || replica.leads()
             && replica.stampNow() - before >= BEFORE_MILLIS
             && (hasSettings()
-                || replica.slots().lacksRules()
+                || replica.rules().isBehind()
                 || replica.machine().hasBeforeCommands(replica.stampNow()));
   }
 
   /** Proposes the gathered commands as one entry, or replies why not. */
   void propose() {
-    if (replica.slots().lacksRules()) {
+    if (replica.rules().isBehind()) {
       before = replica.stampNow();
-      reads.addRules(GroupRules.settle(replica.slots().map()));
+      reads.addRules(RuleStep.Settle.of(replica.slots().map(), replica.group()));
       readers.add(null);
     }
     if (!isEmpty() && replica.slots().confirmation() instanceof SlotChange.Confirm slots) {

@@ -48,6 +48,7 @@ public final class Replica {
   private final Proposals proposals;
   private final RunOrder runs;
   private final SlotMigrations slots;
+  private final ReplicaRules rules;
   private final TransactionResolver transactions;
   private final ApplyBacklog backlog = new ApplyBacklog();
   private GroupInfo info;
@@ -82,6 +83,7 @@ public final class Replica {
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
+    this.rules = new ReplicaRules(this, host, proposals);
     this.transactions = new TransactionResolver(this, host, proposals);
     this.appliedIndex = restored.appliedIndex();
     this.appliedTerm = restored.appliedTerm();
@@ -301,7 +303,12 @@ public final class Replica {
         stampNow(); // also at followers: so time continues correctly when this one becomes leader
     machine.evict(leads() ? host.eviction() : Eviction.NONE);
     boolean due = !raft.isAsleep() || snapshots.areDue() || machine.isDue(stamp);
-    due |= leads() && (checksums.isDue(stamp) || slots.isBusy() || transactions.isBusy());
+    due |=
+        leads()
+            && (checksums.isDue(stamp)
+                || slots.isBusy()
+                || rules.isBusy()
+                || transactions.isBusy());
     due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
       raft.step(now, new Input.Tick());
@@ -375,6 +382,11 @@ public final class Replica {
     return slots;
   }
 
+  /** The group's prefix rules, as far as its leader sees to them. */
+  public ReplicaRules rules() {
+    return rules;
+  }
+
   /** Transactions over several groups whose routers do not end them. */
   public TransactionResolver transactions() {
     return transactions;
@@ -390,6 +402,7 @@ public final class Replica {
     runs.advance();
     reads.step();
     slots.advance();
+    rules.advance();
     if (proposals.isDue() && proposals.mayPropose()) {
       proposals.propose();
     }
@@ -398,6 +411,7 @@ public final class Replica {
       runs.advance();
       reads.step();
       slots.advance();
+      rules.advance();
       if (machine.isUrgent()) {
         housekeeping();
       }

@@ -1,6 +1,9 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
@@ -75,6 +78,15 @@ public interface ReplicaHost {
    * sent; may be lost.
    */
   void arrived(SlotMove move, long bytes);
+
+  /** Sends keys whose slot the next prefix rules change to a group's replica; may be lost. */
+  void sendRulePiece(int node, int group, RuleStep.Piece piece);
+
+  /** Replies to the leader of the group that has sent them, on {@code node}; may be lost. */
+  void replyToRulePiece(int node, int group, RuleReply reply);
+
+  /** Tells the meta group that a phase of a change of the prefix rules is complete; may be lost. */
+  void reportRules(MapChange.RulesReported report);
 
   /** The metrics of this lane's replicas. */
   ReplicaMeters meters();

@@ -78,11 +78,12 @@ final class RunOrder {
     } else {
       SlotOwnership slots = machine.slots().table();
       long epoch = batch.epoch();
+      boolean freezing = replica.rules().isFreezing();
       refused.clear();
       reservations.reserve(
           request,
           locked,
-          slot -> !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
+          slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
           replica.now(),
           this::refuse);
       origin.reply(refused);

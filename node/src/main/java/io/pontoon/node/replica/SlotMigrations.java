@@ -100,11 +100,6 @@ public final class SlotMigrations implements KeyChangeListener {
     return map;
   }
 
-  /** Whether this replica leads, and its map has prefix rules that its group has not applied. */
-  boolean lacksRules() {
-    return map != null && replica.leads() && slots() != null && slots().rules().isBehind(map);
-  }
-
   /** What tells the group which slots it was founded with; null unless it should be proposed. */
   SlotChange.Confirm confirmation() {
     if (map == null
@@ -124,7 +119,6 @@ public final class SlotMigrations implements KeyChangeListener {
   /** Whether there is work that hibernation must not interrupt. */
   public boolean isBusy() {
     return !moves.isEmpty()
-        || lacksRules()
         || slots() != null
             && !(slots().table().outgoing().isEmpty() && slots().table().incoming().isEmpty());
   }
@@ -284,7 +278,7 @@ public final class SlotMigrations implements KeyChangeListener {
       reply(slots, source, piece);
     } else {
       SlotStateMachine.check(
-          piece, lacksRules() ? map.rules().current() : slots.keyspace().rules());
+          piece, replica.rules().isBehind() ? map.rules().current() : slots.keyspace().rules());
       sources.put(piece.slot(), source);
       propose(piece);
       // An attempt fails while much is left of the one before, and the next follows at once: each

@@ -97,6 +97,12 @@ final class IdentityMessages {
           nodeIdentity.request(moved);
         }
       }
+      case Frame.RULE_REPORT -> {
+        MapChange.RulesReported report = MessageCodec.decode(MapChange.RulesReported.class, bytes);
+        if (nodeIdentity.isListenedTo(from)) {
+          nodeIdentity.request(report);
+        }
+      }
       case Frame.JOIN_REFUSED -> {
         String why = MessageCodec.decode(JoinRefused.class, bytes).why;
         thread.execute(() -> nodeIdentity.onJoinRefused(why));

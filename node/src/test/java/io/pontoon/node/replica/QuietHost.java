@@ -3,6 +3,9 @@ package io.pontoon.node.replica;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -52,6 +55,15 @@ class QuietHost implements ReplicaHost {
 
   @Override
   public void replyToPiece(int node, int group, io.pontoon.node.migration.SlotReply reply) {}
+
+  @Override
+  public void sendRulePiece(int node, int group, RuleStep.Piece piece) {}
+
+  @Override
+  public void replyToRulePiece(int node, int group, RuleReply reply) {}
+
+  @Override
+  public void reportRules(MapChange.RulesReported report) {}
 
   @Override
   public void arrived(io.pontoon.common.topology.SlotMove move, long bytes) {}

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
@@ -43,6 +46,15 @@ class ReplicaFactoryTest {
 
     @Override
     public void replyToPiece(int node, int group, io.pontoon.node.migration.SlotReply reply) {}
+
+    @Override
+    public void sendRulePiece(int node, int group, RuleStep.Piece piece) {}
+
+    @Override
+    public void replyToRulePiece(int node, int group, RuleReply reply) {}
+
+    @Override
+    public void reportRules(MapChange.RulesReported report) {}
 
     @Override
     public void arrived(io.pontoon.common.topology.SlotMove move, long bytes) {}

@@ -105,7 +105,7 @@ class SnapshotExportTest {
   @Test
   void keysAreFoundInTheSlotsThatTheGroupsRulesGiveThem() throws IOException {
     PrefixRules rules = PrefixRules.of("q:");
-    group.rules(new RuleStep.Settle(1, rules));
+    group.rules(new RuleStep.Settle(1, rules, 1, 1, new byte[0]));
     group.write("set q:small v");
     group.write("rpush q:large " + "y".repeat(20_000) + " z");
     group.write("set other v");

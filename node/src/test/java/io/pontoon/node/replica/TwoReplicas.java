@@ -8,6 +8,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.Limits;
@@ -25,6 +26,7 @@ import java.util.List;
 final class TwoReplicas implements AutoCloseable {
   static final String WAITS = "waits";
   static final String ORDER = "order";
+  static final String MOVED = "moved";
 
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
@@ -38,6 +40,9 @@ final class TwoReplicas implements AutoCloseable {
   private long index;
   long now = 1_000_000;
   long seed = 42;
+
+  /** Of the map by which commands are routed. */
+  long epoch = 1;
 
   /** How far Unix time is ahead for plain reads, which the first replica alone serves. */
   long unixAhead;
@@ -63,7 +68,8 @@ final class TwoReplicas implements AutoCloseable {
   /** One entry with a batch of one command. */
   String write(long session, long seq, long acked, byte[] command) {
     machine.check(new EncodedCommands(command, 0, command.length, 1));
-    builder.addBatch(session, seq, acked, 1, 1, command.length, Unpooled.wrappedBuffer(command));
+    builder.addBatch(
+        session, seq, acked, epoch, 1, command.length, Unpooled.wrappedBuffer(command));
     answers.clear();
     apply();
     assertEquals(1, answers.size());
@@ -156,7 +162,7 @@ final class TwoReplicas implements AutoCloseable {
   }
 
   private BatchOrigin origin() {
-    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, 1, BatchOrigin.NOT_STRONG);
+    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, epoch, BatchOrigin.NOT_STRONG);
   }
 
   private void answered(BatchReply reply) {
@@ -179,6 +185,9 @@ final class TwoReplicas implements AutoCloseable {
     Refusal refusal = Refusal.of(reply, at, length);
     if (refusal != null) {
       return refusal.name();
+    }
+    if (Moved.is(reply, at, length)) {
+      return MOVED;
     }
     return LockWait.is(reply, at, length)
         ? WAITS

@@ -26,6 +26,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.read.ReadMeters;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -536,6 +537,10 @@ public final class ClusterClient implements NodeSender {
 
   /** New commands for a moved slot must not overtake those in flight to its former group. */
   private void holdMovedSlots(RouteTable before) {
+    if (before.map().rules().revision() != table.map().rules().revision()) {
+      Arrays.stream(groups.all()).forEach(slotBarrier::beginAll);
+      Arrays.stream(table.groups()).forEach(group -> reads.came(group, table.slotsEpoch()));
+    }
     for (int slot : table.map().slots().differentFrom(before.map().slots())) {
       int group = before.groupOf(slot);
       reads.came(table.groupOf(slot), table.slotsEpoch());

@@ -11,7 +11,10 @@ import java.util.List;
 public final class SlotBarrier {
   private record MovedSlot(int slot, GroupLink before, long mark) {}
 
-  private final boolean[] held = new boolean[Slots.COUNT];
+  /** In place of a slot: all of them. */
+  private static final int ALL = Slots.COUNT;
+
+  private final boolean[] held = new boolean[ALL + 1];
   private final List<MovedSlot> movedSlots = new ArrayList<>();
   private List<Runnable> waiting = new ArrayList<>();
   private boolean anyRerouted;
@@ -19,7 +22,12 @@ public final class SlotBarrier {
 
   /** Whether new commands for this slot must wait. */
   public boolean isHeld(int slot) {
-    return !movedSlots.isEmpty() && held[slot];
+    return !movedSlots.isEmpty() && (held[slot] || held[ALL]);
+  }
+
+  /** The prefix rules have changed: any key may have moved away from {@code before}. */
+  void beginAll(GroupLink before) {
+    begin(ALL, before);
   }
 
   /** A slot has moved away from {@code before}. */

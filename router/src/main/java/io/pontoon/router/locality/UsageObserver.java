@@ -23,14 +23,24 @@ public final class UsageObserver {
   /** Requests to the controller in one period; the rarest sets are dropped beyond that. */
   private static final int REPORTS_MAX = 4;
 
+  /** Commands over several groups whose common prefix is counted in one period. */
+  private static final int SAMPLES_MAX = 100;
+
   private final ClusterClient cluster;
+  private final RuleSuggestions suggestions;
   private final SingleWriterCounter crossGroup;
   private final UsageCounter counter = new UsageCounter();
   private final SlotSet slots = new SlotSet();
   private long periodStart;
   private int unanswered;
+  private int samples;
 
-  public UsageObserver(ClusterClient cluster, SingleWriterCounter crossGroup, long now) {
+  public UsageObserver(
+      ClusterClient cluster,
+      SingleWriterCounter crossGroup,
+      RuleSuggestions suggestions,
+      long now) {
+    this.suggestions = suggestions;
     this.cluster = cluster;
     this.crossGroup = crossGroup;
     this.periodStart = now;
@@ -41,7 +51,11 @@ public final class UsageObserver {
    */
   public void observe(CommandSpec spec, Args args) {
     if (mayHaveSeveralKeys(spec) && read(spec, args)) {
-      count(slots, slots.spansGroups(cluster.table()));
+      boolean spansGroups = slots.spansGroups(cluster.table());
+      count(slots, spansGroups);
+      if (spansGroups && samples < SAMPLES_MAX) {
+        sample(new CommonPrefix(cluster.table().rules()).addKeys(spec, args));
+      }
     }
   }
 
@@ -55,21 +69,30 @@ public final class UsageObserver {
     private final SlotSet all = new SlotSet();
     private final int declared;
     private final boolean declaredSpanGroups;
+    private final boolean isSampled = samples < SAMPLES_MAX;
+    private final CommonPrefix prefix = new CommonPrefix(cluster.table().rules());
 
     private ScriptUsage(CommandSpec spec, Args args) {
-      all.addKeys(spec, args, cluster.table().rules());
+      addCall(spec, args);
       declared = all.size();
       declaredSpanGroups = all.spansGroups(cluster.table());
     }
 
     public void addCall(CommandSpec spec, Args args) {
       all.addKeys(spec, args, cluster.table().rules());
+      if (isSampled) {
+        prefix.addKeys(spec, args);
+      }
     }
 
     /** Call once, when the script has committed. */
     public void end() {
       if (all.size() > declared) {
-        count(all, !declaredSpanGroups && all.spansGroups(cluster.table()));
+        boolean spansGroups = !declaredSpanGroups && all.spansGroups(cluster.table());
+        count(all, spansGroups);
+        if (spansGroups && isSampled) {
+          sample(prefix);
+        }
       }
     }
   }
@@ -95,6 +118,11 @@ public final class UsageObserver {
     return true;
   }
 
+  private void sample(CommonPrefix prefix) {
+    samples++;
+    suggestions.add(prefix.text());
+  }
+
   private void count(SlotSet set, boolean spansGroups) {
     if (spansGroups) {
       crossGroup.increment();
@@ -110,6 +138,8 @@ public final class UsageObserver {
       return;
     }
     periodStart = now;
+    samples = 0;
+    suggestions.publish(now);
     List<SlotUsage> usages = counter.endPeriod();
     // Without a controller reports are dropped, not queued: they would be stale.
     if (!usages.isEmpty()

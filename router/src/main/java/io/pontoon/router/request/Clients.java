@@ -1,6 +1,7 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.script.RunningScripts;
 import java.util.List;
@@ -37,6 +38,11 @@ public final class Clients {
     this.max = max;
     this.loops = loops;
     this.backupMeters = backupMeters;
+  }
+
+  /** Those of all loops. */
+  public List<RuleSuggestions> ruleSuggestions() {
+    return loops.stream().map(RouterLoop::ruleSuggestions).toList();
   }
 
   public BlockedMoves blockedMoves() {

@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.Limiter;
+import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageLoop;
@@ -56,6 +57,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private final CommandCounters counters;
   private final Admission admission;
   private ClusterClient clusterClient;
+  private final RuleSuggestions ruleSuggestions;
   private UsageObserver usage;
   private MessageBus bus;
   private Authorization authorization;
@@ -100,6 +102,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     this.cachedReads = cachedReads;
     this.counters = new CommandCounters(metrics, table);
     this.now = clock.monotonicNanos();
+    this.ruleSuggestions = new RuleSuggestions(now);
     this.admission = new Admission(limiter.forLoop(now), table, connections);
   }
 
@@ -121,7 +124,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
             ownLimits.waitingBytes());
     this.authorization = new Authorization(this, facts.access(), facts.table(), facts.isNodePort());
     this.logins = new Logins(this, facts.access(), authorization);
-    this.usage = new UsageObserver(clusterClient, counters.crossGroup(), now);
+    this.usage = new UsageObserver(clusterClient, counters.crossGroup(), ruleSuggestions, now);
     this.dispatcher = dispatchers.create(this, facts, randomness);
     facts.access().users().onChange(() -> loop.execute(this::followUsers));
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
@@ -130,6 +133,10 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   /** Is told the keys that this loop's commands use together. */
   public UsageObserver usage() {
     return usage;
+  }
+
+  RuleSuggestions ruleSuggestions() {
+    return ruleSuggestions;
   }
 
   public void add(Front front) {

@@ -255,6 +255,7 @@ final class Aftermath {
           || !node.core().isInMap()
           || node.core().map().ring().rebalancing()
           || !node.core().map().moves().isEmpty()
+          || node.core().map().rules().change().isInProgress()
           || !node.core().map().groups().stream().allMatch(GroupInfo::isSteady)) {
         return false;
       }
@@ -294,6 +295,9 @@ final class Aftermath {
     }
     if (!world.watch().map().moves().isEmpty()) {
       return "slots under way: " + world.watch().map().moves();
+    }
+    if (world.watch().map().rules().change().isInProgress()) {
+      return "rules are changing: " + world.watch().map().rules().change();
     }
     List<String> nodes = new ArrayList<>();
     nodes.add("placement would " + plan());

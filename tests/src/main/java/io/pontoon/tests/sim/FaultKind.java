@@ -91,7 +91,9 @@ public enum FaultKind {
   /** A node is killed and started again at another address, as containers are. */
   ADDRESS,
   /** All nodes, or a majority, pause for longer than the routers' deadline. */
-  STALL;
+  STALL,
+  /** A prefix rule is added or removed, and keys in use move with it. */
+  RULES;
 
   /** All that Pontoon promises to bear; the others are asked for by name. */
   public static Set<FaultKind> borne() {

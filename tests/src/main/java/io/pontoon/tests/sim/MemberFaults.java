@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -42,6 +43,7 @@ final class MemberFaults {
       }
       case GROUPS -> groups(map, chance);
       case LEAVE -> leave(map, chance);
+      case RULES -> rules(map, chance);
       default -> throw new IllegalArgumentException(fault.kind() + " is not done here");
     }
   }
@@ -83,6 +85,33 @@ final class MemberFaults {
               .toList();
       nemesis.request(new MapChange.Pin(chance.below(Slots.COUNT), slots));
     }
+  }
+
+  /** Adds a rule for a prefix of a key in use, or removes one. */
+  private void rules(ClusterMap map, SimRandom chance) {
+    PrefixRules current = map.rules().current();
+    List<String> keys = List.copyOf(world.journal().keys());
+    List<String> together = world.keysUsedTogether();
+    PrefixRules next;
+    if (keys.isEmpty() || current.patterns().size() > 2 && chance.chance(0.4)) {
+      next =
+          current.patterns().isEmpty() ? current : current.without(chance.pick(current.patterns()));
+    } else {
+      String key =
+          !together.isEmpty() && chance.chance(0.6)
+              ? chance.pick(together)
+              : keys.get(
+                  keys.size() - (int) Math.min(keys.size(), chance.magnitude(1, keys.size())));
+      String subject =
+          new String(
+              PrefixRules.subject(key.getBytes(StandardCharsets.US_ASCII)),
+              StandardCharsets.US_ASCII);
+      String prefix = subject.substring(0, Math.min(subject.length(), 1 + chance.below(3)));
+      boolean removes =
+          current.patterns().contains(prefix) || current.patterns().size() == PrefixRules.COUNT_MAX;
+      next = removes ? current.without(prefix) : current.with(prefix);
+    }
+    nemesis.request(new MapChange.RulesRequested(map.rules().latest(), next));
   }
 
   private void groups(ClusterMap map, SimRandom chance) {

@@ -134,7 +134,7 @@ final class PipelineWork {
     UnaryOperator<String> partitionOf;
     if (groupsStay && world.plan().groups() == 2) {
       partitionOf = key -> "the only group";
-    } else if (groupsStay && !kinds.contains(FaultKind.SLOTS)) {
+    } else if (groupsStay && !kinds.contains(FaultKind.SLOTS) && !kinds.contains(FaultKind.RULES)) {
       partitionOf = key -> key.startsWith("{") ? "group " + groupOf(key) : key;
     } else {
       partitionOf = key -> key.startsWith("{") ? key.substring(0, key.indexOf('}')) : key;

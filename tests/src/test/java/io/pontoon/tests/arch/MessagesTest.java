@@ -109,7 +109,7 @@ class MessagesTest {
       return values;
     }
     Class<?> plain = (Class<?>) type;
-    if (plain == int.class) {
+    if (plain == int.class || plain == Integer.class) {
       return random.nextInt(12) == 0 ? random.nextInt() : random.nextInt(100);
     } else if (plain == long.class) {
       return random.nextLong() >> random.nextInt(64);

@@ -24,6 +24,8 @@ import io.pontoon.common.topology.MapPatch;
 import io.pontoon.node.lane.ConfigReached;
 import io.pontoon.node.lane.RaftWire;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.transaction.Inquiry;
@@ -76,6 +78,9 @@ final class FrameBodies {
     all.put(Frame.RAFT_PIECE, method(RaftWire.class, "readPiece"));
     all.put(Frame.STOPPING, body -> {});
     all.put(Frame.TRANSACTION, behind(8, message(Inquiry.class)));
+    all.put(Frame.RULE_PIECE, behind(8, message(RuleStep.Piece.class)));
+    all.put(Frame.RULE_REPLY, behind(8, message(RuleReply.class)));
+    all.put(Frame.RULE_REPORT, message(MapChange.RulesReported.class));
     all.put(Frame.BACKUP_REQUEST, behind(4, message(BackupRequest.class)));
     all.put(Frame.BACKUP_REPLY, message(BackupReply.class));
     return all;

@@ -59,6 +59,7 @@ class VariantsTest {
   private static final String CLUSTER = "The whole cluster";
   private static final String SLOTS = "The whole cluster while slots move";
 
+  private static final String RULES = "The whole cluster while the prefix rules change";
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
@@ -74,6 +75,7 @@ class VariantsTest {
           MEMBERSHIP,
           CLUSTER,
           SLOTS,
+          RULES,
           TRANSACTIONS,
           READS,
           OVER_GROUPS,
@@ -116,6 +118,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofSlotsOnTheirWayAreCaught() {
     return hunts(SLOTS, ClusterVariants.SIMULATION, SlotVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofRuleChangesAreCaught() {
+    return hunts(RULES, RuleVariants.SIMULATION, RuleVariants.ALL);
   }
 
   @TestFactory
@@ -250,6 +257,7 @@ class VariantsTest {
             MembershipVariants.ALL,
             ClusterVariants.ALL,
             SlotVariants.ALL,
+            RuleVariants.ALL,
             TransactionVariants.ALL,
             TransactionVariants.OVER_GROUPS,
             TransactionVariants.IN_SCENARIOS,

@@ -1,6 +1,7 @@
 package io.pontoon.router.command.cluster;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
@@ -25,12 +26,14 @@ public final class ClusterCommands {
   private final ShardsReply shards;
   private final PlacementReplies places;
   private final MetaReply meta;
+  private final Clock clock;
   private final ClusterReplies redis;
 
   public ClusterCommands(RouterFacts facts) {
     this.nodes = new NodesReply(facts);
     this.shards = new ShardsReply(facts);
     this.places = new PlacementReplies(facts);
+    this.clock = facts.clock();
     this.meta = new MetaReply(facts);
     this.redis = new ClusterReplies(facts);
   }
@@ -71,7 +74,11 @@ public final class ClusterCommands {
                   .run(args, client, to, sink);
       case "ring" -> local(places::ring);
       case "route" -> local(places::route);
-      case "locality", "locality|list" -> local(LocalityCommands::list);
+      case "locality", "locality|list" -> Writing.handler(LocalityCommands::list);
+      case "locality|suggestions" -> Writing.handler(LocalityCommands::suggestions);
+      case "locality|rules" -> local(LocalityCommands::rules);
+      case "locality|add" -> LocalityCommands.changeRules(true, clock);
+      case "locality|remove" -> LocalityCommands.changeRules(false, clock);
       case "locality|pins" -> local(LocalityCommands::pins);
       case "replicas" -> local(places::replicas);
       case "leader" -> local(places::leader);

@@ -1,12 +1,18 @@
 package io.pontoon.router.command.cluster;
 
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Pins;
+import io.pontoon.common.topology.RuleChange;
+import io.pontoon.router.locality.RuleSuggestions;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.status.ReplyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,15 +24,64 @@ import org.jspecify.annotations.NullMarked;
 final class LocalityCommands {
   private LocalityCommands() {}
 
-  /** LOCALITY and LOCALITY LIST. */
-  static void list(Args args, Topology cluster, RespWriter to) {
+  /** LOCALITY and LOCALITY LIST. Suggestions show parts of keys, so not every user gets them. */
+  static void list(Args args, ClientContext client, RespWriter to) {
+    Topology cluster = Topology.of(client.clusterClient());
     Map<String, Object> all = ReplyValue.map();
     all.put("pins", pins(cluster.map()));
+    all.put("rules", cluster.map().rules().current().patterns());
+    all.put("rule_change", ruleChange(cluster.map()));
+    all.put("suggestions", client.state().isUnrestricted() ? suggestions(client) : List.of());
     ReplyValue.write(to, all);
   }
 
   static void pins(Args args, Topology cluster, RespWriter to) {
     ReplyValue.write(to, pins(cluster.map()));
+  }
+
+  static void rules(Args args, Topology cluster, RespWriter to) {
+    ReplyValue.write(to, cluster.map().rules().current().patterns());
+  }
+
+  static void suggestions(Args args, ClientContext client, RespWriter to) {
+    ReplyValue.write(to, suggestions(client));
+  }
+
+  private static List<Object> suggestions(ClientContext client) {
+    List<RuleSuggestions> loops = client.loop().clients().ruleSuggestions();
+    List<Object> suggestions = new ArrayList<>();
+    for (RuleSuggestions.Suggestion each :
+        RuleSuggestions.list(loops, client.clusterClient().table().rules())) {
+      Map<String, Object> fields = ReplyValue.map();
+      fields.put("pattern", each.pattern());
+      fields.put("samples", each.samples());
+      suggestions.add(fields);
+    }
+    return suggestions;
+  }
+
+  /** The change in progress, or the latest one if it was refused; else nothing. */
+  private static Map<String, Object> ruleChange(ClusterMap map) {
+    RuleChange change = map.rules().change();
+    Map<String, Object> fields = ReplyValue.map();
+    if (change.isInProgress()) {
+      fields.put("rules", change.next().patterns());
+      fields.put("phase", change.phase().name().toLowerCase(Locale.ROOT));
+      fields.put("awaited_groups", change.awaited(map.groups()));
+    } else if (!change.refusal().isEmpty()) {
+      fields.put("rules", change.next().patterns());
+      fields.put("refused", change.refusal());
+    }
+    return fields;
+  }
+
+  /** LOCALITY ADD or REMOVE. The client's later commands wait for its reply. */
+  static LocalCommand changeRules(boolean adds, Clock clock) {
+    return LocalCommand.inOrder(
+        (args, client, to, sink) -> {
+          new RuleRequest(adds, args.text(1), client.clusterClient(), clock, sink).send();
+          return false;
+        });
   }
 
   private static List<Object> pins(ClusterMap map) {

@@ -1,0 +1,91 @@
+package io.pontoon.common.topology;
+
+import io.pontoon.common.codec.WhenAbsent;
+import io.pontoon.common.ring.PrefixRules;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The latest change of a cluster's prefix rules: a two-phase commit among all groups, with the map
+ * as its commit record. No slot starts to move while it is in progress.
+ *
+ * @param number counts the changes, refused ones too
+ * @param next the rules that it is to bring
+ * @param done the groups that have completed the phase
+ * @param keys how many of their keys change their slot
+ * @param bytes the size of those keys and their values
+ * @param refusal why it was aborted; empty if it was not
+ */
+@NullMarked
+public record RuleChange(
+    long number,
+    Phase phase,
+    PrefixRules next,
+    List<Integer> done,
+    long keys,
+    long bytes,
+    String refusal) {
+  /** The most keys that one change moves: a group stores those that it gets in one log entry. */
+  public static final int KEYS_MAX = 100_000;
+
+  /** The most bytes that one change moves: commands wait while they are copied. */
+  public static final int BYTES_MAX = 32 << 20;
+
+  /** How long the groups may take to find the keys. */
+  public static final long SURVEY_MILLIS = 60_000;
+
+  /** How long the groups may be frozen before it is aborted: half the routers' default deadline. */
+  public static final long COPY_MILLIS = 2_500;
+
+  @WhenAbsent public static final RuleChange NONE = begin(0, Phase.OVER, PrefixRules.NONE);
+
+  /** The order is that of the encoding. */
+  public enum Phase {
+    /** Complete, or aborted. */
+    OVER,
+    /** The groups find the keys that change their slot, and go on serving commands. */
+    SURVEY,
+    /** The groups are frozen, and copy those keys into the logs of their next groups. */
+    COPY,
+    /** Committed: routers use the new rules, and each group does as soon as it has switched. */
+    SWITCH
+  }
+
+  public RuleChange {
+    done = List.copyOf(done);
+  }
+
+  /** A change at the start of a phase. */
+  public static RuleChange begin(long number, Phase phase, PrefixRules next) {
+    return new RuleChange(number, phase, next, List.of(), 0, 0, "");
+  }
+
+  public boolean isInProgress() {
+    return phase != Phase.OVER;
+  }
+
+  /** Whether it is committed or aborted. */
+  public boolean isDecided() {
+    return phase == Phase.OVER || phase == Phase.SWITCH;
+  }
+
+  /** With one more group that has completed the phase. */
+  public RuleChange doneBy(int group, long itsKeys, long itsBytes) {
+    List<Integer> more = new ArrayList<>(done);
+    more.add(group);
+    return new RuleChange(number, phase, next, more, keys + itsKeys, bytes + itsBytes, "");
+  }
+
+  public RuleChange refused(String why) {
+    return new RuleChange(number, Phase.OVER, next, List.of(), 0, 0, why);
+  }
+
+  /** The data groups that have not completed the phase. */
+  public List<Integer> awaited(List<GroupInfo> groups) {
+    return groups.stream()
+        .map(GroupInfo::id)
+        .filter(id -> id != GroupInfo.META && !done.contains(id))
+        .toList();
+  }
+}

@@ -1,0 +1,99 @@
+package io.pontoon.node.migration;
+
+import io.pontoon.common.ring.PrefixRules;
+import io.pontoon.common.topology.RuleChange;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Finds, at a leader, the keys to which other prefix rules give another slot. It scans the keyspace
+ * in steps while commands go on, and is told of every key that is written meanwhile. So from the
+ * end of the scan on it knows all such keys, until it is closed.
+ */
+@NullMarked
+public final class RuleSurvey implements AutoCloseable {
+  /** Names include those of keys that were removed since; above this many those are dropped. */
+  private static final int NAMES_MAX = 2 * RuleChange.KEYS_MAX;
+
+  private static final long NAME_BYTES_MAX = 2L * RuleChange.BYTES_MAX;
+
+  /** The size of a large value is estimated from this many pages. */
+  private static final int SAMPLES = 16;
+
+  private final SlotStateMachine slots;
+  private final Keyspace keyspace;
+  private final PrefixRules next;
+  private final Set<ByteBuffer> names = new LinkedHashSet<>();
+  private long nameBytes;
+  private long cursor;
+  private boolean scanned;
+  private boolean overflowed;
+
+  /** No slot may be arriving or left over: scans skip those. */
+  public RuleSurvey(SlotStateMachine slots, PrefixRules next) {
+    assert slots.isAtRest();
+    this.slots = slots;
+    this.keyspace = slots.keyspace();
+    this.next = next;
+    slots.survey((slot, entry) -> note(entry));
+  }
+
+  private void note(long entry) {
+    if (overflowed || !keyspace.type(entry).isKey()) {
+      return;
+    }
+    byte[] name = new byte[keyspace.keyLength(entry)];
+    keyspace.readKey(entry, name, 0);
+    if (keyspace.rules().slot(name) != next.slot(name) && names.add(ByteBuffer.wrap(name))) {
+      nameBytes += name.length;
+    }
+  }
+
+  /** Scans about this many further keys. Returns whether the survey is complete. */
+  public boolean advance(int keys) {
+    if (!scanned && !overflowed && keys > 0) {
+      cursor = keyspace.scan(cursor, keys, this::note);
+      scanned = cursor == 0;
+    }
+    if (!overflowed && (names.size() > NAMES_MAX || nameBytes > NAME_BYTES_MAX)) {
+      dropRemoved();
+      overflowed = names.size() > RuleChange.KEYS_MAX || nameBytes > RuleChange.BYTES_MAX;
+    }
+    return scanned || overflowed;
+  }
+
+  private long find(ByteBuffer name) {
+    return keyspace.find(name.array(), 0, name.limit(), Long.MIN_VALUE);
+  }
+
+  private void dropRemoved() {
+    names.removeIf(name -> find(name) == Keyspace.ABSENT);
+    nameBytes = names.stream().mapToLong(ByteBuffer::limit).sum();
+  }
+
+  /** Whether it found more than a change may move, and gave up. */
+  public boolean hasOverflowed() {
+    return overflowed;
+  }
+
+  /** The names of the keys that exist now, expired ones too. */
+  public List<byte[]> names() {
+    dropRemoved();
+    return names.stream().map(ByteBuffer::array).toList();
+  }
+
+  /** The size of these keys and their values, about. */
+  public long bytes() {
+    dropRemoved();
+    return names.stream().mapToLong(name -> keyspace.usedBytes(find(name), SAMPLES)).sum();
+  }
+
+  @Override
+  public void close() {
+    slots.survey(null);
+  }
+}

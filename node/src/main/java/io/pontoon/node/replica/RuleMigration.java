@@ -1,0 +1,238 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.RuleChange;
+import io.pontoon.common.topology.RuleChange.Phase;
+import io.pontoon.node.meta.MapChange.RulesReported;
+import io.pontoon.node.migration.RuleReply;
+import io.pontoon.node.migration.RuleStep;
+import io.pontoon.node.migration.RuleSurvey;
+import io.pontoon.node.migration.RuleTransfer;
+import io.pontoon.node.migration.SlotStateMachine;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a group's leader does in one {@link RuleChange}: it surveys its keys, freezes the group,
+ * exchanges transfers with the other leaders, and reports each phase to the meta group. It lives
+ * for one term. All that matters is in the map and the logs, so the next leader starts again.
+ */
+@NullMarked
+final class RuleMigration implements AutoCloseable {
+  private static final long REPEAT_NANOS = 250_000_000;
+
+  /** While commands are served the survey takes one key for so much time that has passed. */
+  private static final long NANOS_PER_KEY = 2_000;
+
+  private static final int KEYS_PER_STEP_MAX = 32_768;
+
+  /** A piece that was proposed, and the node that waits for its reply. */
+  private record Proposed(int node, long attempt, int index, long at) {}
+
+  private final Replica replica;
+  private final ReplicaHost host;
+  private final Proposals proposals;
+  private final KeyspaceStateMachine machine;
+  private final SlotStateMachine slots;
+  private final long number;
+  private final long term;
+
+  /** By destination group. */
+  private final TreeMap<Integer, RuleSender> senders = new TreeMap<>();
+
+  /** By source group. */
+  private final TreeMap<Integer, Proposed> proposed = new TreeMap<>();
+
+  private @Nullable RuleSurvey survey;
+  private long surveyedAt;
+  private boolean freezeProposed;
+  private long freezeProposedAt;
+
+  /** What to report once all senders are complete; null before the keys are exported. */
+  private @Nullable RulesReported copied;
+
+  private @Nullable RulesReported reported;
+  private long reportedAt;
+
+  RuleMigration(
+      Replica replica,
+      ReplicaHost host,
+      Proposals proposals,
+      KeyspaceStateMachine machine,
+      long number) {
+    this.replica = replica;
+    this.host = host;
+    this.proposals = proposals;
+    this.machine = machine;
+    this.slots = machine.slots();
+    this.number = number;
+    this.term = replica.softState().term();
+  }
+
+  /** Whether it is for this change, and the replica still leads in the same term. */
+  boolean isCurrent(RuleChange change) {
+    return change.isInProgress()
+        && change.number() == number
+        && replica.leads()
+        && replica.softState().term() == term
+        && replica.machine() == machine;
+  }
+
+  /** Continues as far as possible. */
+  void advance(ClusterMap map) {
+    RuleChange change = map.rules().change();
+    replyToApplied();
+    if (change.phase() == Phase.SWITCH) {
+      close();
+      if (slots.rules().revision() == number) {
+        report(change, completed(Phase.SWITCH, 0, 0));
+      }
+      return;
+    }
+    RuleSurvey found = completeSurvey(map);
+    if (found == null) {
+      return;
+    }
+    if (found.hasOverflowed()) {
+      report(change, completed(change.phase(), RuleChange.KEYS_MAX + 1, 0));
+    } else if (change.phase() == Phase.SURVEY) {
+      report(
+          change,
+          reported != null
+              ? reported
+              : completed(Phase.SURVEY, found.names().size(), found.bytes()));
+    } else if (slots.rules().isFrozenFor(number)) {
+      copy(map, found);
+    } else {
+      freeze(change);
+    }
+  }
+
+  /** Continues the survey; returns it if it is complete. */
+  private @Nullable RuleSurvey completeSurvey(ClusterMap map) {
+    RuleChange change = map.rules().change();
+    if (survey == null) {
+      if (!map.moves().isEmpty()
+          || !slots.isAtRest()
+          || slots.rules().revision() != map.rules().revision()) {
+        return null;
+      }
+      survey = new RuleSurvey(slots, change.next());
+      surveyedAt = replica.now();
+    }
+    long keys =
+        change.phase() == Phase.COPY
+            ? KEYS_PER_STEP_MAX
+            : Math.min(KEYS_PER_STEP_MAX, (replica.now() - surveyedAt) / NANOS_PER_KEY);
+    surveyedAt = keys > 0 ? replica.now() : surveyedAt;
+    return survey.advance((int) keys) ? survey : null;
+  }
+
+  private void freeze(RuleChange change) {
+    boolean isDue = !freezeProposed || replica.now() - freezeProposedAt > REPEAT_NANOS;
+    // A reservation is a promise to execute a run; no further one is granted in this phase.
+    boolean isReserved = !machine.runs().reservations().isEmpty();
+    if (isDue && !isReserved && slots.rules().isNew(number) && proposals.mayAdd(0)) {
+      proposals.addRules(new RuleStep.Freeze(number, change.next()));
+      freezeProposed = true;
+      freezeProposedAt = replica.now();
+    }
+  }
+
+  /**
+   * Keys are exported when the transactions that were prepared before the freeze have ended: from
+   * then on nothing changes them.
+   */
+  private void copy(ClusterMap map, RuleSurvey found) {
+    if (copied == null) {
+      if (!machine.transactions().locks().isIdle() || !slots.isAtRest()) {
+        return;
+      }
+      RuleTransfer.Export export =
+          RuleTransfer.export(slots, replica.group(), found.names(), map, machine.stamp());
+      export
+          .byGroup()
+          .forEach(
+              (to, bytes) -> senders.put(to, new RuleSender(number, replica.group(), term, bytes)));
+      copied = completed(Phase.COPY, export.keys(), export.bytes());
+    }
+    senders.forEach((to, sender) -> sender.send(host, map.group(to), replica.now()));
+    if (senders.values().stream().allMatch(RuleSender::isComplete)) {
+      report(map.rules().change(), copied);
+    }
+  }
+
+  private RulesReported completed(Phase phase, long keys, long bytes) {
+    return new RulesReported(number, phase, replica.group(), keys, bytes);
+  }
+
+  /** Repeats a report until the map shows it. */
+  private void report(RuleChange change, RulesReported report) {
+    boolean isDue = !report.equals(reported) || replica.now() - reportedAt > REPEAT_NANOS;
+    reported = report;
+    if (isDue && !change.done().contains(replica.group())) {
+      reportedAt = replica.now();
+      host.reportRules(report);
+    }
+  }
+
+  /** A piece of another group's transfer came from this node, or one of this group's own. */
+  void onPiece(int node, RuleStep.Piece piece) {
+    RuleReply progress = progress(piece.from());
+    Proposed before = proposed.get(piece.from());
+    boolean isPending =
+        before != null
+            && before.attempt == piece.attempt()
+            && before.index == piece.index()
+            && replica.now() - before.at < REPEAT_NANOS;
+    if (piece.number() == number
+        && (freezeProposed || slots.rules().isFrozenFor(number))
+        && !isPending
+        && !has(progress, piece.attempt(), piece.index())
+        && proposals.mayAdd(piece.bytes().length)) {
+      proposals.addRules(piece);
+      proposed.put(piece.from(), new Proposed(node, piece.attempt(), piece.index(), replica.now()));
+    } else {
+      host.replyToRulePiece(node, piece.from(), progress);
+    }
+  }
+
+  private void replyToApplied() {
+    for (int source : List.copyOf(proposed.keySet())) {
+      Proposed piece = proposed.get(source);
+      RuleReply progress = progress(source);
+      if (piece != null && has(progress, piece.attempt, piece.index)) {
+        proposed.remove(source);
+        host.replyToRulePiece(piece.node, source, progress);
+      }
+    }
+  }
+
+  private RuleReply progress(int source) {
+    return slots.rules().progress(number, source, replica.group(), replica.leaderNode());
+  }
+
+  /** Whether the piece is applied, or needed no more. */
+  private static boolean has(RuleReply progress, long attempt, int index) {
+    return progress.complete()
+        || progress.attempt() > attempt
+        || progress.attempt() == attempt && progress.next() > index;
+  }
+
+  void onReply(int node, RuleReply reply) {
+    RuleSender sender = senders.get(reply.group());
+    if (sender != null && reply.number() == number) {
+      sender.onReply(node, reply);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (survey != null) {
+      survey.close();
+      survey = null;
+    }
+  }
+}

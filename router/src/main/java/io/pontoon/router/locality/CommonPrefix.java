@@ -1,0 +1,45 @@
+package io.pontoon.router.locality;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The prefix that all keys of a command or script share, as prefix rules see the keys. */
+@NullMarked
+final class CommonPrefix {
+  private final PrefixRules rules;
+  private final KeyCursor keys = new KeyCursor();
+  private byte @Nullable [] first;
+  private int length;
+
+  CommonPrefix(PrefixRules rules) {
+    this.rules = rules;
+  }
+
+  CommonPrefix addKeys(CommandSpec spec, Args args) {
+    for (keys.reset(spec, args); (first == null || length > 0) && keys.next(); ) {
+      add(args.bytes(keys.index()));
+    }
+    return this;
+  }
+
+  /** Keys that a rule places already share nothing: a shorter rule would not apply to them. */
+  void add(byte[] key) {
+    byte[] subject = PrefixRules.subject(key);
+    if (first == null) {
+      first = subject;
+      length = Math.min(subject.length, PrefixRules.LENGTH_MAX);
+    }
+    int differs = Arrays.mismatch(first, 0, length, subject, 0, subject.length);
+    length = rules.ruleOf(key) != null ? 0 : differs < 0 ? length : differs;
+  }
+
+  String text() {
+    return first == null ? "" : new String(first, 0, length, StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,125 @@
+package io.pontoon.router.locality;
+
+import io.pontoon.common.ring.PrefixRules;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Derives prefix rules from the common prefixes of sampled commands that span groups. A prefix such
+ * as {@code app:user:7:} counts for itself, and for each pattern that ends with a wildcard in place
+ * of a later segment: {@code app:*:} and {@code app:user:*:}. A wildcard is suggested only if it
+ * has stood for different segments.
+ *
+ * <p>Bounded: the least recently counted candidate makes room. Owned by one loop, which publishes a
+ * copy for the others.
+ */
+@NullMarked
+public final class RuleSuggestions {
+  static final int CANDIDATES_MAX = 1_024;
+  static final int SAMPLES_MIN = 20;
+  static final long HALF_LIFE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int SUGGESTIONS_MAX = 16;
+  private static final String SEPARATORS = ":./|";
+
+  /**
+   * {@code samples}: the recently sampled commands whose keys the rule would have kept together.
+   */
+  public record Suggestion(String pattern, long samples) {}
+
+  /**
+   * @param example the first prefix that the pattern has matched
+   * @param varies whether it has matched another one too
+   */
+  private record Candidate(String pattern, String example, boolean varies, long samples) {
+    Candidate plus(Candidate other) {
+      boolean differs = varies || other.varies || !example.equals(other.example);
+      return new Candidate(pattern, example, differs, samples + other.samples);
+    }
+
+    Candidate halved() {
+      return new Candidate(pattern, example, varies, samples / 2);
+    }
+  }
+
+  private final LinkedHashMap<String, Candidate> candidates = new LinkedHashMap<>(16, 0.75f, true);
+  private volatile List<Candidate> published = List.of();
+  private long halvedAt;
+
+  /** {@code now}: monotonic nanoseconds. */
+  public RuleSuggestions(long now) {
+    halvedAt = now;
+  }
+
+  /** Counts one command. */
+  void add(String commonPrefix) {
+    int end = 0;
+    for (int at = 0; at < commonPrefix.length() && isLiteral(commonPrefix.charAt(at)); at++) {
+      char next = commonPrefix.charAt(at);
+      if (SEPARATORS.indexOf(next) >= 0) {
+        if (end > 0 && at > end) {
+          count(commonPrefix.substring(0, end) + "*" + next, commonPrefix.substring(0, at + 1));
+        }
+        end = at + 1;
+      }
+    }
+    if (end > 1) {
+      count(commonPrefix.substring(0, end), commonPrefix.substring(0, end));
+    }
+  }
+
+  private static boolean isLiteral(char character) {
+    return character != '*' && PrefixRules.isAllowed(character);
+  }
+
+  private void count(String pattern, String prefix) {
+    candidates.merge(pattern, new Candidate(pattern, prefix, false, 1), Candidate::plus);
+    if (candidates.size() > CANDIDATES_MAX) {
+      candidates.pollFirstEntry();
+    }
+  }
+
+  /** Call about once a second. */
+  void publish(long now) {
+    if (now - halvedAt >= HALF_LIFE_NANOS) {
+      halvedAt = now;
+      candidates.replaceAll((pattern, candidate) -> candidate.halved());
+      candidates.values().removeIf(candidate -> candidate.samples == 0);
+    }
+    published = List.copyOf(candidates.values());
+  }
+
+  /**
+   * What these loops have published, the most useful first. None is for keys that the rules, or an
+   * earlier suggestion, match. Any thread.
+   */
+  public static List<Suggestion> list(List<RuleSuggestions> loops, PrefixRules rules) {
+    Map<String, Candidate> all = new TreeMap<>();
+    for (RuleSuggestions loop : loops) {
+      loop.published.forEach(each -> all.merge(each.pattern, each, Candidate::plus));
+    }
+    List<Candidate> ranked = new ArrayList<>(all.values());
+    ranked.sort(Comparator.comparingLong(Candidate::samples).reversed());
+    List<Suggestion> suggestions = new ArrayList<>();
+    PrefixRules suggested = PrefixRules.NONE;
+    for (Candidate candidate : ranked) {
+      byte[] example = candidate.example.getBytes(StandardCharsets.US_ASCII);
+      if (suggestions.size() < SUGGESTIONS_MAX
+          && candidate.samples >= SAMPLES_MIN
+          && (candidate.varies || candidate.pattern.equals(candidate.example))
+          && rules.ruleOf(example) == null
+          && suggested.ruleOf(example) == null) {
+        suggestions.add(new Suggestion(candidate.pattern, candidate.samples));
+        suggested = suggested.with(candidate.pattern);
+      }
+    }
+    return suggestions;
+  }
+}

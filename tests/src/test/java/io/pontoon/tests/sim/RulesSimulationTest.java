@@ -1,0 +1,72 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.pontoon.common.topology.ClusterRules;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes of the prefix rules under every fault. {@code -Dsim.seed} sets the first world, {@code
+ * -Dsim.worlds} how many there are.
+ */
+@Tag("integration")
+final class RulesSimulationTest {
+  private static final long FIRST = Long.getLong("sim.seed", 1);
+  private static final Logger ROOT = (Logger) LoggerFactory.getLogger("ROOT");
+  private static final long LOOK_NANOS = 20_000_000;
+  private static Level level;
+
+  @BeforeAll
+  static void quiet() {
+    level = ROOT.getLevel();
+    ROOT.setLevel(Level.OFF);
+  }
+
+  @AfterAll
+  static void loud() {
+    ROOT.setLevel(level);
+  }
+
+  @Test
+  void rulesChangeWhileSlotsMoveAndLeadersDie() {
+    simulate("slots,kill,router-kill", Integer.getInteger("sim.worlds", 2));
+  }
+
+  @Test
+  @Tag("long")
+  void underEveryFault() {
+    simulate("all", Integer.getInteger("sim.worlds", 100));
+  }
+
+  private static void simulate(String faults, int worlds) {
+    int committed = 0;
+    for (long seed = FIRST; seed < FIRST + worlds; seed++) {
+      Set<Long> revisions = new TreeSet<>();
+      Simulation.Outcome outcome =
+          Simulation.run(
+              RulesSimulation.plan(seed, faults, 5), false, world -> follow(world, revisions));
+      assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
+      committed += revisions.size();
+    }
+    assertTrue(2 * committed >= worlds, "only " + committed + " changes were committed");
+  }
+
+  private static void follow(SimWorld world, Set<Long> revisions) {
+    for (SimNode node : world.nodes()) {
+      ClusterRules rules = node.core() == null ? ClusterRules.NONE : node.core().map().rules();
+      if (rules.revision() > 1) {
+        revisions.add(rules.revision());
+      }
+    }
+    world.after(LOOK_NANOS, () -> follow(world, revisions));
+  }
+}

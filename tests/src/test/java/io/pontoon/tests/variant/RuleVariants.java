@@ -1,0 +1,58 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** What may go wrong while the prefix rules change. */
+final class RuleVariants {
+  static final String SIMULATION = "io.pontoon.tests.sim.RulesSimulation";
+
+  private static final String NODE = "node/src/main/java/io/pontoon/node/";
+
+  /** Any oracle of the histories; an exception in a process is no such reason. */
+  private static final String SEEN = "^(?!broken:)";
+
+  private RuleVariants() {}
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "a group serves commands while its keys are copied",
+                  NODE + "migration/SlotOwnership.java",
+                  "return holds(slot) && !frozenForRules;",
+                  "return holds(slot);",
+                  20,
+                  SEEN)
+              .under("none", 4),
+          Variant.of(
+                  "keys are copied before prepared transactions have ended",
+                  NODE + "replica/RuleMigration.java",
+                  "!machine.transactions().locks().isIdle() || ",
+                  "",
+                  60,
+                  SEEN)
+              .under("none", 4),
+          Variant.of(
+                  "the survey misses keys that are written after its scan",
+                  NODE + "migration/RuleSurvey.java",
+                  "slots.survey((slot, entry) -> note(entry));",
+                  "",
+                  60,
+                  SEEN)
+              .under("none", 4),
+          Variant.of(
+                  "slots move while the rules change",
+                  NODE + "meta/SlotChanges.java",
+                  "!= null\n        || map.rules().change().isInProgress()) {",
+                  "!= null) {",
+                  100,
+                  "")
+              .under("slots,groups", 4),
+          Variant.of(
+                  "a group's rules are lost on a snapshot",
+                  NODE + "replica/KeyspaceStateMachine.java",
+                  "slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));",
+                  "loader.part(KeyspaceSnapshot.RULES_PART);",
+                  30,
+                  SEEN)
+              .under("snapshot,kill", 4));
+}

@@ -40,7 +40,8 @@ class KeyCursorTest {
   private static String row(int id, String name, int arity, String flag, String... keys) {
     return """
     {"id": %d, "name": "%s", "arity": %d, "flags": [%s], "acl": [], "keys": [%s], "route": "ONE_GROUP",
-     "combine": "NONE", "group": "generic", "since": "1.0.0", "complexity": "O(N)", "summary": "Tests."}\
+     "combine": "NONE", "across": "VALUES", "group": "generic",
+     "since": "1.0.0", "complexity": "O(N)", "summary": "Tests."}\
     """
         .formatted(
             id, name, arity, flag.isEmpty() ? "" : "\"" + flag + "\"", String.join(",", keys));

@@ -22,8 +22,11 @@ import org.jspecify.annotations.NullMarked;
 public final class UsageHistory {
   static final long WINDOW_MILLIS = 2_000;
 
-  /** Uses in one window, at all routers together. */
-  static final int HOT_COUNT = 20;
+  /**
+   * Uses in one window, at all routers together. Low, because a worker that takes one job at a time
+   * is slow for as long as its keys span groups.
+   */
+  static final int HOT_COUNT = 10;
 
   static final int HOT_WINDOWS = 3;
 

@@ -47,8 +47,8 @@ public final class ArgumentParser {
   public boolean isInteger(int i, long least, String error) {
     number = Numbers.parse(args.array(), args.offset(i), args.length(i));
     if (number < least
-        || number == Numbers.NOT_A_NUMBER
-            && !Numbers.isNumber(args.array(), args.offset(i), args.length(i))) {
+        || (number == Numbers.NOT_A_NUMBER
+            && !Numbers.isNumber(args.array(), args.offset(i), args.length(i)))) {
       reply.error(error);
       return false;
     }

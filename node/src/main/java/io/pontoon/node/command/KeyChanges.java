@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the argument that names the key.
  */
 @NullMarked
+@SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array of its own
 public final class KeyChanges {
   private final Execution x;
   private final Keyspace keyspace;

@@ -115,6 +115,7 @@ public final class MoveChains {
       }
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // follow() has wrapped a whole array
     private void read() {
       if (send == null || links.isEmpty()) {
         end();

@@ -31,6 +31,7 @@ import io.pontoon.router.status.Statistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 
 /**
@@ -140,6 +141,7 @@ public final class RouterCore {
         clientGateway::maxClients,
         clientGateway::silenceMax,
         clientGateway::silenceMax,
+        new AtomicReference<>(config.get(RouterConfig.PIPELINE_ORDER)),
         this::clusterLines,
         status -> new GossipHealth(status, membership.members()),
         metrics,

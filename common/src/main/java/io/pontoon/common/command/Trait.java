@@ -14,6 +14,11 @@ public enum Trait {
   NOT_IN_MULTI,
   /** Executes the commands that MULTI has queued. */
   EXECUTES_QUEUE,
+  /**
+   * The router's handler does not wait for the client's queued commands: it does not affect them,
+   * or queues a step itself.
+   */
+  PIPELINED,
   /** Allowed for a subscriber in RESP2. */
   WHILE_SUBSCRIBED,
   /** Identifies or ends the connection, so it does not count the connection for its user. */

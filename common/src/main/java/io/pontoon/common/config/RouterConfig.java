@@ -121,6 +121,13 @@ public final class RouterConfig {
           integer("commands", 16, 1_000_000),
           "10000",
           "unanswered commands of one client before its socket is read no further");
+  public static final Setting<CommandOrder> PIPELINE_ORDER =
+      Setting.of(
+          "pipeline.order",
+          ValueKind.choice(CommandOrder.class, Map.of()),
+          "connection",
+          "whether pipelined commands take effect in the order sent across groups, or only within"
+              + " each group");
   public static final Setting<Integer> TIMEOUT =
       Setting.of(
           "timeout",
@@ -215,6 +222,7 @@ public final class RouterConfig {
                   CONNECTION_AGE_MAX,
                   MAX_CLIENTS,
                   PIPELINE_MAX,
+                  PIPELINE_ORDER,
                   TIMEOUT,
                   PROTO_MAX_BULK_LEN,
                   CLIENT_QUERY_BUFFER_LIMIT,

@@ -31,10 +31,10 @@ public final class ClientBatch {
   public static final long RESERVE = 0x40;
 
   /**
-   * In place of the terms of reads: as {@link ReadTerms#LEADER}, and the leader marks the replies
-   * whose keys have changed after the log index in {@code acked}.
+   * Added to the terms of reads that need no particular log index: the replica marks the replies
+   * whose keys have changed after the index in {@code acked}.
    */
-  public static final long MARK_CHANGES = 0x41;
+  public static final long MARK_CHANGES = 0x80;
 
   private int group;
   private long requestId;
@@ -150,7 +150,12 @@ public final class ClientBatch {
    * @throws IllegalArgumentException when the bytes cannot be terms
    */
   public ReadTerms terms() {
-    return session == MARK_CHANGES ? ReadTerms.LEADER : ReadTerms.of(session, acked);
+    return ReadTerms.of(session & ~MARK_CHANGES, changedSince() < 0 ? acked : 0);
+  }
+
+  /** The index after which changes are to be marked, see {@link #MARK_CHANGES}; -1 for none. */
+  public long changedSince() {
+    return seq == 0 && (session & MARK_CHANGES) != 0 ? acked : -1;
   }
 
   public long seq() {

@@ -10,10 +10,20 @@ import java.util.List;
  * <p>Not thread-safe; owned by the thread of the connection or lane that fills it.
  */
 public final class Args {
-  private byte[] array = new byte[0];
-  private int[] offsets = new int[16];
-  private int[] lengths = new int[16];
+  private byte[] array;
+  private int[] offsets;
+  private int[] lengths;
   private int count;
+
+  public Args() {
+    this(new byte[0], 16);
+  }
+
+  private Args(byte[] array, int capacity) {
+    this.array = array;
+    this.offsets = new int[capacity];
+    this.lengths = new int[capacity];
+  }
 
   /** These words, copied into one array. */
   public static Args of(List<byte[]> words) {
@@ -63,8 +73,7 @@ public final class Args {
     for (int i = 0; i < count; i++) {
       size += lengths[i];
     }
-    Args copy = new Args();
-    copy.reset(new byte[size]);
+    Args copy = new Args(new byte[size], Math.max(1, count));
     int at = 0;
     for (int i = 0; i < count; i++) {
       System.arraycopy(array, offsets[i], copy.array, at, lengths[i]);

@@ -9,14 +9,17 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
  *
  * @param position of the replica that replies
  * @param epoch of the map by which the batch was sent
- * @param since for reads at level STRONG, the index after which changes are marked, or {@link
- *     #UNMARKED}; {@link #NOT_STRONG} for all other batches
+ * @param strong whether it holds plain reads for the leader, which must not miss a reserved write
+ * @param since the index after which changes of the keys that it reads are marked; -1 for none
  */
 record BatchOrigin(
-    BatchReply.Sink sink, Position position, int group, long requestId, long epoch, long since) {
-  static final long UNMARKED = -1;
-  static final long NOT_STRONG = -2;
-
+    BatchReply.Sink sink,
+    Position position,
+    int group,
+    long requestId,
+    long epoch,
+    boolean strong,
+    long since) {
   private static final byte[] NOTHING = {};
 
   /** A replica's position at the time of a reply; see {@link BatchReply}. */
@@ -30,7 +33,7 @@ record BatchOrigin(
 
   /** The same batch, with another sink for its reply. */
   BatchOrigin to(BatchReply.Sink other) {
-    return new BatchOrigin(other, position, group, requestId, epoch, since);
+    return new BatchOrigin(other, position, group, requestId, epoch, strong, since);
   }
 
   void reply(Replies replies) {

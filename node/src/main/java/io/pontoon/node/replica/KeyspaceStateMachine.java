@@ -128,7 +128,10 @@ public final class KeyspaceStateMachine implements StateMachine {
   private long readSeed;
 
   /** {@link BatchOrigin#since} of the current batch. */
-  private long since = BatchOrigin.NOT_STRONG;
+  private long since = -1;
+
+  /** {@link BatchOrigin#strong} of the current batch. */
+  private boolean strong;
 
   /** The replica's applied index when the current plain reads are served. */
   private long applied;
@@ -278,7 +281,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     stamp = Math.max(stamp, reader.stamp());
     transactions.at(index);
     transactions.rest().recent().entry(index);
-    since = BatchOrigin.NOT_STRONG;
+    since = -1;
+    strong = false;
     entry = index;
     boolean asksDigest = false;
     for (int section = 0; reader.next(); section++) {
@@ -510,7 +514,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     boolean looks = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
-    boolean stopped = false;
+    boolean stopped = true; // nothing follows a command of another batch
     for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       // Replies to reads may differ between replicas: the order of a scan, when a key was last
@@ -533,23 +537,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         replies.add(reply);
         continue;
       }
-      boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
-      if (overMemory && grows(spec, execution.args()) && !ScriptRequest.is(spec)) {
-        reply.error(outOfMemory(spec));
-      } else if (!spec.isWrite() && replies.length() > ORDERED_REPLIES_MAX) {
-        reply.error(TOO_MUCH);
-      } else {
-        execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-        execution.begin(spec, now, seed + i * 0x9e3779b97f4a7c15L);
-        if (spec.isWrite()) {
-          execution.result.limit(room - replies.charge());
-          execution.script.overMemory(overMemory);
-        }
-        commands.run(execution);
-        noteAllChanged();
-      }
-      events.endCommand();
-      addReply(spec, room, changed);
+      execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      execute(spec, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
       if (blocked.hasChanged()) {
@@ -562,6 +551,27 @@ public final class KeyspaceStateMachine implements StateMachine {
     if (reply.array().length > REPLY_KEEP_MAX) {
       freshReply();
     }
+  }
+
+  /** Executes the current command, and adds its reply. */
+  private void execute(CommandSpec spec, int room, long now, long seed, boolean overMemory) {
+    boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
+    if (overMemory && grows(spec, execution.args()) && !ScriptRequest.is(spec)) {
+      reply.error(outOfMemory(spec));
+    } else if (!spec.isWrite() && replies.length() > ORDERED_REPLIES_MAX) {
+      reply.error(TOO_MUCH);
+    } else {
+      execution.begin(spec, now, seed);
+      if (spec.isWrite()) {
+        execution.result.limit(room - replies.charge());
+        execution.script.overMemory(overMemory);
+      }
+      commands.run(execution);
+      noteAllChanged();
+    }
+    events.endCommand();
+    // A key that has expired has changed, though no entry has removed it yet.
+    addReply(spec, room, changed || (since >= 0 && keyspace.expirySeen() != Long.MIN_VALUE));
   }
 
   /**
@@ -589,7 +599,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /** Whether the current plain read must follow a reserved write; its reply then says so. */
   private boolean isHidden(CommandSpec spec, int flags) {
-    if (since == BatchOrigin.NOT_STRONG || !runs.hides(spec, flags, execution.args(), applied)) {
+    if (!strong || !runs.hides(spec, flags, execution.args(), applied)) {
       return false;
     }
     reply.raw(LockWait.ORDER);
@@ -685,6 +695,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     redirected = false;
     epoch = batchOrigin.epoch();
     since = batchOrigin.since();
+    strong = batchOrigin.strong();
     applied = batchOrigin.position().appliedIndex();
     execution.unixAhead(unixAhead);
     session = 0;

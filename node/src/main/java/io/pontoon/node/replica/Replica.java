@@ -264,13 +264,11 @@ public final class Replica {
 
   /** Where the reply to a batch goes, with this replica's position. */
   BatchOrigin origin(ClientBatch batch, BatchReply.Sink sink) {
-    long since = BatchOrigin.NOT_STRONG;
-    if (batch.seq() == 0 && batch.session() == ClientBatch.MARK_CHANGES) {
-      since = batch.acked();
-    } else if (batch.seq() == 0 && batch.session() == ReadTerms.LEADER.word()) {
-      since = BatchOrigin.UNMARKED;
-    }
-    return new BatchOrigin(sink, reads, batch.group(), batch.requestId(), batch.epoch(), since);
+    boolean strong =
+        batch.seq() == 0
+            && (batch.session() & ~ClientBatch.MARK_CHANGES) == ReadTerms.LEADER.word();
+    return new BatchOrigin(
+        sink, reads, batch.group(), batch.requestId(), batch.epoch(), strong, batch.changedSince());
   }
 
   /**

@@ -77,7 +77,8 @@ class KeyspaceStateMachineTest {
         1,
         1,
         1,
-        BatchOrigin.NOT_STRONG);
+        false,
+        -1);
   }
 
   /** One entry with one batch, applied to the machine. */

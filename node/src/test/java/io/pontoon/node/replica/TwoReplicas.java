@@ -162,7 +162,7 @@ final class TwoReplicas implements AutoCloseable {
   }
 
   private BatchOrigin origin() {
-    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, epoch, BatchOrigin.NOT_STRONG);
+    return new BatchOrigin(this::answered, new Nowhere(), 1, 1, epoch, false, -1);
   }
 
   private void answered(BatchReply reply) {

@@ -63,6 +63,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   private boolean closing;
   private boolean closed;
+
+  /** Whether the router has closed it, and drops its unexecuted commands. */
+  private boolean dropped;
+
   private final GracefulClose gracefulClose = new GracefulClose();
   private final HalfClose halfClose = new HalfClose();
 
@@ -144,11 +148,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (paused && !closing && blocked.waiting() == null) {
-      // Redis would have carried out all that it had received. So that goes on, without replies.
+    boolean unexecuted = (paused && !closing) || (client != null && client.hasQueued() && !dropped);
+    if (unexecuted && blocked.waiting() == null) {
+      // Redis would have executed all that it had received. So that goes on, without replies.
       output.discard();
       inputEnded();
       connections.leaving(this);
+      if (!paused || closing) {
+        closeWhenWritten();
+      }
     } else {
       leave();
     }
@@ -432,6 +440,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   @Override
   public void closeNow() {
     closing = true;
+    dropped = true;
     input.close();
     if (output.isDiscarded()) {
       loop.later(0, this::leave);

@@ -361,7 +361,7 @@ final class Batch {
         continue; // expired, and nobody follows it
       }
       if (marked && size > 0 && replies[at] == RunReply.CHANGED) {
-        sinks[i].onReply(replies, at + 1, size - 1);
+        sinks[i].onChanged(replies, at + 1, size - 1);
         continue;
       }
       boolean moved = Moved.is(replies, at, size);

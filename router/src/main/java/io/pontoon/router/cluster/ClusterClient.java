@@ -3,6 +3,7 @@ package io.pontoon.router.cluster;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
@@ -369,6 +370,10 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public void reroute(MovedCommand command, long now) {
+    if (CommandCodec.runFlags(command.bytes(), 0) != 0) {
+      command.sink().onMoved(); // its pipeline sends it again, in order
+      return;
+    }
     if (command.mode() == null) {
       slotBarrier.rerouted(now + settings.deadline());
     }
@@ -427,6 +432,9 @@ public final class ClusterClient implements NodeSender {
     if (batch.requestId() == ReplyBatch.LATE) {
       onLate(batch.group(), reply);
     } else if (batch.requestId() < 0) {
+      if (link(batch.group()) != null) {
+        link(batch.group()).heard(reply.index());
+      }
       reads.onReply(node, batch.group(), batch.load(), reply, now);
     } else if (ReserveRound.isOwn(batch.requestId())) {
       reserveRound.onReply(node, batch.group(), reply, now);

@@ -77,6 +77,11 @@ public final class FollowerReads {
     return added;
   }
 
+  /** See {@link GroupLink#markChanges}, for a read that was just added in mode INDEX. */
+  public void markChanges(int group, long known) {
+    of(group).markChanges(known);
+  }
+
   private GroupReads of(int group) {
     if (group >= byGroup.length) {
       byGroup = Arrays.copyOf(byGroup, group + 16);

@@ -162,6 +162,11 @@ public final class GroupLink {
     return groupSession.known();
   }
 
+  /** A replica has applied the log up to this index. */
+  void heard(long index) {
+    groupSession.heard(index);
+  }
+
   /** The map has changed. */
   void mapChanged(int[] nodes, long epoch) {
     leaderCache.replicas(nodes);
@@ -301,7 +306,7 @@ public final class GroupLink {
 
   private NodeSender.Sent send(Batch batch, int node, long seq, long now) {
     long requestId = batch.serial << TRANSMISSION_BITS | batch.transmission + 1 & 0xffff;
-    long terms = batch.since < 0 ? ReadTerms.LEADER.word() : ClientBatch.MARK_CHANGES;
+    long terms = ReadTerms.LEADER.word() | (batch.since < 0 ? 0 : ClientBatch.MARK_CHANGES);
     NodeSender.Sent sent =
         batch.ordered
             ? nodeSender.send(

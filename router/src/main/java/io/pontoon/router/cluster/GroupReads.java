@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -102,6 +103,11 @@ final class GroupReads {
     return open.add(proved, index, lag, id, flags, args, sink, now, deadline, nodeSender.epoch());
   }
 
+  /** See {@link GroupLink#markChanges}; {@code known} is an index that a replica has applied. */
+  void markChanges(long known) {
+    open.markChanges(known);
+  }
+
   /** Closes all open batches: the map has changed. */
   void sealAll() {
     open.sealAll();
@@ -173,8 +179,10 @@ final class GroupReads {
     int node = replicaSelector.node(place);
     long transmission = batch.commands.transmission + 1 & 0xffff;
     long requestId = MARK | batch.commands.serial << TRANSMISSION_BITS | transmission;
-    NodeSender.Sent sent =
-        nodeSender.send(node, group, requestId, batch.word(), 0, batch.atLeast, batch.commands);
+    boolean marks = batch.commands.since >= 0 && batch.atLeast == 0;
+    long terms = batch.word() | (marks ? ClientBatch.MARK_CHANGES : 0);
+    long index = marks ? batch.commands.since : batch.atLeast;
+    NodeSender.Sent sent = nodeSender.send(node, group, requestId, terms, 0, index, batch.commands);
     batch.passed |= bit(place);
     if (sent != NodeSender.Sent.YES) {
       return false;

@@ -93,6 +93,13 @@ final class OpenReads {
     return true;
   }
 
+  void markChanges(long known) {
+    ReadBatch batch = open[ReadTerms.Mode.INDEX.ordinal()];
+    if (batch != null && batch.commands.since < 0) {
+      batch.commands.since = known;
+    }
+  }
+
   private void seal(int kind) {
     forwarded.accept(open[kind].commands.count());
     underWay.add(open[kind]);

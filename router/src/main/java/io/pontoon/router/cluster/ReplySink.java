@@ -32,6 +32,11 @@ public interface ReplySink {
     onReply(from, offset, length);
   }
 
+  /** The same for one whose keys may have; it was read together with the rest of its batch. */
+  default void onChanged(byte[] from, int offset, int length) {
+    onReply(from, offset, length);
+  }
+
   /** Whether a client hears of it. */
   default boolean isForClient() {
     return true;

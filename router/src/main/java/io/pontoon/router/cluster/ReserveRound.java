@@ -53,6 +53,7 @@ public final class ReserveRound {
     final ReserveRequest request = new ReserveRequest();
     final KeyHashes refused = new KeyHashes(0);
     State state = State.IDLE;
+    boolean asked;
     int node;
     int silentNode;
     long silentAt;
@@ -111,7 +112,8 @@ public final class ReserveRound {
     epoch = slotsEpoch;
     sentAt = now;
     for (Part part : parts) {
-      boolean sent = part.state == State.COLLECTING && part.request.keys() > 0 && transmit(part);
+      part.asked = part.request.keys() > 0;
+      boolean sent = part.asked && transmit(part);
       part.state = sent ? State.AWAITED : State.REFUSED;
       awaited += sent ? 1 : 0;
     }
@@ -193,6 +195,16 @@ public final class ReserveRound {
       }
     }
     return awaited == 0;
+  }
+
+  /** Whether all keys that were added are reserved. */
+  public boolean isComplete() {
+    for (Part part : parts) {
+      if (part.asked && (part.state != State.GRANTED || !part.refused.isEmpty())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether the group's leader has reserved the key of an access that was added. */

@@ -95,7 +95,7 @@ public final class Dispatcher implements CommandDispatcher {
     blocking.register(handlers);
     numberedWrites.register(handlers);
     transactions.register(handlers);
-    new PubSubCommands(loop.bus()).register(handlers);
+    new PubSubCommands(table, loop.bus(), routing.pipelines()).register(handlers);
     new TrackingCommands(loop.bus()).register(handlers);
     routing.register();
     new RouterCommands(facts, loop, routing, fanOut).register(handlers);
@@ -201,7 +201,11 @@ public final class Dispatcher implements CommandDispatcher {
     }
     routing.observe(request);
     if (number > 0 && WriteSession.isWrite(request.spec())) {
-      numberedWrites.run(request, number);
+      if (client.hasQueued()) {
+        request.afterEarlier(own -> numberedWrites.run(own, number));
+      } else {
+        numberedWrites.run(request, number);
+      }
     } else {
       client.transaction().number(number);
       routing.start(request);
@@ -246,8 +250,14 @@ public final class Dispatcher implements CommandDispatcher {
 
   @Override
   public void flush() {
+    routing.pipelines().flush();
     blocking.late().flush();
     blocking.putBacks().flush();
+  }
+
+  @Override
+  public long queuedBytes() {
+    return routing.pipelines().bytes();
   }
 
   @Override

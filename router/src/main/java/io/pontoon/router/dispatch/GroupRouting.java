@@ -3,7 +3,9 @@ package io.pontoon.router.dispatch;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
@@ -13,6 +15,7 @@ import io.pontoon.router.cluster.SlotBarrier;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.command.blocking.MoveChains;
 import io.pontoon.router.command.script.ScriptCommands;
+import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.CachedReads;
@@ -46,6 +49,8 @@ final class GroupRouting implements Routing {
   private final ScriptCommands scripts;
   private final SnapshotReads snapshotReads;
   private final MoveChains moveChains;
+  private final Pipelines pipelines;
+  private final CompoundCommand compound;
   private final boolean isNodePort;
   private final KeyGroups keyGroups = new KeyGroups();
 
@@ -64,9 +69,15 @@ final class GroupRouting implements Routing {
     this.handlers = handlers;
     this.fanOut = fanOut;
     this.coordinator = coordinator;
-    this.scripts = new ScriptCommands(table, loop, this, coordinator, randomness);
     this.moveChains = new MoveChains(table, loop);
+    this.compound = new CompoundCommand(table);
+    this.pipelines = new Pipelines(loop, fanOut, coordinator);
+    this.scripts = new ScriptCommands(table, loop, this, pipelines, coordinator, randomness);
     this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
+  }
+
+  Pipelines pipelines() {
+    return pipelines;
   }
 
   /** Binds scripts, and the rows for groups that no other handler has taken. */
@@ -100,18 +111,88 @@ final class GroupRouting implements Routing {
   @Override
   public void start(Request request) {
     CommandSpec spec = request.spec();
+    ClientContext client = request.client();
     if (spec.route() == CommandSpec.Route.ROUTER) {
-      handlers.run(request);
+      if (client.hasQueued() && !spec.has(Trait.PIPELINED)) {
+        request.afterEarlier(handlers::run);
+      } else {
+        handlers.run(request);
+      }
       return;
     }
     if (spec.has(CommandSpec.Flag.READONLY)) {
       request.reply().level = request.session().consistency().level();
     }
-    if (request.session().mustWait(spec)) {
-      request.afterEarlier(this::startAtGroups);
-    } else {
-      startAtGroups(request);
+    switch (order(request)) {
+      case QUEUED -> pipelines.add(new KeyStep(this, request));
+      case AFTER_EARLIER -> request.afterEarlier(this::startAtGroups);
+      case AT_ONCE -> startAtGroups(request);
     }
+  }
+
+  /** How a command for groups keeps its place among those of its client. */
+  private enum Order {
+    /** As a step of its pipeline. */
+    QUEUED,
+    /** The connection is held until all earlier commands have their replies. */
+    AFTER_EARLIER,
+    /** Only by the order of each group's batches. */
+    AT_ONCE
+  }
+
+  private Order order(Request request) {
+    ClientContext client = request.client();
+    CommandSpec spec = request.spec();
+    ClientSession session = request.session();
+    Level level = session.consistency().level();
+    boolean relaxed = session.takesReplica(spec) && level != Level.QUORUM;
+    boolean keepsOrder =
+        client.hasQueued() ? !relaxed || level != Level.ANY : !relaxed && keepsOrder(client);
+    if (!keepsOrder) {
+      return session.mustWait(spec) ? Order.AFTER_EARLIER : Order.AT_ONCE;
+    }
+    boolean isStep =
+        spec.hasKeys()
+            && (!spec.isInternal() || compound.isTransaction(spec))
+            && !spec.has(CommandSpec.Flag.BLOCKING)
+            && spec.across() != Across.PATTERNS
+            && request.reply().parts() == null
+            && !(relaxed && level == Level.ALL);
+    if (isStep) {
+      return Order.QUEUED;
+    }
+    return client.replies().isNext(request.reply().whole()) ? Order.AT_ONCE : Order.AFTER_EARLIER;
+  }
+
+  private boolean keepsOrder(ClientContext client) {
+    return client.keepsOrder()
+        && loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
+  }
+
+  /** Returns the group of a command's keys, as {@link KeyGroups#of} does. */
+  int groupOf(Request request, RouteTable routes) {
+    return keyGroups.of(request.spec(), request.args(), routes);
+  }
+
+  /** Whether each group can execute its part of a command or MULTI block without the others. */
+  boolean needsNoValues(Request request) {
+    Args args = request.args();
+    if (!compound.isTransaction(request.spec())) {
+      return needsNoValues(request.spec());
+    }
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      if (!needsNoValues(compound.command(args, i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean needsNoValues(CommandSpec spec) {
+    return (spec.across() == Across.NONE || spec.across() == Across.SPLIT)
+        && spec.hasKeys()
+        && !spec.has(CommandSpec.Flag.BLOCKING)
+        && !spec.has(Trait.TO_OTHER_DATABASE);
   }
 
   private void startAtGroups(Request request) {
@@ -142,7 +223,12 @@ final class GroupRouting implements Routing {
       awaitSlots(request.keep());
       return;
     }
-    int group = keyGroups.of(request.spec(), request.args(), routes);
+    byKeys(request, groupOf(request, routes));
+  }
+
+  /** {@code group}: by {@link #groupOf}. No earlier command of the client is in its way. */
+  void byKeys(Request request, int group) {
+    RouteTable routes = loop.clusterClient().table();
     if (group == KeyGroups.SEVERAL) {
       toSeveral(request, routes);
     } else { // if the arguments name no keys, any group returns the error

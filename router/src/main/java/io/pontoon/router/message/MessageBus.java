@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.charset.StandardCharsets;
@@ -145,6 +146,12 @@ public final class MessageBus {
    */
   public void send(String command, ChannelKind kind, List<String> words, ReplySink sink) {
     requests.toChannels(command, kind, words, sink);
+  }
+
+  /** The arguments of the internal row {@code publish}. */
+  public static Args toPublish(ChannelKind kind, byte[] channel, byte[] message) {
+    byte[] number = Integer.toString(kind.ordinal()).getBytes(StandardCharsets.US_ASCII);
+    return Args.of(List.of(new byte[0], number, channel, message));
   }
 
   /**

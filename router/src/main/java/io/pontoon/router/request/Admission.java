@@ -65,7 +65,8 @@ public final class Admission {
       PendingReply first = connection.replies().firstUnanswered();
       for (PendingReply each = first; each != null; each = each.next) {
         commands += each.answered ? 0 : 1;
-        writes += !each.answered && each.writes >= 0 ? 1 : 0;
+        boolean isWrite = each.writes >= 0 || (each.queued && table.byId(each.command).isWrite());
+        writes += !each.answered && isWrite ? 1 : 0;
       }
     }
     RespWriter to = new RespWriter(1024).protocol(client.state().resp3);

@@ -172,10 +172,10 @@ public final class BlockedClient {
 
   /**
    * Blocks the connection until the reply has come; whoever has blocked it before unblocks it
-   * himself.
+   * himself. A queued command needs no block: all behind it wait for its reply anyway.
    */
   public ReplySink until(ReplySink sink) {
-    if (held) {
+    if (held || (sink instanceof PendingReply reply && reply.whole().queued)) {
       return sink;
     }
     held = true;

@@ -1,5 +1,6 @@
 package io.pontoon.router.request;
 
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
@@ -43,6 +44,12 @@ public final class ClientContext {
   /** Null until it uses messages or tracking. */
   private @Nullable Pushes pushes;
 
+  /** Null until it sends a command for groups. */
+  private @Nullable CommandQueue queue;
+
+  /** How many commands that went into the queue have no reply yet. */
+  private int queued;
+
   private boolean closed;
 
   /** Index in the loop's list of clients. */
@@ -62,6 +69,9 @@ public final class ClientContext {
   /** The client has left: ends all that it has begun. Called once, by its front. */
   public void close() {
     closed = true;
+    if (queue != null) {
+      queue.close();
+    }
     loop.dispatcher().release(this);
     endPushes();
     if (blocked.waiting() != null) {
@@ -79,6 +89,7 @@ public final class ClientContext {
   public boolean mustPause() {
     return admission.mustPause(replies.size())
         || blocked.isHeld()
+        || isQueueFull()
         || pipelineLimit.isReached(replies.size())
         || loop.isFull();
   }
@@ -87,7 +98,38 @@ public final class ClientContext {
   public boolean mayResume() {
     return admission.mayResume(replies.size())
         && replies.size() <= pipelineLimit.commands() / 2
+        && !isQueueFull()
         && !loop.isFull();
+  }
+
+  private boolean isQueueFull() {
+    return queue != null && queue.isFull();
+  }
+
+  public @Nullable CommandQueue queue() {
+    return queue;
+  }
+
+  /** The command of this reply has gone into the client's queue. */
+  public void queued(CommandQueue own, PendingReply reply) {
+    queue = own;
+    queued += reply.whole().queued ? 0 : 1;
+    reply.whole().queued = true;
+  }
+
+  /** Whether a command that went into its queue has no reply yet. */
+  public boolean hasQueued() {
+    return queued > 0;
+  }
+
+  /** Whether its commands take effect in the order sent also across groups. */
+  public boolean keepsOrder() {
+    return (state.order == null ? loop.order() : state.order) == CommandOrder.CONNECTION;
+  }
+
+  /** Whether its replies have been short of late. */
+  public boolean areRepliesShort() {
+    return pipelineLimit.areRepliesShort();
   }
 
   /** Has the front dispatch the commands that it has kept back, if there is room. */
@@ -200,6 +242,7 @@ public final class ClientContext {
     pendingReply.since = loop.now();
     pendingReply.writes = -1;
     pendingReply.level = null;
+    pendingReply.queued = false;
     pendingReply.rendering = transport.rendering();
     pendingReply.silent = state.replies != ClientState.ReplyMode.ON;
     if (state.replies == ClientState.ReplyMode.SKIP_NEXT) {
@@ -249,6 +292,10 @@ public final class ClientContext {
       admission.failed(pendingReply, took);
     } else {
       admission.succeeded(pendingReply, length, took);
+    }
+    queued -= pendingReply.queued ? 1 : 0;
+    if (queue != null) {
+      queue.answered(failed && took >= loop.clusterClient().deadline() / 2);
     }
     if (pendingReply.rendering != null) {
       byte[] shown =

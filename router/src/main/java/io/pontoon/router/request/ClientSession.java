@@ -146,6 +146,40 @@ public final class ClientSession implements Submitter {
 
   @Override
   public String submit(int group, CommandSpec spec, Args args, ReplySink sink, int more) {
+    int flags = flags(spec, more);
+    boolean behindWrites = !spec.isWrite() && mayFollowWrites(group);
+    return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
+        ? toReplica(group, spec, args, sink, flags)
+        : toLeader(clusterClient().link(group), spec, args, sink, flags, behindWrites);
+  }
+
+  /** As {@link #submit}, for a command of a run: a read takes its place in the log, too. */
+  public String submitInRun(GroupLink link, CommandSpec spec, Args args, ReplySink sink, int more) {
+    return toLeader(link, spec, args, sink, flags(spec, more), !spec.isWrite());
+  }
+
+  /** As {@link #submit}, for a read at level STRONG or QUORUM whose changed keys are marked. */
+  public String read(int group, CommandSpec spec, Args args, ReplySink sink) {
+    GroupLink link = clusterClient().link(group);
+    if (takesReplica(spec) && link != null) {
+      String refused = toReplica(group, spec, args, sink, flags(spec, 0));
+      clusterClient().reads().markChanges(group, link.knownIndex());
+      return refused;
+    }
+    String refused = toLeader(link, spec, args, sink, flags(spec, 0), false);
+    if (refused == null) {
+      link.markChanges();
+    }
+    return refused;
+  }
+
+  /** The reply is about to get the result of a write to this group. */
+  public void wrote(PendingReply reply, int group) {
+    pending.addWrite(group);
+    reply.writes = group;
+  }
+
+  private int flags(CommandSpec spec, int more) {
     int flags =
         more | (state.resp3 ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
     if (state.noTouch
@@ -153,10 +187,7 @@ public final class ClientSession implements Submitter {
         && clusterClient().table().map().version() >= ClusterVersion.SETTINGS) {
       flags |= CommandCodec.NO_TOUCH;
     }
-    boolean behindWrites = !spec.isWrite() && mayFollowWrites(group);
-    return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
-        ? toReplica(group, spec, args, sink, flags)
-        : toLeader(group, spec, args, sink, flags, behindWrites);
+    return flags;
   }
 
   /** Sends a write whose reply nobody waits for. */
@@ -183,14 +214,19 @@ public final class ClientSession implements Submitter {
   }
 
   private String toLeader(
-      int group, CommandSpec spec, Args args, ReplySink sink, int flags, boolean behindWrites) {
-    GroupLink link = loop.clusterClient().link(group);
+      GroupLink link,
+      CommandSpec spec,
+      Args args,
+      ReplySink sink,
+      int flags,
+      boolean behindWrites) {
     if (link == null) {
       return "CLUSTERDOWN Hash slot not served";
     }
     if (isTooLarge(args)) {
       return TOO_LARGE;
     }
+    int group = link.group();
     boolean write = spec.isWrite();
     int all = behindWrites ? flags | CommandCodec.ORDERED_READ : flags;
     ReplySink to = write ? loop.cachedReads().afterWrite(spec, args, sink) : sink;

@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.read.Consistency;
@@ -75,6 +76,9 @@ public final class ClientState {
 
   public boolean noEvict;
   public boolean noTouch;
+
+  /** What CLIENT ORDER has chosen; null for the order of the router. */
+  public CommandOrder order;
 
   /** Whether it has called {@code MONITOR}. */
   public boolean monitors;
@@ -200,6 +204,7 @@ public final class ClientState {
     database = 0;
     noEvict = false;
     noTouch = false;
+    order = null;
     moveNotices = false;
     choseReplies = replies == ReplyMode.OFF;
     replies = ReplyMode.ON;

@@ -30,6 +30,9 @@ public interface CommandDispatcher {
   /** Called at the start of each tick, before batches are sent. */
   void flush();
 
+  /** Bytes of accepted commands that wait in their clients' queues. */
+  long queuedBytes();
+
   /** Called every 100 ms. */
   void onTimer(long now);
 

@@ -23,6 +23,9 @@ public final class PendingReply implements ReplySink {
   public int length;
   boolean answered;
 
+  /** Whether its command went into the client's {@link CommandQueue}. */
+  boolean queued;
+
   /** No reply is written: {@code CLIENT REPLY OFF} or {@code SKIP}. */
   public boolean silent;
 
@@ -61,7 +64,7 @@ public final class PendingReply implements ReplySink {
     command = another.command;
     since = another.since;
     writes = -1;
-    whole = another;
+    whole = another.whole();
     parts = sink;
   }
 

@@ -23,10 +23,7 @@ public final class Pushes implements Recipient {
   /** Null while tracking is off. */
   public ClientTracking tracking;
 
-  /** The number of its last PUBLISH among its commands; -1 for none. */
-  public long lastPublish = -1;
-
-  /** That of its last change of subscriptions. */
+  /** The number of its last change of subscriptions among its commands; -1 for none. */
   public long lastChange = -1;
 
   private final ClientContext client;

@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -60,6 +62,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private final RuleSuggestions ruleSuggestions;
   private UsageObserver usage;
   private MessageBus bus;
+  private AtomicReference<CommandOrder> order;
   private Authorization authorization;
   private Logins logins;
   private CommandDispatcher dispatcher;
@@ -113,6 +116,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       Randomness randomness,
       CommandDispatcher.Factory dispatchers) {
     this.clusterClient = clusterClient;
+    this.order = facts.order();
     this.slowCommands = new SlowCommands(facts);
     this.bus =
         new MessageBus(
@@ -161,7 +165,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       fronts.get(i).writeReplies();
     }
     clusterClient.endTick();
-    full = clusterClient.waitingBytes() > limits.waitingBytes();
+    full = Math.max(clusterClient.waitingBytes(), dispatcher.queuedBytes()) > limits.waitingBytes();
     for (int i = 0; i < fronts.size(); i++) {
       fronts.get(i).afterTick();
     }
@@ -285,6 +289,11 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
 
   public Scheduler scheduler() {
     return loop;
+  }
+
+  /** The order of pipelined commands for clients that have not chosen one. */
+  CommandOrder order() {
+    return order.get();
   }
 
   public ClientLimits limits() {

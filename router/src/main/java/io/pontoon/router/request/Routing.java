@@ -36,7 +36,7 @@ public interface Routing {
    */
   void runAcross(Request request);
 
-  /** As {@link #runAcross}, for a transaction with scripts, which one group may execute alone. */
+  /** Queues a transaction with scripts or PUBLISH, which one group may execute alone. */
   void runWithScripts(Request exec);
 
   /** Executes a command as a transaction at once; the client has nothing else in flight. */

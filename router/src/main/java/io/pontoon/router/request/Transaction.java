@@ -163,8 +163,11 @@ public final class Transaction {
   /**
    * Moves each TIME and PUBLISH to its place among scripts, which may read the same clock and
    * publish too. Returns false when there is no room.
+   *
+   * @param asIfScripted whether it is to travel like a transaction with scripts in any case
    */
-  public boolean placeAmongScripts() {
+  public boolean placeAmongScripts(boolean asIfScripted) {
+    hasScripts |= asIfScripted;
     if (!hasScripts || besides.isEmpty()) {
       return true;
     }

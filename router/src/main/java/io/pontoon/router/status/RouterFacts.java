@@ -3,6 +3,7 @@ package io.pontoon.router.status;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
@@ -11,6 +12,7 @@ import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.message.MessageMeters;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
@@ -35,6 +37,7 @@ import java.util.function.Supplier;
  * @param liveness health of the nodes, given their status
  * @param metrics this router's metrics
  * @param messages its subscriptions and tracked keys
+ * @param order of pipelined commands, for clients that have not chosen one
  * @param settings the newest that any loop has found in a map
  */
 public record RouterFacts(
@@ -53,6 +56,7 @@ public record RouterFacts(
     IntConsumer setMaxClients,
     IntSupplier silenceMax,
     IntConsumer setSilenceMax,
+    AtomicReference<CommandOrder> order,
     Supplier<String> cluster,
     Function<ClusterStatus, NodeHealth> liveness,
     Metrics metrics,
@@ -83,6 +87,7 @@ public record RouterFacts(
             setMaxClients,
             silenceMax,
             setSilenceMax,
+            order,
             cluster,
             liveness,
             metrics,

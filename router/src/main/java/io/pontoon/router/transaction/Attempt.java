@@ -308,11 +308,16 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
   @Override
   public void onNoVote(int group, Failure failure) {
     round.resolve();
-    for (int i = 0; i < batch.members().size(); i++) {
-      ClientTransaction each = batch.members().get(i);
-      byte[] recipe =
-          stage == Stage.TRANSFER ? NumberedWrite.UNKNOWN : parts.recipe(i, each.isExec(), reply);
-      each.fail(round.inDoubt(failure, each.session.resp3(), recipe));
+    int[] place = {0};
+    for (ClientTransaction each : batch.members()) {
+      each.inDoubt(
+          isExec -> {
+            byte[] recipe =
+                stage == Stage.TRANSFER
+                    ? NumberedWrite.UNKNOWN
+                    : parts.recipe(place[0]++, isExec, reply);
+            return round.inDoubt(failure, each.session.resp3(), recipe);
+          });
     }
     batch.release();
   }

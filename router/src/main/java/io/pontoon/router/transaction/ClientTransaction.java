@@ -13,12 +13,18 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
+import io.pontoon.router.transaction.TransactionCoordinator.Command;
 import io.pontoon.router.transaction.transfer.TransferChooser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
-/** A client's command or MULTI block, all of whose commands are known in advance. */
+/**
+ * A client's command or MULTI block, or a run of several, all of whose commands are known in
+ * advance.
+ */
 final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   private static final byte[] NIL = "*-1\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NIL3 = "_\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -28,6 +34,9 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   final CommandSpec spec;
   final Args command;
+
+  /** What it executes, each with its own reply. {@link #spec} is that of the first. */
+  private final List<Command> commands;
 
   /** Null when the write has no number. */
   final NumberedWrite numbered;
@@ -50,10 +59,21 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
       Args command,
       NumberedWrite numbered,
       ReplySink sink) {
-    super(session, sink);
+    this(context, List.of(new Command(session, spec, command, sink)), numbered, sink);
+  }
+
+  /** See {@link TransactionCoordinator#runAsOne}. */
+  static ClientTransaction of(TransactionContext context, List<Command> run) {
+    return new ClientTransaction(context, run, null, new ToAll(run));
+  }
+
+  private ClientTransaction(
+      TransactionContext context, List<Command> commands, NumberedWrite numbered, ReplySink sink) {
+    super(commands.getFirst().session(), sink);
     this.context = context;
-    this.spec = spec;
-    this.command = command;
+    this.commands = commands;
+    this.spec = commands.getFirst().spec();
+    this.command = commands.getFirst().args();
     this.numbered = numbered;
     this.transfers = new TransferChooser(context.rows, spec, command, session.resp3());
     this.firstParts = newParts();
@@ -68,7 +88,10 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   /** Adds its commands to those that the groups are to carry out. */
   void addTo(TransactionParts parts) {
-    parts.join(spec, session.database() << CommandCodec.DATABASE_SHIFT, command, context.compound);
+    for (Command each : commands) {
+      int flags = each.session().database() << CommandCodec.DATABASE_SHIFT;
+      parts.join(each.spec(), flags, each.args(), context.compound);
+    }
   }
 
   private TransactionParts newParts() {
@@ -126,19 +149,23 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   @Override
   public int bytes() {
-    return command.array().length;
+    return commands.stream().mapToInt(each -> each.args().array().length).sum();
   }
 
   @Override
   public boolean mayJoin(ClientTransaction first) {
     return joins
         && first.joins
-        && isExec() == first.isExec()
+        && flags() == first.flags()
         && session.resp3() == first.session.resp3();
   }
 
   boolean isExec() {
     return context.compound.isTransaction(spec);
+  }
+
+  private boolean isRun() {
+    return commands.size() > 1;
   }
 
   /** What the client watches; 0 for nothing. */
@@ -150,7 +177,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   /** Of {@link PartHeader}, for the parts that execute it. */
   int flags() {
-    return isExec()
+    return isExec() || isRun()
         ? 0
         : PartHeader.NO_ERRORS | (TransactionParts.isOfNewKeys(spec) ? PartHeader.NEW_KEYS : 0);
   }
@@ -187,24 +214,66 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   /** {@code onValues}: what was answered on values that were fetched; null for none. */
   void committed(TransactionParts parts, byte[] onValues) {
-    RespWriter writer = context.writer(session.resp3());
-    if (onValues == null) {
-      parts.write(isExec(), context.randomness, writer);
-    } else {
-      parts.write(onValues, context.randomness, writer);
+    for (Command each : commands) {
+      RespWriter writer = context.writer(session.resp3());
+      if (onValues == null) {
+        parts.write(context.compound.isTransaction(each.spec()), context.randomness, writer);
+      } else {
+        parts.write(onValues, context.randomness, writer);
+      }
+      byte[] reply = writer.toBytes();
+      each.sink().onReply(reply, 0, reply.length);
     }
-    byte[] reply = writer.toBytes();
-    sink.onReply(reply, 0, reply.length);
+  }
+
+  /**
+   * Its outcome is not known.
+   *
+   * @param errors gives the error of each of its commands in turn, by whether that is a MULTI block
+   */
+  void inDoubt(Function<Boolean, Failure> errors) {
+    for (Command each : commands) {
+      each.sink().onError(errors.apply(context.compound.isTransaction(each.spec())));
+    }
   }
 
   @Override
   protected void fail(Failure error) {
+    if (isRun()) {
+      failRun(error);
+      return;
+    }
     boolean whole = error.isIndeterminate() || error.is(Failure.Kind.NOSESSION);
     Failure failure = isExec() ? error.ofExec() : error;
     if (numbered == null || whole) {
       sink.onError(failure);
     } else {
       changedNothing(failure.reply());
+    }
+  }
+
+  /** An error that one of its commands may have caused must not reach the others. */
+  private void failRun(Failure error) {
+    boolean ofCluster = error.is(Failure.Kind.CLUSTERDOWN) || error.isIndeterminate();
+    for (Command each : commands) {
+      if (ofCluster) {
+        each.sink().onError(context.compound.isTransaction(each.spec()) ? error.ofExec() : error);
+      } else {
+        each.sink().onMoved();
+      }
+    }
+  }
+
+  /** The sink of a run as a whole, which gets only errors. */
+  private record ToAll(List<Command> commands) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      throw new IllegalStateException("each command of a run has its own reply");
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      commands.forEach(each -> each.sink().onError(failure));
     }
   }
 

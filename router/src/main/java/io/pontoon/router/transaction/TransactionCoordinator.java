@@ -6,6 +6,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import java.util.List;
 
 /**
  * The entry to transactions over several groups, one for each loop. A {@link RetryDriver} queues
@@ -40,6 +41,21 @@ public final class TransactionCoordinator {
             : new ClientTransaction(context, session, write.spec(), write.args(), write, sink);
     driver.run(transaction, since, !transaction.mayTakeLong());
     transaction.dropParts(); // if it has to wait, slots may move meanwhile
+  }
+
+  /** One command or MULTI block of {@link #runAsOne}; its arguments are kept. */
+  public record Command(Submitter session, CommandSpec spec, Args args, ReplySink sink) {}
+
+  /**
+   * Executes consecutive commands of one client in one transaction, in their order. None may need
+   * values of another group, watch keys or have a number. If the transaction fails as a whole and
+   * nothing was done, each sink gets {@link ReplySink#onMoved}, and may try its command alone.
+   */
+  public void runAsOne(List<Command> commands, long since) {
+    endings.sendCommits();
+    ClientTransaction transaction = ClientTransaction.of(context, commands);
+    driver.run(transaction, since, !transaction.mayTakeLong());
+    transaction.dropParts();
   }
 
   public Endings endings() {

@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -83,7 +84,7 @@ public final class Transactions {
     handlers.bind("multi", Transactions::multi);
     handlers.bind("exec", this::exec);
     handlers.bind("discard", this::discard);
-    handlers.bind("watch", this::watch);
+    handlers.bind("watch", request -> request.afterEarlier(this::watch));
     handlers.bind(
         "unwatch",
         request -> {
@@ -265,12 +266,41 @@ public final class Transactions {
       request.fail(error);
       return;
     }
-    if (!transaction.placeAmongScripts()) {
+    if (!transaction.placeAmongScripts(number == 0 && publishesAtGroup(client))) {
       end(client);
       request.fail(TOO_LARGE);
-      return;
+    } else if (client.hasQueued() && (collects(transaction) || number > 0)) {
+      request.afterEarlier(own -> start(own, number));
+    } else {
+      start(request, number);
     }
-    boolean collects = !transaction.besides().isEmpty() || transaction.watch() != null;
+  }
+
+  /** Whether all that it asks beside the commands of one group is PUBLISH, which can go along. */
+  private boolean publishesAtGroup(ClientContext client) {
+    Transaction transaction = client.transaction();
+    RouteTable routes = client.clusterClient().table();
+    if (transaction.besides().isEmpty()
+        || !transaction.besides().stream().allMatch(each -> Publications.takes(each.spec()))
+        || transaction.watch() != null
+        || transaction.isOfAllKeys()
+        || transaction.leavesSlots()
+        || !routing.servesAllKeys()
+        || routes.map().version() < ClusterVersion.GROUP_SCRIPTS) {
+      return false;
+    }
+    transaction.write(compound, args);
+    return !routing.isAcross(compound.transaction(true), args);
+  }
+
+  /** Whether the router has work of its own when the group has replied. */
+  private static boolean collects(Transaction transaction) {
+    return !transaction.besides().isEmpty() || transaction.watch() != null;
+  }
+
+  private void start(Request request, long number) {
+    Transaction transaction = request.client().transaction();
+    boolean collects = collects(transaction);
     Request whole =
         collects ? request.part(request.spec(), request.args(), new Results(request)) : request;
     if (transaction.asksGroup()) {

@@ -1,12 +1,18 @@
 package io.pontoon.router.command.pubsub;
 
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.Subscriptions;
+import io.pontoon.router.pipeline.Pipelines;
+import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
@@ -18,20 +24,24 @@ import java.util.List;
 /**
  * SUBSCRIBE, PUBLISH, PUBSUB and their like: https://redis.io/docs/latest/develop/pubsub/. Each
  * begins when the client's earlier commands have their replies, so that no message tells of a write
- * that cannot be read yet. Only those that go through the same log follow each other without
- * waiting. One for each loop.
+ * that cannot be read yet. PUBLISH is a step of the pipeline, and changes of subscriptions follow
+ * each other without waiting. One for each loop.
  */
 public final class PubSubCommands {
   private static final int NAME_MAX = 1 << 20;
 
-  /** With more bytes of messages under way from this loop, publishers wait for their replies. */
+  /** With more bytes of messages under way from this loop, each publisher sends one at a time. */
   private static final long PUBLISHING_MAX = 4 << 20;
 
   private final MessageBus bus;
+  private final Pipelines pipelines;
+  private final CommandSpec publish;
   private long publishing;
 
-  public PubSubCommands(MessageBus bus) {
+  public PubSubCommands(CommandTable table, MessageBus bus, Pipelines pipelines) {
     this.bus = bus;
+    this.pipelines = pipelines;
+    this.publish = table.internal("publish");
   }
 
   public void register(Handlers handlers) {
@@ -78,25 +88,78 @@ public final class PubSubCommands {
         own -> bus.send(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
   }
 
+  /** A script or a transaction that publishes is in its place already. */
   private void publish(Request request, ChannelKind kind) {
     ClientContext client = request.client();
-    PendingReply pendingReply = request.reply();
+    if (request.reply().parts() == null) {
+      pipelines.add(new Publish(request, kind));
+      return;
+    }
+    if (client.replied() + 1 == client.state().commands) {
+      client.pushes().awaitReply(); // as in Redis 7.2, its own message follows the reply to EXEC
+    }
+    send(request, kind);
+  }
+
+  private void send(Request request, ChannelKind kind) {
     List<String> words = words(request.args());
-    Pushes pushes = client.pushes();
-    Runnable send =
-        () -> {
-          if (pendingReply.parts() != null && client.replied() + 1 == client.state().commands) {
-            pushes.awaitReply(); // as in Redis 7.2, its own message comes behind the reply to EXEC
-          }
-          ReplySink sink =
-              publishing > PUBLISHING_MAX ? client.blocked().until(pendingReply) : pendingReply;
-          bus.send(
-              "publish",
-              kind,
-              words,
-              new Publication(words.get(0).length() + words.get(1).length(), sink));
-        };
-    pushes.lastPublish = inTurn(client, pushes.lastPublish, pendingReply, send);
+    int bytes = words.get(0).length() + words.get(1).length();
+    bus.send("publish", kind, words, new Publication(bytes, request.reply()));
+  }
+
+  /** PUBLISH or SPUBLISH as a step of a pipeline: a write to the group of the channels. */
+  private final class Publish extends Step {
+    private final ChannelKind kind;
+    private final Request command;
+
+    Publish(Request request, ChannelKind kind) {
+      super(request);
+      this.kind = kind;
+      Args args = request.args();
+      this.command =
+          request.with(publish, MessageBus.toPublish(kind, args.bytes(0), args.bytes(1)));
+    }
+
+    @Override
+    protected int route(RouteTable routes) {
+      return publishing > PUBLISHING_MAX ? ALONE : routes.groupOf(ChannelKind.SLOT);
+    }
+
+    @Override
+    protected void runAlone() {
+      PubSubCommands.this.send(request, kind);
+    }
+
+    @Override
+    protected Request command(boolean reserved) {
+      publishing += bytes();
+      return command;
+    }
+
+    @Override
+    protected void landed() {
+      publishing -= bytes();
+    }
+
+    @Override
+    protected Request keys() {
+      return command;
+    }
+
+    @Override
+    protected int bytes() {
+      return CommandCodec.sizeBound(command.args());
+    }
+
+    @Override
+    protected boolean isPlain() {
+      return true;
+    }
+
+    @Override
+    protected boolean publishes() {
+      return true;
+    }
   }
 
   /** Counts a message while it is under way. */

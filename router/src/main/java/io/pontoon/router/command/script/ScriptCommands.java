@@ -7,16 +7,12 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.read.Level;
-import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.Request;
@@ -25,12 +21,9 @@ import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ExecRouting;
-import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptCatalog;
-import io.pontoon.router.script.ScriptContext;
 import io.pontoon.router.script.ScriptProcedure;
 import io.pontoon.router.script.ScriptRouting;
-import io.pontoon.router.transaction.Endings;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
@@ -42,6 +35,7 @@ import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * EVAL, FCALL, SCRIPT and FUNCTION, and transactions that hold scripts: keeps each in its place
@@ -51,19 +45,12 @@ public final class ScriptCommands {
   /** A MULTI of more commands fetches whole values instead of taking a round trip for each. */
   private static final int PLANNED_COMMANDS_MAX = 256;
 
-  private static final String OVERTAKEN =
-      "TRYAGAIN the script could not be finished in its shard group, and commands pipelined behind"
-          + " it have run; not executed";
-
-  private static final String DENIED =
-      "ERR ACL failure in script: the user has no permissions for one of its calls; not executed";
-
   private final CommandTable table;
   private final RouterLoop loop;
   private final Routing routing;
   private final CompoundCommand compound;
   private final Randomness randomness;
-  private final Endings endings;
+  private final Pipelines pipelines;
   private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCatalog catalog;
   private final ScriptRouting scriptRouting;
@@ -73,6 +60,7 @@ public final class ScriptCommands {
       CommandTable table,
       RouterLoop loop,
       Routing routing,
+      Pipelines pipelines,
       TransactionCoordinator coordinator,
       Randomness randomness) {
     this.randomness = randomness;
@@ -80,7 +68,7 @@ public final class ScriptCommands {
     this.loop = loop;
     this.routing = routing;
     this.compound = new CompoundCommand(table);
-    this.endings = coordinator.endings();
+    this.pipelines = pipelines;
     this.planned = PlannedBatch.driver(coordinator);
     this.catalog = new ScriptCatalog(table, loop, planned);
     this.scriptRouting = new ScriptRouting(table);
@@ -89,7 +77,8 @@ public final class ScriptCommands {
   }
 
   public void register(Handlers handlers) {
-    handlers.bindRest(ScriptCatalog::isInvocation, row -> this::invoke);
+    handlers.bindRest(
+        ScriptCatalog::isInvocation, row -> request -> pipelines.add(new CallStep(this, request)));
     handlers.bindRest(
         row ->
             row.group().equals("scripting")
@@ -109,194 +98,39 @@ public final class ScriptCommands {
         .run(own.spec(), loop.now());
   }
 
-  /** EVAL, FCALL and their forms. */
-  private void invoke(Request request) {
-    Request own = request.keep();
-    Invocation known = catalog.cached(own.spec(), own.args());
-    Call call = new Call(own);
-    if (known != null && scriptRouting.mayPipeline(known, context(own))) {
-      call.pipeline(known);
-    } else if (known != null) {
-      call.alone(() -> call.route(known));
-    } else {
-      call.alone(
-          () ->
-              catalog.resolve(
-                  own.spec(),
-                  own.args(),
-                  call::route,
-                  error -> call.result.onError(Failure.of(error))));
-    }
-  }
-
-  /** One EVAL or FCALL outside of a transaction. As a sink it takes the reply of its group. */
-  private final class Call implements ReplySink {
-    private final Request request;
-    private Invocation invocation;
-    private GroupRequest sent;
-
-    /** Null while the client's next commands need not wait. */
-    private ScriptResult result;
-
-    Call(Request own) {
-      this.request = own;
-    }
-
-    void pipeline(Invocation found) {
-      invocation = found;
-      ScriptContext context = context(request);
-      routing.start(part(scriptRouting.group(found, context), context, true));
-    }
-
-    /** Goes on when the commands before it have their replies; those behind it wait for its own. */
-    void alone(Runnable then) {
-      request.afterEarlier(
-          own -> {
-            result = new ScriptResult(table, routing, own, false);
-            then.run();
-          });
-    }
-
-    void route(Invocation found) {
-      invocation = found;
-      send();
-    }
-
-    private void send() {
-      ScriptContext context = context(request);
-      int group = scriptRouting.group(invocation, context);
-      if (group == ScriptRouting.ROUTER) {
-        plan();
-        return;
-      }
-      endings.sendCommits();
-      routing.send(part(group, context, false), group);
-    }
-
-    /** The script as its group gets it; this call gets the reply. */
-    private Request part(int group, ScriptContext context, boolean isPipelined) {
-      sent = scriptRouting.request(invocation, request.args(), group, context, isPipelined);
-      return partFor(request, sent, this);
-    }
-
-    private void plan() {
-      Procedure procedure = procedure(invocation, request.session().database(), result);
-      planned.run(result.transaction(request.session(), request.spec(), request.args(), procedure));
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
-      if (refusal == null) {
-        sent.finished();
-        (result == null ? request.reply() : result).onReply(from, offset, length);
-      } else if (sent.refused(refusal, loop.now())) {
-        send();
-      } else {
-        refused(refusal);
-      }
-    }
-
-    /** A script without keys has been redirected behind a command whose slot has moved. */
-    @Override
-    public void onMoved() {
-      refused(ScriptRefusal.NOT_LOCAL);
-    }
-
-    private void refused(ScriptRefusal refusal) {
-      if (result != null) {
-        plan();
-      } else if (request.reply().next == null) {
-        alone(this::plan);
-      } else {
-        onError(Failure.of(refusal == ScriptRefusal.DENIED ? DENIED : OVERTAKEN));
-      }
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      (result == null ? request.reply() : result).onError(failure);
-    }
-  }
-
-  private ScriptContext context(Request request) {
-    ClientContext client = request.client();
-    return new ScriptContext(
-        loop.clusterClient().table(),
-        loop.now(),
-        loop.wallMicros(),
-        client.state().permissions(),
-        client.tracking() != null,
-        request.session().consistency().level() != Level.STRONG);
-  }
-
-  private Request partFor(Request request, GroupRequest sent, ReplySink sink) {
-    loop.counters().scriptSent();
-    if (request.client().isSubscribed()) {
-      request.client().pushes().awaitReply(); // its own messages come behind the reply
-    }
-    return request.part(sent.row(), sent.args(), sink);
-  }
-
-  /** Runs a transaction with scripts in its group, or else plans it. */
+  /** Queues a transaction with scripts or PUBLISH. */
   public void exec(Request request) {
-    request.afterEarlier(own -> new Exec(own).begin());
+    pipelines.add(new ExecStep(this, request));
   }
 
-  /** One transaction with scripts. As a sink it takes the reply of its group. */
-  private final class Exec implements ReplySink {
-    private final Request request;
-    private final ScriptResult result;
-    private List<Invocation> scripts;
-    private GroupRequest sent;
+  ScriptCatalog catalog() {
+    return catalog;
+  }
 
-    Exec(Request own) {
-      this.request = own;
-      this.result = new ScriptResult(table, routing, own, true);
-    }
+  ScriptRouting routing() {
+    return scriptRouting;
+  }
 
-    void begin() {
-      catalog.resolveIn(request.args(), this::send, this::plan);
-    }
+  ExecRouting execRouting() {
+    return execRouting;
+  }
 
-    private void send(List<Invocation> found) {
-      scripts = found;
-      sent = execRouting.request(request.args(), scripts, context(request));
-      if (sent == null) {
-        plan();
-      } else {
-        endings.sendCommits();
-        routing.send(partFor(request, sent, this), sent.group());
-      }
-    }
+  /** Whether a transaction has queued PUBLISH. */
+  boolean holdsPublish(Args exec) {
+    return IntStream.range(compound.firstCommand(exec), exec.count())
+        .anyMatch(i -> Publications.takes(compound.command(exec, i)));
+  }
 
-    private void plan() {
-      loop.cachedReads().wrote(request.spec(), request.args());
-      ScriptCommands.this.plan(request, result);
-    }
+  /** Creates the sink that publishes the messages of a script or a transaction, and replies. */
+  ScriptResult result(Request own) {
+    return new ScriptResult(table, routing, own, compound.isTransaction(own.spec(), own.args()));
+  }
 
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
-      if (refusal == null) {
-        sent.finished();
-        result.onReply(from, offset, length);
-      } else if (sent.refused(refusal, loop.now())) {
-        send(scripts);
-      } else {
-        plan();
-      }
-    }
-
-    @Override
-    public void onMoved() {
-      plan();
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      result.onError(failure);
-    }
+  /** Runs a script in the router; the client has nothing else in flight. */
+  void plan(Request own, Invocation invocation) {
+    ScriptResult result = result(own);
+    Procedure procedure = procedure(invocation, own.session().database(), result);
+    planned.run(result.transaction(own.session(), own.spec(), own.args(), procedure));
   }
 
   private Procedure procedure(Invocation invocation, int database, ScriptResult result) {
@@ -335,11 +169,7 @@ public final class ScriptCommands {
 
   /** Runs what {@link #mustPlan}; the client has nothing else under way. */
   public void plan(Request request) {
-    boolean isExec = compound.isTransaction(request.spec(), request.args());
-    plan(request, new ScriptResult(table, routing, request, isExec));
-  }
-
-  private void plan(Request request, ScriptResult result) {
+    ScriptResult result = result(request);
     ClientSession session = request.session();
     CommandSpec outer = request.spec();
     Args own = request.keep().args();

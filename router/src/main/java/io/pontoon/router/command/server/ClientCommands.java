@@ -2,6 +2,7 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplySink;
@@ -45,6 +46,7 @@ final class ClientCommands {
     commands.bindWriting(
         "client|no-touch",
         (args, client, to) -> onOff(args, to, on -> client.state().noTouch = on));
+    commands.bindWriting("client|order", ClientCommands::order);
     commands.bindWriting("client|reply", (args, client, to) -> reply(args, client.state(), to));
     commands.bindWriting(
         "client|maint_notifications",
@@ -92,6 +94,21 @@ final class ClientCommands {
       }
       to.ok();
     }
+  }
+
+  private static void order(Args args, ClientContext client, RespWriter to) {
+    if (args.count() == 1) {
+      to.simple((client.keepsOrder() ? CommandOrder.CONNECTION : CommandOrder.GROUP).word());
+      return;
+    }
+    for (CommandOrder order : CommandOrder.values()) {
+      if (args.count() == 2 && args.is(1, order.name())) {
+        client.state().order = order;
+        to.ok();
+        return;
+      }
+    }
+    to.error("ERR syntax error, use CLIENT ORDER [CONNECTION|GROUP]");
   }
 
   private interface Switch {

@@ -4,6 +4,7 @@ import io.pontoon.common.acl.User;
 import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.config.AuthConfig;
+import io.pontoon.common.config.CommandOrder;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.resp.Args;
@@ -72,6 +73,7 @@ final class ConfigParameters {
       case "maxclients" -> facts.maxClients().getAsInt();
       case "maxmemory-clients" -> config.get(RouterConfig.MAXMEMORY_CLIENTS);
       case "maxmemory-policy" -> facts.evictionPolicy().word();
+      case "pipeline-order" -> facts.order().get().word();
       case "port" -> facts.port().getAsInt();
       case "proto-max-bulk-len" -> config.get(RouterConfig.PROTO_MAX_BULK_LEN);
       case "timeout" -> facts.silenceMax().getAsInt();
@@ -175,6 +177,11 @@ final class ConfigParameters {
   private void setOwn(Map<String, String> values) {
     if (values.containsKey("maxclients")) {
       facts.setMaxClients().accept(Integer.parseInt(values.get("maxclients")));
+    }
+    if (values.containsKey("pipeline-order")) {
+      facts
+          .order()
+          .set(CommandOrder.valueOf(values.get("pipeline-order").toUpperCase(Locale.ROOT)));
     }
     if (values.containsKey("timeout")) {
       facts.setSilenceMax().accept(Integer.parseInt(values.get("timeout")));

@@ -1,0 +1,94 @@
+package io.pontoon.router.command.script;
+
+import io.pontoon.common.script.Invocation;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.script.GroupRequest;
+import io.pontoon.router.script.ScriptContext;
+import io.pontoon.router.script.ScriptRouting;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One EVAL or FCALL outside a transaction. */
+@NullMarked
+final class CallStep extends ScriptStep {
+  /** A short source travels with the call; the request's header takes the rest. */
+  private static final int SOURCE_BYTES_MAX = 4 << 10;
+
+  private static final int HEADER_BYTES = 128;
+
+  /** Null until the router has its source. */
+  private @Nullable Invocation invocation;
+
+  private int target;
+  private boolean isCertain;
+
+  CallStep(ScriptCommands scripts, Request request) {
+    super(scripts, request);
+  }
+
+  @Override
+  int group(ScriptContext context) {
+    if (invocation == null) {
+      invocation = scripts.catalog().cached(request.spec(), request.args());
+    }
+    if (invocation == null) {
+      return ALONE;
+    }
+    target = scripts.routing().group(invocation, context);
+    isCertain = scripts.routing().mayPipeline(invocation, context);
+    return target == ScriptRouting.ROUTER ? ALONE : target;
+  }
+
+  private Invocation invocation() {
+    if (invocation == null) {
+      throw new IllegalStateException("the script has not been found yet");
+    }
+    return invocation;
+  }
+
+  @Override
+  GroupRequest groupRequest(boolean reserved) {
+    ScriptContext context = context(request.client().clusterClient().table());
+    return scripts.routing().request(invocation(), request.args(), target, context, reserved);
+  }
+
+  @Override
+  protected void runAlone() {
+    if (invocation != null) {
+      scripts.plan(request, invocation);
+      return;
+    }
+    scripts
+        .catalog()
+        .resolve(
+            request.spec(),
+            request.args(),
+            found -> {
+              invocation = found;
+              requeue();
+            },
+            error -> scripts.result(request).onError(Failure.of(error)));
+  }
+
+  @Override
+  protected int bytes() {
+    int source = Math.min(invocation().script().source().length, SOURCE_BYTES_MAX);
+    return super.bytes() + source + HEADER_BYTES;
+  }
+
+  @Override
+  protected boolean isCertain() {
+    return isCertain;
+  }
+
+  @Override
+  protected boolean publishes() {
+    return invocation().script().mayPublish();
+  }
+
+  @Override
+  protected boolean endsRun() {
+    return invocation().readOnly() && !isCertain;
+  }
+}

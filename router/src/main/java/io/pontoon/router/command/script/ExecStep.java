@@ -1,0 +1,110 @@
+package io.pontoon.router.command.script;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.script.GroupRequest;
+import io.pontoon.router.script.ScriptContext;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A MULTI block with scripts or PUBLISH. */
+@NullMarked
+final class ExecStep extends ScriptStep {
+  /** What its EVALs and FCALLs run; null until the router has all their sources. */
+  private @Nullable List<Invocation> invocations;
+
+  private boolean publishes;
+
+  /** For the table {@link #routedBy}; null when no group can run it. */
+  private @Nullable GroupRequest routed;
+
+  private @Nullable RouteTable routedBy;
+
+  ExecStep(ScriptCommands scripts, Request request) {
+    super(scripts, request);
+  }
+
+  @Override
+  int group(ScriptContext context) {
+    if (invocations == null) {
+      found(scripts.catalog().cachedIn(request.args()));
+    }
+    if (invocations != null && routedBy != context.routes()) {
+      routedBy = context.routes();
+      routed = scripts.execRouting().request(request.args(), invocations, context);
+    }
+    return routed == null ? ALONE : routed.group();
+  }
+
+  private void found(@Nullable List<Invocation> all) {
+    invocations = all;
+    publishes =
+        all != null
+            && (scripts.holdsPublish(request.args())
+                || all.stream().anyMatch(each -> each.script().mayPublish()));
+  }
+
+  private GroupRequest routed() {
+    if (routed == null) {
+      throw new IllegalStateException("the transaction has no group");
+    }
+    return routed;
+  }
+
+  @Override
+  GroupRequest groupRequest(boolean reserved) {
+    routedBy = null; // a second attempt may have to bring sources
+    return routed();
+  }
+
+  @Override
+  protected void runAlone() {
+    if (invocations != null) {
+      plan();
+      return;
+    }
+    scripts
+        .catalog()
+        .resolveIn(
+            request.args(),
+            all -> {
+              found(all);
+              requeue();
+            },
+            this::plan);
+  }
+
+  private void plan() {
+    request.client().loop().cachedReads().wrote(request.spec(), request.args());
+    scripts.plan(request);
+  }
+
+  @Override
+  protected Request keys() {
+    return request.with(routed().row(), routed().args());
+  }
+
+  @Override
+  protected int bytes() {
+    return CommandCodec.sizeBound(routed().args());
+  }
+
+  @Override
+  protected boolean isCertain() {
+    return invocations != null && invocations.isEmpty() && !request.args().is(1, "0");
+  }
+
+  @Override
+  protected boolean publishes() {
+    return publishes;
+  }
+
+  @Override
+  protected Failure failure(Failure failure) {
+    return failure.ofExec();
+  }
+}

@@ -1,0 +1,98 @@
+package io.pontoon.router.command.script;
+
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.pipeline.Step;
+import io.pontoon.router.read.Level;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.script.GroupRequest;
+import io.pontoon.router.script.ScriptContext;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A script, or a MULTI block with scripts or PUBLISH, as a step of a pipeline. It goes to a group
+ * if one can run it. If that refuses for good, the router plans it.
+ */
+@NullMarked
+abstract class ScriptStep extends Step {
+  private static final byte[] NONE = {};
+
+  final ScriptCommands scripts;
+
+  /** Whether a group has refused it, so that it must be planned. */
+  private boolean isRefused;
+
+  private @Nullable GroupRequest sent;
+
+  /** The group's reply, while its messages have yet to be published. */
+  private byte[] reply = NONE;
+
+  ScriptStep(ScriptCommands scripts, Request request) {
+    super(request);
+    this.scripts = scripts;
+  }
+
+  /** Returns its group, or {@link #ALONE}. */
+  abstract int group(ScriptContext context);
+
+  /** Returns what the group gets; {@code reserved}: see {@link #command}. */
+  abstract GroupRequest groupRequest(boolean reserved);
+
+  final ScriptContext context(RouteTable routes) {
+    ClientContext client = request.client();
+    RouterLoop loop = client.loop();
+    return new ScriptContext(
+        routes,
+        loop.now(),
+        loop.wallMicros(),
+        client.state().permissions(),
+        client.tracking() != null,
+        request.session().consistency().level() != Level.STRONG);
+  }
+
+  @Override
+  protected final int route(RouteTable routes) {
+    return isRefused ? ALONE : group(context(routes));
+  }
+
+  @Override
+  protected final Request command(boolean reserved) {
+    GroupRequest its = groupRequest(reserved);
+    sent = its;
+    ClientContext client = request.client();
+    client.loop().counters().scriptSent();
+    if (client.isSubscribed()) {
+      client.pushes().awaitReply(); // its own messages come behind the reply
+    }
+    return request.with(its.row(), its.args());
+  }
+
+  @Override
+  protected final Result take(byte[] from, int offset, int length) {
+    if (sent == null) {
+      throw new IllegalStateException("a reply to a script that was not sent");
+    }
+    ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
+    if (refusal != null) {
+      isRefused = !sent.refused(refusal, request.client().now());
+      return Result.REFUSED;
+    }
+    sent.finished();
+    if (Publications.prefixLength(from, offset) == 0) {
+      answer(from, offset, length);
+      return Result.ANSWERED;
+    }
+    reply = Arrays.copyOfRange(from, offset, offset + length);
+    return Result.EXECUTED;
+  }
+
+  @Override
+  protected final void finish() {
+    scripts.result(request).onReply(reply, 0, reply.length);
+  }
+}

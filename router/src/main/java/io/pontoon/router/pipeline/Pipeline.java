@@ -1,0 +1,206 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.CommandQueue;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The steps of one connection, in the order sent. One run of them is in flight at a time, and it
+ * begins when all earlier commands of the connection have their replies. What arrives meanwhile
+ * makes up the next run. Used on the connection's loop.
+ */
+@NullMarked
+final class Pipeline implements CommandQueue {
+  /** With so many bytes queued the connection's next command waits. */
+  private static final int BYTES_MAX = 4 * RunPlan.BYTES_MAX;
+
+  private static final String OVERDUE =
+      "CLUSTERDOWN The cluster is down: an earlier command of this connection has timed out, and"
+          + " the deadline of this one has passed behind it; not executed";
+
+  final ClientContext client;
+
+  /** The first {@link #run} of them are in flight. */
+  final ArrayList<Step> steps = new ArrayList<>(0);
+
+  private final Pipelines pipelines;
+  private long bytes;
+  private int run;
+  private int awaited;
+
+  /** Whether it is in its loop's list of pipelines to look at. */
+  boolean scheduled;
+
+  /** False when the next run must not try a reservation, since one has failed. */
+  boolean mayReserve = true;
+
+  /** The most reads in one run; it shrinks when reads must be repeated. */
+  int readLimit = RunPlan.STEPS_MAX;
+
+  /** The groups at which commands have timed out since the pipeline was last empty. */
+  private final BitSet silent = new BitSet(0);
+
+  private boolean hasTimedOut;
+
+  /** The group of the step that left last, or is failing now. */
+  private int lastGroup;
+
+  Pipeline(Pipelines pipelines, ClientContext client) {
+    this.pipelines = pipelines;
+    this.client = client;
+  }
+
+  void add(Step step) {
+    if (steps.isEmpty() && hasTimedOut) {
+      hasTimedOut = false;
+      silent.clear();
+    }
+    step.pipeline = this;
+    steps.add(step);
+    count(step, 1);
+    if (run == 0) {
+      pipelines.schedule(this);
+    }
+  }
+
+  void addFirst(Step step) {
+    steps.addFirst(step);
+    count(step, 1);
+    pipelines.schedule(this);
+  }
+
+  private void count(Step step, int sign) {
+    int change = sign * step.request.args().array().length;
+    bytes += change;
+    pipelines.bytes += change;
+  }
+
+  @Override
+  public boolean isFull() {
+    return bytes > BYTES_MAX;
+  }
+
+  @Override
+  public void close() {
+    pipelines.schedule(this);
+  }
+
+  @Override
+  public void answered(boolean timedOut) {
+    if (timedOut) {
+      hasTimedOut = true;
+      silent.set(Math.max(0, lastGroup));
+    }
+    if (run == 0 && !steps.isEmpty()) {
+      pipelines.schedule(this);
+    }
+  }
+
+  /** Whether a run can begin. Drops the steps of a client that has been disconnected. */
+  boolean isReady() {
+    if (run == 0 && client.isClosed()) {
+      steps.forEach(step -> count(step, -1));
+      steps.clear();
+    }
+    return run == 0
+        && !steps.isEmpty()
+        && client.replies().isNext(steps.getFirst().request.reply().whole());
+  }
+
+  /**
+   * After a timeout, fails the first steps that are overdue and would meet the same trouble. Each
+   * would otherwise get a deadline of its own, one after the other. Returns whether any has failed.
+   */
+  boolean failOverdue(ClusterClient cluster, long now) {
+    int count = 0;
+    while (hasTimedOut && count < steps.size() && isDoomed(steps.get(count), cluster, now)) {
+      steps.get(count++).done = true;
+    }
+    if (count == 0) {
+      return false;
+    }
+    List<Step> failed = List.copyOf(steps.subList(0, count));
+    remove(count);
+    for (Step step : failed) {
+      lastGroup = step.group;
+      step.request.fail(OVERDUE);
+    }
+    return true;
+  }
+
+  private boolean isDoomed(Step step, ClusterClient cluster, long now) {
+    if (now - step.request.reply().since < cluster.deadline()) {
+      return false;
+    }
+    step.group = step.route(cluster.table());
+    GroupLink link = cluster.link(step.group);
+    return link == null || link.leader() == 0 || silent.get(step.group);
+  }
+
+  /** Takes out the first step, which its handler will answer. */
+  Step takeFirst() {
+    Step first = steps.getFirst();
+    first.done = true;
+    lastGroup = first.group;
+    remove(1);
+    return first;
+  }
+
+  /** The first {@code count} steps are sent; {@link #landed} follows {@code replies} times. */
+  void begin(int count, int replies) {
+    run = count;
+    awaited = replies;
+    mayReserve = true;
+  }
+
+  /** A group has neither executed nor refused a step. */
+  void notTried(Step step) {
+    mayReserve &= step != steps.getFirst();
+    landed();
+  }
+
+  /** A step is about to get an error. */
+  void failing(Step step) {
+    lastGroup = step.group;
+  }
+
+  /** A step of the run, or a {@link ReadRun} as a whole, has its result. */
+  void landed() {
+    if (--awaited > 0) {
+      return;
+    }
+    for (int i = 0; i < run; i++) {
+      if (steps.get(i).finishes) {
+        steps.get(i).finish();
+      }
+    }
+    remove(run);
+    run = 0;
+    if (!steps.isEmpty()) {
+      pipelines.schedule(this);
+    }
+  }
+
+  /** Removes those of the first {@code count} steps that are done. */
+  private void remove(int count) {
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      Step step = steps.get(i);
+      if (step.done) {
+        count(step, -1);
+      } else {
+        steps.set(kept++, step);
+      }
+    }
+    if (kept == 0 && count == steps.size()) {
+      steps.clear();
+    } else {
+      steps.subList(kept, count).clear();
+    }
+  }
+}

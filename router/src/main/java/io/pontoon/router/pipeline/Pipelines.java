@@ -1,0 +1,184 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.message.TrackingOptions;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientTracking;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Queues the steps of one loop's connections, and sends their runs at each tick. */
+@NullMarked
+public final class Pipelines {
+  private final RouterLoop loop;
+  private final ClusterClient cluster;
+  private final FanOut fanOut;
+  private final TransactionCoordinator coordinator;
+  private final ReservedRuns reserved;
+  private final RunPlan plan = new RunPlan();
+
+  /** Pipelines that may be able to begin a run. */
+  private final ArrayDeque<Pipeline> scheduled = new ArrayDeque<>();
+
+  /** Pipelines that wait for the next round of reservations. */
+  private final ArrayDeque<Pipeline> unreserved = new ArrayDeque<>();
+
+  /** Of the steps of all pipelines. */
+  long bytes;
+
+  public Pipelines(RouterLoop loop, FanOut fanOut, TransactionCoordinator coordinator) {
+    this.loop = loop;
+    this.cluster = loop.clusterClient();
+    this.fanOut = fanOut;
+    this.coordinator = coordinator;
+    this.reserved = new ReservedRuns(cluster);
+  }
+
+  /** Queues a step behind the earlier commands of its client. There must be a cluster map. */
+  public void add(Step step) {
+    ClientContext client = step.request.client();
+    Pipeline pipeline = client.queue() instanceof Pipeline own ? own : new Pipeline(this, client);
+    client.queued(pipeline, step.request.reply());
+    pipeline.add(step);
+  }
+
+  /** Bytes of the queued commands of all connections. */
+  public long bytes() {
+    return bytes;
+  }
+
+  void schedule(Pipeline pipeline) {
+    if (!pipeline.scheduled) {
+      pipeline.scheduled = true;
+      scheduled.add(pipeline);
+      loop.wake();
+    }
+  }
+
+  /** At the start of a tick: sends the runs whose keys are reserved, and begins new ones. */
+  public void flush() {
+    long now = loop.now();
+    if (reserved.sendIfReserved(now)) {
+      while (!unreserved.isEmpty()) {
+        scheduled.addFirst(unreserved.removeLast());
+      }
+    }
+    for (Pipeline next = scheduled.poll(); next != null; next = scheduled.poll()) {
+      next.scheduled = false;
+      if (next.isReady() && !next.failOverdue(cluster, now)) {
+        coordinator.endings().sendCommits();
+        begin(next, now);
+      }
+    }
+    reserved.reserve(now);
+  }
+
+  private void begin(Pipeline pipeline, long now) {
+    List<Step> steps = pipeline.steps;
+    int limit = steps.size() == 1 || !formsRuns(pipeline.client) ? 1 : RunPlan.STEPS_MAX;
+    if (limit == 1 && steps.getFirst().isPlain()) {
+      pipeline.takeFirst().runAlone();
+      return;
+    }
+    boolean shortReplies = pipeline.client.areRepliesShort();
+    plan.choose(steps, limit, cluster.table(), shortReplies, pipeline.mayReserve);
+    switch (plan.kind) {
+      case ALONE -> pipeline.takeFirst().runAlone();
+      case READS -> new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit)).send(fanOut);
+      case GROUP -> toGroup(pipeline, plan.count);
+      case TRANSACTION -> asTransaction(pipeline, plan.count, now);
+      case RESERVED -> reserve(pipeline, plan.count, now);
+    }
+  }
+
+  /** A traced reply names its own source, and NOLOOP puts a marker behind each write. */
+  private boolean formsRuns(ClientContext client) {
+    ClientTracking tracking = client.tracking();
+    return cluster.table().map().version() >= ClusterVersion.RUNS
+        && !client.state().trace
+        && (tracking == null || !tracking.options.has(TrackingOptions.Flag.NOLOOP));
+  }
+
+  private void reserve(Pipeline pipeline, int count, long now) {
+    if (!reserved.hasRoom()) {
+      pipeline.scheduled = true;
+      unreserved.add(pipeline);
+    } else if (!reserved.add(pipeline, count, now)) {
+      pipeline.mayReserve = false;
+      begin(pipeline, now);
+    }
+  }
+
+  /** The first step may wait for locks and follow its slot, as any command does. */
+  private void toGroup(Pipeline pipeline, int count) {
+    GroupLink link = cluster.link(pipeline.steps.getFirst().group);
+    if (link == null) {
+      pipeline.takeFirst().request.fail("CLUSTERDOWN Hash slot not served");
+      return;
+    }
+    if (count == 1) {
+      pipeline.begin(1, 1);
+      pipeline.steps.getFirst().send();
+      return;
+    }
+    int bytes = 0;
+    for (int i = 0; i < count; i++) {
+      bytes += pipeline.steps.get(i).bytes();
+    }
+    link.keepTogether(bytes);
+    pipeline.begin(count, count + 1);
+    for (int i = 0; i < count; i++) {
+      int flags = i == 0 ? 0 : CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
+      pipeline.steps.get(i).send(link, flags, false);
+    }
+    pipeline.landed();
+  }
+
+  private void asTransaction(Pipeline pipeline, int count, long now) {
+    List<TransactionCoordinator.Command> commands = new ArrayList<>(count);
+    for (Step step : pipeline.steps.subList(0, count)) {
+      Request request = step.request;
+      step.joined();
+      ReplySink sink = new Joined(step);
+      if (request.spec().isWrite()) {
+        loop.cachedReads().wrote(request.spec(), request.args());
+        sink = loop.cachedReads().afterWrite(request.spec(), request.args(), sink);
+      }
+      commands.add(
+          new TransactionCoordinator.Command(
+              request.session(), request.spec(), request.args(), sink));
+    }
+    pipeline.begin(count, count);
+    coordinator.runAsOne(commands, now);
+  }
+
+  /** A step of a transaction. If that fails as a whole, each of its steps runs alone. */
+  private record Joined(Step step) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      step.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      step.onError(failure);
+    }
+
+    @Override
+    public void onMoved() {
+      step.goesAlone = true;
+      step.onMoved();
+    }
+  }
+}

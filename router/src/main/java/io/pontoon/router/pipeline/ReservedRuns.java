@@ -1,0 +1,143 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReserveRound;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.request.Request;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The runs of one loop that write to several groups. Their keys are reserved at all leaders before
+ * any command is sent. So when a later write of a run is visible, a command that needs the key of
+ * an earlier one waits for that. A run is cut in front of the first step whose keys were not
+ * reserved. The runs of many connections share one {@link ReserveRound}.
+ */
+@NullMarked
+final class ReservedRuns {
+  /** A round's commands for a group must fit one batch. */
+  private static final int BYTES_MAX = 3 * RunPlan.BYTES_MAX;
+
+  private final ClusterClient cluster;
+  private final ReserveRound round;
+  private final List<Run> runs = new ArrayList<>();
+  private final KeyCursor cursor = new KeyCursor();
+  private final CRC32C crc = new CRC32C();
+
+  /** The groups that have got a step of the run that is being sent. */
+  private final BitSet begun = new BitSet();
+
+  private int bytes;
+  private long epoch;
+  private boolean isSent;
+
+  private record Run(Pipeline pipeline, int count) {}
+
+  ReservedRuns(ClusterClient cluster) {
+    this.cluster = cluster;
+    this.round = cluster.reserveRound();
+  }
+
+  /** Whether the next round takes another run. */
+  boolean hasRoom() {
+    return !isSent && bytes <= BYTES_MAX;
+  }
+
+  /**
+   * Adds up to {@code count} steps to the next round. Returns false, and adds nothing, when the
+   * leaders of the first two are not ready for it.
+   */
+  boolean add(Pipeline pipeline, int count, long now) {
+    int admitted = 0;
+    while (admitted < count && round.admits(pipeline.steps.get(admitted).group, now)) {
+      admitted++;
+    }
+    if (admitted < 2) {
+      return false;
+    }
+    RouteTable routes = cluster.table();
+    for (int i = 0; i < admitted; i++) {
+      Step step = pipeline.steps.get(i);
+      Request keys = step.keys();
+      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
+        round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()));
+      }
+      bytes += step.bytes();
+    }
+    pipeline.begin(admitted, 1);
+    runs.add(new Run(pipeline, admitted));
+    return true;
+  }
+
+  private int access(Step step, Args args) {
+    int key = cursor.index();
+    return KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), !step.isRead());
+  }
+
+  /** Asks the leaders for the keys of the runs that were added, unless a round is in flight. */
+  void reserve(long now) {
+    if (isSent) {
+      return;
+    }
+    if (runs.isEmpty()) {
+      round.finish(now);
+      return;
+    }
+    isSent = true;
+    epoch = cluster.table().slotsEpoch();
+    round.send(epoch, now);
+  }
+
+  /** Sends the runs if their round is answered; returns whether it was. */
+  boolean sendIfReserved(long now) {
+    if (!isSent || !round.isAnswered(now)) {
+      return false;
+    }
+    boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
+    for (Run run : runs) {
+      send(run.pipeline(), complete ? run.count() : reserved(run));
+    }
+    round.finish(now);
+    runs.clear();
+    bytes = 0;
+    isSent = false;
+    return true;
+  }
+
+  /** Returns how many steps at the start of the run have all their keys. */
+  private int reserved(Run run) {
+    for (int i = 0; i < run.count(); i++) {
+      Step step = run.pipeline().steps.get(i);
+      if (step.route(cluster.table()) != step.group) {
+        return i;
+      }
+      Request keys = step.keys();
+      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
+        if (!round.isReserved(step.group, access(step, keys.args()))) {
+          return i;
+        }
+      }
+    }
+    return run.count();
+  }
+
+  private void send(Pipeline pipeline, int count) {
+    pipeline.begin(count, count + 1);
+    pipeline.mayReserve = count > 0;
+    begun.clear();
+    for (int i = 0; i < count; i++) {
+      Step step = pipeline.steps.get(i);
+      int flags = CommandCodec.NO_WAIT | (begun.get(step.group) ? CommandCodec.FOLLOWS : 0);
+      begun.set(step.group);
+      step.send(round.link(step.group), flags, true);
+    }
+    pipeline.landed();
+  }
+}

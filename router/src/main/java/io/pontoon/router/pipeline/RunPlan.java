@@ -1,0 +1,136 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.router.cluster.RouteTable;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Chooses the next run of a pipeline: the longest prefix of its steps that can travel together. */
+@NullMarked
+final class RunPlan {
+  /** A run has at most so many steps and, unless it is a single step, bytes. */
+  static final int STEPS_MAX = 1024;
+
+  static final int BYTES_MAX = 256 << 10;
+
+  /** So many reads in front of a write go through the log with it; more are sent first. */
+  private static final int LEADING_READS_MAX = 64;
+
+  /** A transaction takes so many steps for one group before or after one for several. */
+  private static final int JOINED_GAP_MAX = 32;
+
+  private static final int JOINED_MAX = 256;
+
+  /** The ways in which a run keeps its order, the cheapest first. */
+  enum Kind {
+    /** One step, by its handler. */
+    ALONE,
+    /** Plain reads at their leaders; see {@link ReadRun}. */
+    READS,
+    /** Steps for one group, which stops at the first that it cannot execute at once. */
+    GROUP,
+    /** Steps for several groups, sent when all keys are reserved; see {@link ReservedRuns}. */
+    RESERVED,
+    /** One transaction, because some steps have keys in several groups. */
+    TRANSACTION
+  }
+
+  Kind kind = Kind.ALONE;
+  int count;
+
+  /**
+   * Routes the first steps and sets {@link #kind} and {@link #count}.
+   *
+   * @param limit on the number of steps
+   * @param shortReplies whether the client's replies have been short, so that groups can keep them
+   * @param mayReserve false when a reservation has just failed for the first step
+   */
+  void choose(
+      List<Step> steps, int limit, RouteTable routes, boolean shortReplies, boolean mayReserve) {
+    int routed = route(steps, Math.min(limit, STEPS_MAX), routes);
+    int reads = 0;
+    while (reads < routed && steps.get(reads).isRead()) {
+      reads++;
+    }
+    kind = Kind.ALONE;
+    count = 0;
+    consider(Kind.READS, reads);
+    if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
+      consider(Kind.GROUP, ofOneGroup(steps, routed));
+      consider(Kind.RESERVED, mayReserve ? certain(steps, routed) : 0);
+      consider(Kind.TRANSACTION, shortReplies ? joined(steps, routed) : 0);
+    }
+    if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
+      kind = Kind.ALONE;
+      count = 1;
+    }
+  }
+
+  private void consider(Kind other, int steps) {
+    if (steps > count) {
+      kind = other;
+      count = steps;
+    }
+  }
+
+  /**
+   * Returns how many steps could be in one run. Messages that a group leaves to the router are
+   * published after the run, so no step that publishes at once may follow them.
+   */
+  private static int route(List<Step> steps, int limit, RouteTable routes) {
+    int channels = routes.groupOf(ChannelKind.SLOT);
+    boolean publishesLater = false;
+    long bytes = 0;
+    for (int i = 0; i < Math.min(limit, steps.size()); i++) {
+      Step step = steps.get(i);
+      step.group = step.goesAlone ? Step.ALONE : step.route(routes);
+      if (step.group == Step.ALONE) {
+        return i;
+      }
+      bytes += step.bytes();
+      boolean publishes = step.publishes();
+      if (i > 0 && (bytes > BYTES_MAX || (publishesLater && publishes && step.group == channels))) {
+        return i;
+      }
+      if (step.request.reply().whole().delay != null) {
+        return i + 1; // the next step must see the blocked moves that this one wakes
+      }
+      publishesLater |= publishes && step.group != channels;
+    }
+    return Math.min(limit, steps.size());
+  }
+
+  private static int ofOneGroup(List<Step> steps, int routed) {
+    for (int i = 0; i < routed; i++) {
+      Step step = steps.get(i);
+      if (step.group < 0 || step.group != steps.getFirst().group) {
+        return i;
+      }
+      if (step.endsRun()) {
+        return i + 1;
+      }
+    }
+    return routed;
+  }
+
+  private static int certain(List<Step> steps, int routed) {
+    int count = 0;
+    while (count < routed && steps.get(count).group >= 0 && steps.get(count).isCertain()) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Returns 0 unless a step for several groups is among them. */
+  private static int joined(List<Step> steps, int routed) {
+    int last = -1;
+    int count = 0;
+    while (count < Math.min(routed, JOINED_MAX)
+        && count - last <= JOINED_GAP_MAX
+        && steps.get(count).mayJoin()) {
+      last = steps.get(count).group == Step.SEVERAL ? count : last;
+      count++;
+    }
+    return last < 0 ? 0 : count;
+  }
+}

@@ -1,0 +1,223 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.RunReply;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.request.ClientTracking;
+import io.pontoon.router.request.Request;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command in a {@link Pipeline}. Its handler supplies a subclass that says where it can run and
+ * what a group gets; the pipeline decides with which neighbours it travels. A step that a group has
+ * not executed is routed again.
+ */
+@NullMarked
+public abstract class Step implements ReplySink {
+  /** In place of a group: its keys are in several. */
+  protected static final int SEVERAL = -1;
+
+  /** In place of a group: only {@link #runAlone} can execute it. */
+  protected static final int ALONE = -2;
+
+  /** The client's command; its arguments are its own. */
+  protected final Request request;
+
+  @Nullable Pipeline pipeline;
+
+  /** The result of the last {@link #route}. */
+  int group;
+
+  /** Whether it has left the pipeline. */
+  boolean done;
+
+  /** Whether {@link #finish} is due when its run has ended. */
+  boolean finishes;
+
+  /** Set when a run could not execute it, and the next attempt must be by {@link #runAlone}. */
+  boolean goesAlone;
+
+  private boolean isWrite;
+
+  protected Step(Request request) {
+    this.request = request.keep();
+  }
+
+  /** What a step has made of its group's reply. */
+  protected enum Result {
+    /** It has answered the client. */
+    ANSWERED,
+    /** It was executed, and answers in {@link #finish}. */
+    EXECUTED,
+    /** The group has refused it; it is routed again. */
+    REFUSED
+  }
+
+  /** Returns the group that can execute it, {@link #SEVERAL} or {@link #ALONE}. */
+  protected abstract int route(RouteTable routes);
+
+  /**
+   * Executes and answers it outside a run. All earlier commands of its client have their replies,
+   * and the later ones wait for its own.
+   */
+  protected abstract void runAlone();
+
+  /**
+   * Returns the command that its group gets, with this step's request as the default.
+   *
+   * @param reserved whether later commands in other groups run even if this one is refused
+   */
+  protected Request command(boolean reserved) {
+    return request;
+  }
+
+  /** The command whose keys are reserved for it. */
+  protected Request keys() {
+    return request;
+  }
+
+  /** At most so many bytes go to its group. */
+  protected int bytes() {
+    return CommandCodec.sizeBound(request.args());
+  }
+
+  /** Whether its group executes it whenever its keys are there and not locked. */
+  protected boolean isCertain() {
+    return true;
+  }
+
+  /** Whether it only reads and may be repeated; for {@link #SEVERAL}, also split by key. */
+  protected boolean isRead() {
+    return false;
+  }
+
+  /** Whether it can be one of the commands of a transaction over several groups. */
+  protected boolean mayJoin() {
+    return false;
+  }
+
+  /** Whether {@link #runAlone} sends it as a run would, so that a run of one needs no step. */
+  protected boolean isPlain() {
+    return false;
+  }
+
+  /** Whether it may publish a message. */
+  protected boolean publishes() {
+    return false;
+  }
+
+  /** Whether no step may follow it in a run for one group: its refusal would not stop them. */
+  protected boolean endsRun() {
+    return false;
+  }
+
+  /** Takes its group's reply. */
+  protected Result take(byte[] from, int offset, int length) {
+    answer(from, offset, length);
+    return Result.ANSWERED;
+  }
+
+  /** Called in the pipeline's order, when the run in which it was {@link Result#EXECUTED} ends. */
+  protected void finish() {
+    throw new IllegalStateException("the step has been answered");
+  }
+
+  /** The error that its client gets for this failure. */
+  protected Failure failure(Failure failure) {
+    return failure;
+  }
+
+  /** Called once for each {@link #command}, when that has a reply of any kind. */
+  protected void landed() {}
+
+  /** Replies to the client. */
+  protected final void answer(byte[] from, int offset, int length) {
+    if (isWrite) {
+      request.session().wrote(request.reply(), group);
+    }
+    request.reply().onReply(from, offset, length);
+  }
+
+  /** Puts it back at the head of its pipeline, in place of an answer from {@link #runAlone}. */
+  protected final void requeue() {
+    done = false;
+    pipeline().addFirst(this);
+  }
+
+  /** Sends it as the only step of a run: a read need not go through the log then. */
+  final void send() {
+    Request command = command(false);
+    sent(command, request.session().submit(group, command.spec(), command.args(), this, 0));
+  }
+
+  /** Adds it to a link's ordered batch. {@code flags}: of {@link CommandCodec}. */
+  final void send(GroupLink link, int flags, boolean reserved) {
+    Request command = command(reserved);
+    sent(command, request.session().submitInRun(link, command.spec(), command.args(), this, flags));
+  }
+
+  private void sent(Request command, @Nullable String refused) {
+    isWrite = refused == null && command.spec().isWrite();
+    ClientTracking tracking = request.client().tracking();
+    if (refused != null) {
+      onError(Failure.of(refused));
+    } else if (isWrite && tracking != null) {
+      tracking.wrote(group);
+    }
+  }
+
+  private void settle() {
+    if (isWrite) {
+      request.session().settled(group);
+    }
+    landed();
+  }
+
+  /** It is sent as part of a transaction, which tells the session of its writes itself. */
+  final void joined() {
+    isWrite = false;
+  }
+
+  @Override
+  public final void onReply(byte[] from, int offset, int length) {
+    settle();
+    if (RunReply.isNotTried(from, offset, length)) {
+      pipeline().notTried(this);
+      return;
+    }
+    Result result = take(from, offset, length);
+    done = result != Result.REFUSED;
+    finishes = result == Result.EXECUTED;
+    if (finishes) {
+      request.session().answered();
+    }
+    pipeline().landed();
+  }
+
+  @Override
+  public final void onError(Failure failure) {
+    settle();
+    if (failure.is(Failure.Kind.SLOTS_MOVED)) {
+      pipeline().notTried(this);
+      return;
+    }
+    done = true;
+    pipeline().failing(this);
+    if (isWrite) {
+      request.session().wrote(request.reply(), group);
+    }
+    request.reply().onError(failure(failure));
+    pipeline().landed();
+  }
+
+  private Pipeline pipeline() {
+    if (pipeline == null) {
+      throw new IllegalStateException("the step is in no pipeline");
+    }
+    return pipeline;
+  }
+}

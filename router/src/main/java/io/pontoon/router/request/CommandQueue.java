@@ -1,0 +1,16 @@
+package io.pontoon.router.request;
+
+import org.jspecify.annotations.NullMarked;
+
+/** A client's accepted commands that wait for their turn at the groups. */
+@NullMarked
+public interface CommandQueue {
+  /** Whether it holds so many bytes that the client's next command must wait. */
+  boolean isFull();
+
+  /** A command of the client has got its reply. {@code timedOut}: an error, after a long time. */
+  void answered(boolean timedOut);
+
+  /** The client has been disconnected: its unsent commands are dropped. */
+  void close();
+}

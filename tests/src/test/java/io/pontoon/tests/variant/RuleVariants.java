@@ -45,7 +45,7 @@ final class RuleVariants {
                   "!= null\n        || map.rules().change().isInProgress()) {",
                   "!= null) {",
                   100,
-                  "")
+                  SEEN)
               .under("slots,groups", 4),
           Variant.of(
                   "a group's rules are lost on a snapshot",

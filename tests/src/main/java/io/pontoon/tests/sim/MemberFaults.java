@@ -108,7 +108,9 @@ final class MemberFaults {
               StandardCharsets.US_ASCII);
       String prefix = subject.substring(0, Math.min(subject.length(), 1 + chance.below(3)));
       boolean removes =
-          current.patterns().contains(prefix) || current.patterns().size() == PrefixRules.COUNT_MAX;
+          prefix.isEmpty()
+              || current.patterns().contains(prefix)
+              || current.patterns().size() == PrefixRules.COUNT_MAX;
       next = removes ? current.without(prefix) : current.with(prefix);
     }
     nemesis.request(new MapChange.RulesRequested(map.rules().latest(), next));

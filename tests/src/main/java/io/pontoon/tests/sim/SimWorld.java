@@ -429,9 +429,10 @@ final class SimWorld {
       return null;
     }
     for (int i = 0; ; i++) {
-      byte[] key = ("probe" + i).getBytes(StandardCharsets.US_ASCII);
+      // No client's key begins so: a prefix rule made from one would put all probes in one slot.
+      byte[] key = ("~probe" + i).getBytes(StandardCharsets.US_ASCII);
       if (map.slots().of(map.slotOf(key)) == group) {
-        return "probe" + i;
+        return "~probe" + i;
       }
     }
   }

@@ -107,7 +107,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       fallbackValue = "acknowledged",
       description =
           "the same, and which commands of a connection must keep their order: per-key,"
-              + " acknowledged or executed")
+              + " acknowledged or executed; default acknowledged")
   private String pipelineOrder;
 
   @Option(
@@ -192,7 +192,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     if (pipelineOrder != null) {
       return ConnectionOrder.parse(pipelineOrder);
     }
-    return pipelines ? ConnectionOrder.PER_KEY : ConnectionOrder.NONE;
+    return pipelines ? ConnectionOrder.ACKNOWLEDGED : ConnectionOrder.NONE;
   }
 
   /** What nodes and routers log speaks of simulated machines; the trace holds what matters. */

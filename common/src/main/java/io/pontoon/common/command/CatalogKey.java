@@ -1,6 +1,7 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.ring.Database;
+import java.util.Arrays;
 
 /**
  * The key that holds a cluster's function libraries, so that they are replicated, moved and backed
@@ -13,7 +14,14 @@ public final class CatalogKey {
   /** Bytes before the libraries. */
   public static final int HEADER = 2 * Long.BYTES;
 
+  private static final byte[] NAME = name();
+
   private CatalogKey() {}
+
+  /** Whether this is the key, as it is stored. */
+  public static boolean is(byte[] key, int offset, int length) {
+    return Arrays.equals(NAME, 0, NAME.length, key, offset, offset + length);
+  }
 
   /** The empty name among the sessions, which no session can have. */
   public static byte[] name() {

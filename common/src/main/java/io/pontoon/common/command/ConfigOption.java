@@ -1,5 +1,6 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.topology.ClusterVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -55,6 +56,13 @@ public record ConfigOption(
   /** The option with this name or former name, in any case; null when there is none. */
   public static ConfigOption find(String name) {
     return BY_NAME.get(name.toLowerCase(Locale.ROOT));
+  }
+
+  /** The cluster version from which the cluster's settings may hold it. */
+  public int clusterVersion() {
+    return name().equals("default-expiry")
+        ? ClusterVersion.DEFAULT_EXPIRY
+        : ClusterVersion.SETTINGS;
   }
 
   /** Its name in Redis 7.2. */

@@ -53,6 +53,9 @@ final class ConfigReader {
       Schema schema, Path file, Map<String, String> environment, Map<String, String> flags)
       throws StartupException {
     ConfigReader reader = new ConfigReader(schema);
+    for (Map.Entry<String, String> bare : Aliases.BARE_VARIABLES.entrySet()) {
+      reader.readVariable(environment, bare.getKey(), bare.getValue());
+    }
     if (file != null) {
       reader.readFile(file);
     }
@@ -76,16 +79,19 @@ final class ConfigReader {
   }
 
   private void readEnvironment(Map<String, String> environment) throws StartupException {
-    for (Setting<?> setting : schema.settings()) {
-      List<String> names = new ArrayList<>(setting.aliases());
-      names.addLast(setting.name()); // Its own name wins.
-      for (String name : names) {
-        String variable = Setting.environmentName(name);
-        String text = environment.get(variable);
-        if (text != null) {
-          set(setting.name(), text, variable);
-        }
-      }
+    for (Alias alias : schema.aliases()) {
+      readVariable(environment, alias.variable(), alias.name());
+    }
+    for (Setting<?> setting : schema.settings()) { // Its own name wins.
+      readVariable(environment, setting.environment(), setting.name());
+    }
+  }
+
+  private void readVariable(Map<String, String> environment, String variable, String name)
+      throws StartupException {
+    String text = variable.isEmpty() ? null : environment.get(variable);
+    if (text != null && schema.find(name) != null) {
+      set(name, text, variable);
     }
   }
 

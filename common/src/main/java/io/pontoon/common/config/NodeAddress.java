@@ -38,6 +38,31 @@ public record NodeAddress(int id, String host, int port, String zone) {
     return new NodeAddress(id, host, port, slash < 0 ? "" : text.substring(slash + 1));
   }
 
+  /** {@code 3} for {@code node3}, {@code node-3} and {@code n3}; other text is unchanged. */
+  static String digitsOfId(String name) {
+    return name.replaceFirst("^(?i:node[-_]?|n)(?=[0-9]+$)", "");
+  }
+
+  /**
+   * Rewrites {@code node1@host:port}, {@code node1=http://host:port} and {@code
+   * node1:clientPort:host:port} for {@link #parse}; other text is unchanged.
+   */
+  static String inOwnForm(String text) {
+    int at = text.indexOf('@');
+    int equals = text.indexOf('=');
+    String[] parts = text.split(":", -1);
+    if (at > 0) {
+      return digitsOfId(text.substring(0, at)) + text.substring(at);
+    } else if (equals > 0) {
+      return digitsOfId(text.substring(0, equals))
+          + "@"
+          + Aliases.address(text.substring(equals + 1));
+    }
+    return parts.length == 4 && parts[1].matches("[0-9]+")
+        ? digitsOfId(parts[0]) + "@" + parts[2] + ":" + parts[3]
+        : text;
+  }
+
   private static int number(String whole, String digits, int max) {
     try {
       int value = Integer.parseInt(digits);

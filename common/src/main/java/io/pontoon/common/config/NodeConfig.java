@@ -23,18 +23,14 @@ import java.util.Map;
  */
 public final class NodeConfig {
   public static final Setting<Integer> NODE_ID =
-      Setting.of(
-              "node.id", integer(1, NodeAddress.ID_MAX), "1", "this node's number in cluster.nodes")
-          .alsoKnownAs("node-id");
+      Setting.of("node.id", ValueKind.nodeId(), "1", "this node's number in cluster.nodes");
   public static final Setting<String> NODE_HOST =
-      Setting.of("node.host", host(), "127.0.0.1", "the host under which others reach this node")
-          .alsoKnownAs("host");
+      Setting.of("node.host", host(), "127.0.0.1", "the host under which others reach this node");
   public static final Setting<String> NODE_BIND =
       Setting.of(
           "node.bind", host(), "127.0.0.1", "the address to listen on for peers and routers");
   public static final Setting<Integer> NODE_PORT =
-      Setting.of("node.port", integer(1, 65_535), "7001", "the port for peers and routers")
-          .alsoKnownAs("cluster-port");
+      Setting.of("node.port", integer(1, 65_535), "7001", "the port for peers and routers");
   public static final Setting<Integer> CLIENT_PORT =
       Setting.of(
           "client.port",
@@ -42,6 +38,18 @@ public final class NodeConfig {
           "0",
           "the port for clients that know the slots, as of a Redis Cluster; each lane has one, the"
               + " others behind this; 0: none");
+  public static final Setting<ReadLevel> CLIENT_CONSISTENCY =
+      Setting.of(
+          "client.consistency",
+          choice(ReadLevel.class, ReadLevel.SYNONYMS),
+          "strong",
+          "the default level of reads at client.port");
+  public static final Setting<Integer> CLIENT_MAX =
+      Setting.of(
+          "client.max-clients",
+          integer("clients", 1, 1_000_000),
+          "10000",
+          "clients connected at once at client.port");
   public static final Setting<String> NODE_ZONE =
       Setting.of("node.zone", word(64), "", "the failure zone this node stands in");
 
@@ -59,26 +67,23 @@ public final class NodeConfig {
           "the nodes that form the cluster at its first start; empty: this node alone");
   public static final Setting<List<HostPort>> CLUSTER_SEEDS =
       Setting.of(
-              "cluster.seeds",
-              addresses(),
-              "",
-              "where to find nodes of a running cluster, which this one joins unless it stands in"
-                  + " cluster.nodes; a name may stand for several")
-          .alsoKnownAs("seeds");
+          "cluster.seeds",
+          addresses(),
+          "",
+          "where to find nodes of a running cluster, which this one joins unless it stands in"
+              + " cluster.nodes; a name may stand for several");
   public static final Setting<Integer> CLUSTER_SHARDS =
       Setting.of(
-              "cluster.shards",
-              integer(1, 10_000),
-              "6",
-              "groups that share the keys, made at the first start")
-          .alsoKnownAs("shards");
+          "cluster.shards",
+          integer(1, 10_000),
+          "6",
+          "groups that share the keys, made at the first start");
   public static final Setting<Integer> CLUSTER_REPLICAS =
       Setting.of(
-              "cluster.replicas",
-              integer(1, 9),
-              "3",
-              "replicas of each group, as far as there are nodes")
-          .alsoKnownAs("replication-factor");
+          "cluster.replicas",
+          integer(1, 9),
+          "3",
+          "replicas of each group, as far as there are nodes");
   public static final Setting<Integer> CLUSTER_VERSION =
       Setting.of(
           "cluster.version",
@@ -93,6 +98,13 @@ public final class NodeConfig {
           "bull:*:,rq:",
           "the prefix rules that a new cluster begins with, the same at all its nodes; empty:"
               + " none");
+  public static final Setting<Integer> CLUSTER_DEFAULT_EXPIRY =
+      Setting.of(
+          "cluster.default-expiry",
+          integer("seconds", 0, Integer.MAX_VALUE),
+          "0",
+          "the default-expiry of CONFIG SET that a new cluster begins with, the same at all its"
+              + " nodes; 0: none");
   public static final Setting<Integer> RING_VIRTUAL_NODES =
       Setting.of(
           "ring.virtual-nodes",
@@ -101,8 +113,7 @@ public final class NodeConfig {
           "parts of the hash ring that a new group's share is taken in, at most");
 
   public static final Setting<Path> DATA_DIR =
-      Setting.of("data-dir", path(), "./data", "where log and snapshots are kept")
-          .alsoKnownAs("raft-dir");
+      Setting.of("data-dir", path(), "./data", "where log and snapshots are kept");
   public static final Setting<Integer> LANES =
       Setting.of(
           "lanes",
@@ -119,12 +130,11 @@ public final class NodeConfig {
 
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
-              "wal.fsync",
-              choice(FsyncPolicy.class, Map.of("no", FsyncPolicy.OS)),
-              "always",
-              "when the log reaches the disk; everysec and os may lose acknowledged writes with the"
-                  + " power")
-          .alsoKnownAs("appendfsync");
+          "wal.fsync",
+          choice(FsyncPolicy.class, Map.of("no", FsyncPolicy.OS)),
+          "always",
+          "when the log reaches the disk; everysec and os may lose acknowledged writes with the"
+              + " power");
   public static final Setting<Long> WAL_SEGMENT_BYTES =
       Setting.of(
           "wal.segment-bytes",
@@ -157,11 +167,10 @@ public final class NodeConfig {
           "how often a leader lets its followers know");
   public static final Setting<Integer> RAFT_ELECTION_TIMEOUT =
       Setting.of(
-              "raft.election-timeout",
-              duration("20ms", "1m"),
-              "300ms",
-              "silence of a leader after which others stand for election, at least")
-          .alsoKnownAs("election-timeout");
+          "raft.election-timeout",
+          duration("20ms", "1m"),
+          "300ms",
+          "silence of a leader after which others stand for election, at least");
   public static final Setting<Switch> RAFT_LEASE =
       Setting.of(
           "raft.lease",
@@ -220,6 +229,13 @@ public final class NodeConfig {
           size("16kb", "64gb"),
           "64mb",
           "log of a group after which a snapshot is taken and the log cut");
+  public static final Setting<Integer> SNAPSHOT_AFTER_AGE =
+      Setting.of(
+          "snapshot.after-age",
+          duration("0", "7d"),
+          "0",
+          "a group also takes a snapshot when its oldest entry that no snapshot covers is this old;"
+              + " 0: by size only");
   public static final Setting<Integer> SNAPSHOT_DISK_SHARE =
       Setting.of(
           "snapshot.disk-share",
@@ -235,28 +251,25 @@ public final class NodeConfig {
           "snapshots that may be on their way from this node at once, and as many to it");
   public static final Setting<Long> MEMORY_MAX =
       Setting.of(
-              "memory.max",
-              size("0", "16tb"),
-              "0",
-              "data this node holds before writes are refused with OOM; 0: what this machine's or"
-                  + " container's memory has room for")
-          .alsoKnownAs("maxmemory");
+          "memory.max",
+          size("0", "16tb"),
+          "0",
+          "data this node holds before writes are refused with OOM; 0: what this machine's or"
+              + " container's memory has room for");
   public static final Setting<EvictionPolicy> MEMORY_POLICY =
       Setting.of(
-              "memory.policy",
-              choice(EvictionPolicy.class, Map.of()),
-              "noeviction",
-              "which keys are evicted above memory.max, as Redis's maxmemory-policy; the same at"
-                  + " all nodes")
-          .alsoKnownAs("maxmemory-policy");
+          "memory.policy",
+          choice(EvictionPolicy.class, Map.of()),
+          "noeviction",
+          "which keys are evicted above memory.max, as Redis's maxmemory-policy; the same at"
+              + " all nodes");
   public static final Setting<Integer> MEMORY_SAMPLES =
       Setting.of(
-              "memory.samples",
-              integer("keys", 1, 64),
-              "5",
-              "keys looked at for each that is evicted: more of them find a better one and take"
-                  + " longer")
-          .alsoKnownAs("maxmemory-samples");
+          "memory.samples",
+          integer("keys", 1, 64),
+          "5",
+          "keys looked at for each that is evicted: more of them find a better one and take"
+              + " longer");
 
   public static final Setting<Integer> STOP_WAIT =
       Setting.of(
@@ -302,6 +315,13 @@ public final class NodeConfig {
           "",
           "for tests only: a file that breaks clock, disk and network on command; nothing: off");
 
+  public static final Setting<Switch> FAULT_COMMAND =
+      Setting.of(
+          "fault.command",
+          choice(Switch.class, Switch.SYNONYMS),
+          "off",
+          "whether administrators may delay and cut this node's links with FAULT; on in dev and"
+              + " cluster start");
   public static final Setting<Integer> METRICS_GROUPS_MAX =
       Setting.of(
           "metrics.groups-max",
@@ -319,6 +339,8 @@ public final class NodeConfig {
                   NODE_BIND,
                   NODE_PORT,
                   CLIENT_PORT,
+                  CLIENT_CONSISTENCY,
+                  CLIENT_MAX,
                   NODE_ZONE,
                   STOP_WAIT,
                   CLUSTER_NAME,
@@ -328,6 +350,7 @@ public final class NodeConfig {
                   CLUSTER_REPLICAS,
                   CLUSTER_VERSION,
                   CLUSTER_PREFIX_RULES,
+                  CLUSTER_DEFAULT_EXPIRY,
                   RING_VIRTUAL_NODES,
                   DATA_DIR,
                   LANES,
@@ -348,6 +371,7 @@ public final class NodeConfig {
                   RAFT_LOG_BYTES_MAX,
                   RAFT_CHECKSUM_EVERY,
                   SNAPSHOT_AFTER_BYTES,
+                  SNAPSHOT_AFTER_AGE,
                   SNAPSHOT_DISK_SHARE,
                   SNAPSHOT_TRANSFERS_MAX,
                   MEMORY_MAX,
@@ -359,12 +383,14 @@ public final class NodeConfig {
                   METRICS_BIND,
                   METRICS_PORT,
                   METRICS_GROUPS_MAX,
+                  FAULT_COMMAND,
                   FAULT_FILE))
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
           .and(TlsConfig.ALL)
           .and(MembershipConfig.ALL)
-          .and(PlacementConfig.ALL);
+          .and(PlacementConfig.ALL)
+          .with(Aliases.OF_NODE);
 
   private final Values values;
 
@@ -398,7 +424,10 @@ public final class NodeConfig {
 
   /** The settings of the node's own client port: a router's, with this node's users and limits. */
   public RouterConfig ofClientPort() {
-    RouterConfig port = RouterConfig.defaults();
+    RouterConfig port =
+        RouterConfig.defaults()
+            .with(RouterConfig.CONSISTENCY, get(CLIENT_CONSISTENCY))
+            .with(RouterConfig.MAX_CLIENTS, get(CLIENT_MAX));
     for (List<Setting<?>> shared : List.of(AuthConfig.ALL, LimitConfig.ALL)) {
       for (Setting<?> setting : shared) {
         port = copy(setting, port);

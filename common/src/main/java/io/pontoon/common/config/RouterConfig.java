@@ -19,12 +19,10 @@ import java.util.Map;
  */
 public final class RouterConfig {
   public static final Setting<String> BIND =
-      Setting.of("router.bind", host(), "127.0.0.1", "the address to listen on for clients")
-          .alsoKnownAs("bind");
+      Setting.of("router.bind", host(), "127.0.0.1", "the address to listen on for clients");
   public static final Setting<Integer> PORT =
       Setting.of(
-              "router.port", integer(0, 65_535), "6379", "the port for clients; 0 picks a free one")
-          .alsoKnownAs("port");
+          "router.port", integer(0, 65_535), "6379", "the port for clients; 0 picks a free one");
   public static final Setting<Integer> TEXT_PORT =
       Setting.of(
           "text.port",
@@ -44,12 +42,11 @@ public final class RouterConfig {
           "cluster.name", ValueKind.name(64), "pontoon", "nodes of another name are refused");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
-              "cluster.nodes",
-              nodes(),
-              "1@127.0.0.1:7001",
-              "nodes to ask for the cluster's map at each start; some that live are enough, so name"
-                  + " new ones when nodes are replaced")
-          .alsoKnownAs("peers");
+          "cluster.nodes",
+          nodes(),
+          "1@127.0.0.1:7001",
+          "nodes to ask for the cluster's map at each start; some that live are enough, so name"
+              + " new ones when nodes are replaced");
 
   public static final Setting<Integer> DEADLINE =
       Setting.of(
@@ -59,11 +56,10 @@ public final class RouterConfig {
           "how long a command is tried before it is answered with an error");
   public static final Setting<ReadLevel> CONSISTENCY =
       Setting.of(
-              "router.consistency",
-              choice(ReadLevel.class, ReadLevel.SYNONYMS),
-              "strong",
-              "how strong the reads of a client are that asks for nothing else")
-          .alsoKnownAs("consistency");
+          "router.consistency",
+          choice(ReadLevel.class, ReadLevel.SYNONYMS),
+          "strong",
+          "how strong the reads of a client are that asks for nothing else");
   public static final Setting<Long> NEAR_CACHE =
       Setting.of(
           "router.near-cache",
@@ -110,11 +106,10 @@ public final class RouterConfig {
 
   public static final Setting<Integer> MAX_CLIENTS =
       Setting.of(
-              "router.max-clients",
-              integer("clients", 1, 1_000_000),
-              "10000",
-              "clients connected at once")
-          .alsoKnownAs("maxclients", "max-clients");
+          "router.max-clients",
+          integer("clients", 1, 1_000_000),
+          "10000",
+          "clients connected at once");
   public static final Setting<Integer> PIPELINE_MAX =
       Setting.of(
           "router.pipeline-max",
@@ -171,19 +166,17 @@ public final class RouterConfig {
 
   public static final Setting<EvictionPolicy> MEMORY_POLICY =
       Setting.of(
-              "memory.policy",
-              choice(EvictionPolicy.class, Map.of()),
-              "noeviction",
-              "what the nodes' setting of this name is, for CONFIG GET and INFO")
-          .alsoKnownAs("maxmemory-policy");
+          "memory.policy",
+          choice(EvictionPolicy.class, Map.of()),
+          "noeviction",
+          "what the nodes' setting of this name is, for CONFIG GET and INFO");
 
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
-              "wal.fsync",
-              NodeConfig.WAL_FSYNC.kind(),
-              "always",
-              "the nodes' setting of this name, for CONFIG GET appendfsync")
-          .alsoKnownAs("appendfsync");
+          "wal.fsync",
+          NodeConfig.WAL_FSYNC.kind(),
+          "always",
+          "the nodes' setting of this name, for CONFIG GET appendfsync");
 
   public static final Setting<Path> BACKUP_DIR =
       Setting.of(
@@ -237,7 +230,8 @@ public final class RouterConfig {
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
           .and(TlsConfig.ALL)
-          .and(MembershipConfig.ALL);
+          .and(MembershipConfig.ALL)
+          .with(Aliases.OF_ROUTER);
 
   private final Values values;
 

@@ -1,7 +1,9 @@
 package io.pontoon.common.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -15,18 +17,65 @@ public final class Schema {
   private final List<Setting<?>> settings;
   private final Map<String, Setting<?>> byName = new TreeMap<>();
 
+  private final List<Alias> aliases;
+  private final List<Setting<?>> converted = new ArrayList<>();
+
   Schema(String title, List<Setting<?>> settings) {
+    this(title, settings, List.of());
+  }
+
+  private Schema(String title, List<Setting<?>> settings, List<Alias> aliases) {
     this.title = title;
     this.settings = List.copyOf(settings);
-    for (Setting<?> setting : settings) {
-      add(setting.name(), setting);
-      setting.aliases().forEach(alias -> add(alias, setting));
+    this.aliases = aliases;
+    settings.forEach(setting -> add(setting.name(), setting));
+    for (Alias alias : aliases) {
+      if (alias.conversion() == null) {
+        add(alias.name(), Objects.requireNonNull(byName.get(alias.target()), alias.target()));
+      } else {
+        converted.add(alias.asSetting(alias.conversion()));
+        add(alias.name(), converted.getLast());
+      }
     }
   }
 
   /** These settings, and then those. */
   Schema and(List<Setting<?>> more) {
-    return new Schema(title, Stream.concat(settings.stream(), more.stream()).toList());
+    return new Schema(title, Stream.concat(settings.stream(), more.stream()).toList(), aliases);
+  }
+
+  /** These settings with these other names. */
+  Schema with(List<Alias> names) {
+    return new Schema(title, settings, names);
+  }
+
+  public List<Alias> aliases() {
+    return aliases;
+  }
+
+  /** The aliases whose values are converted, in the form in which {@link #find} returns them. */
+  public List<Setting<?>> converted() {
+    return List.copyOf(converted);
+  }
+
+  /** The setting's own name, then its aliases. */
+  public List<String> names(Setting<?> setting) {
+    return Stream.concat(
+            Stream.of(setting.name()),
+            aliases.stream().map(Alias::name).filter(name -> setting.equals(byName.get(name))))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Whether the name stands for one setting of this schema where nodes and routers are configured
+   * together.
+   */
+  public boolean takesShared(String name) {
+    return byName.containsKey(name)
+        && aliases.stream()
+            .filter(alias -> alias.name().equals(name))
+            .allMatch(alias -> alias.conversion() == null && !alias.variable().isEmpty());
   }
 
   private void add(String name, Setting<?> setting) {
@@ -57,6 +106,9 @@ public final class Schema {
     String nearest = null;
     int least = Integer.MAX_VALUE;
     for (String candidate : byName.keySet()) {
+      if (candidate.equals(name)) {
+        continue; // an alias that is not accepted in this place
+      }
       int distance = distance(name, candidate);
       if (distance < least) {
         least = distance;
@@ -120,6 +172,16 @@ public final class Schema {
           .append(" | ")
           .append(setting.meaning())
           .append(" |\n");
+    }
+    return text.append(aliasTable()).toString();
+  }
+
+  private String aliasTable() {
+    StringBuilder text = new StringBuilder("\n| alias | variable | sets |\n| --- | --- | --- |\n");
+    for (Alias alias : aliases) {
+      String variable = alias.variable().isEmpty() ? "" : "`" + alias.variable() + "`";
+      String target = alias.conversion() == null ? "`" + alias.target() + "`" : alias.target();
+      text.append("| `" + alias.name() + "` | " + variable + " | " + target + " |\n");
     }
     return text.toString();
   }

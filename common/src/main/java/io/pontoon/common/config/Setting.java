@@ -1,6 +1,5 @@
 package io.pontoon.common.config;
 
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -9,18 +8,12 @@ import java.util.Locale;
  * @param name dotted, as in a file and as flag {@code --name}
  * @param defaultText as it would be written in a file; parsed like any other
  * @param meaning one line
- * @param aliases other names that are accepted, those of older systems
  */
-public record Setting<T>(
-    String name, ValueKind<T> kind, String defaultText, String meaning, List<String> aliases) {
+public record Setting<T>(String name, ValueKind<T> kind, String defaultText, String meaning) {
   static final String ENVIRONMENT_PREFIX = "PONTOON_";
 
   static <T> Setting<T> of(String name, ValueKind<T> kind, String defaultText, String meaning) {
-    return new Setting<>(name, kind, defaultText, meaning, List.of());
-  }
-
-  Setting<T> alsoKnownAs(String... names) {
-    return new Setting<>(name, kind, defaultText, meaning, List.of(names));
+    return new Setting<>(name, kind, defaultText, meaning);
   }
 
   public String flag() {

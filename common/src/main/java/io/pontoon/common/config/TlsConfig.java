@@ -41,36 +41,31 @@ public final class TlsConfig {
 
   public static final Setting<Path> CLIENTS_CERT =
       Setting.of(
-              "tls.clients.cert-file",
-              optionalPath(),
-              "",
-              "the certificate that clients are shown, and its chain, as PEM; none: no TLS for"
-                  + " clients")
-          .alsoKnownAs("tls-cert-file");
+          "tls.clients.cert-file",
+          optionalPath(),
+          "",
+          "the certificate that clients are shown, and its chain, as PEM; none: no TLS for"
+              + " clients");
   public static final Setting<Path> CLIENTS_KEY =
-      Setting.of("tls.clients.key-file", optionalPath(), "", "its private key, as PEM")
-          .alsoKnownAs("tls-key-file");
+      Setting.of("tls.clients.key-file", optionalPath(), "", "its private key, as PEM");
   public static final Setting<Path> CLIENTS_CA =
       Setting.of(
-              "tls.clients.ca-file",
-              optionalPath(),
-              "",
-              "the authorities that sign clients' certificates, as PEM")
-          .alsoKnownAs("tls-ca-cert-file");
+          "tls.clients.ca-file",
+          optionalPath(),
+          "",
+          "the authorities that sign clients' certificates, as PEM");
   public static final Setting<ClientAuth> CLIENTS_AUTH =
       Setting.of(
-              "tls.clients.auth",
-              choice(ClientAuth.class, Map.of("true", ClientAuth.YES, "false", ClientAuth.NO)),
-              "no",
-              "whether a client must show a certificate; optional: one that is shown must be valid")
-          .alsoKnownAs("tls-auth-clients");
+          "tls.clients.auth",
+          choice(ClientAuth.class, Map.of("true", ClientAuth.YES, "false", ClientAuth.NO)),
+          "no",
+          "whether a client must show a certificate; optional: one that is shown must be valid");
   public static final Setting<UserField> CLIENTS_USER =
       Setting.of(
-              "tls.clients.user",
-              choice(UserField.class, Map.of("no", UserField.OFF, "false", UserField.OFF)),
-              "off",
-              "cn: a client is logged in as the user that its certificate's common name names")
-          .alsoKnownAs("tls-auth-clients-user");
+          "tls.clients.user",
+          choice(UserField.class, Map.of("no", UserField.OFF, "false", UserField.OFF)),
+          "off",
+          "cn: a client is logged in as the user that its certificate's common name names");
   public static final Setting<Mode> CLIENTS_MODE =
       Setting.of(
           "tls.clients.mode",

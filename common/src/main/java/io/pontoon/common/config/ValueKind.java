@@ -60,6 +60,16 @@ public record ValueKind<T>(
         unit, allowed, text -> (int) inRange(Long.parseLong(text), min, max), false);
   }
 
+  /** A node's number, also written {@code node3} or {@code n3}. */
+  static ValueKind<Integer> nodeId() {
+    ValueKind<Integer> number = integer(1, NodeAddress.ID_MAX);
+    return new ValueKind<>(
+        "",
+        number.allowed + ", also as node1",
+        text -> number.reader.apply(NodeAddress.digitsOfId(text)),
+        false);
+  }
+
   /** Bytes, with Redis's suffixes. */
   static ValueKind<Long> size(String min, String max) {
     long least = scaled(min, SIZES);
@@ -203,7 +213,7 @@ public record ValueKind<T>(
   private static NodeAddress node(String text, List<NodeAddress> before) {
     NodeAddress node;
     try {
-      node = NodeAddress.parse(text);
+      node = NodeAddress.parse(NodeAddress.inOwnForm(text));
     } catch (IllegalArgumentException e) {
       throw new Refused(e.getMessage());
     }

@@ -40,7 +40,15 @@ final class Values {
     if (setting == null) {
       throw StartupException.configuration(origin + ": " + schema.unknown(name));
     }
-    return with(setting, setting.parse(text, origin));
+    Object value = setting.parse(text, origin);
+    if (!(value instanceof Alias.Converted converted)) {
+      return with(setting, value);
+    }
+    Values changed = this;
+    for (Map.Entry<String, String> each : converted.values().entrySet()) {
+      changed = changed.with(each.getKey(), each.getValue(), origin);
+    }
+    return changed;
   }
 
   @SuppressWarnings("unchecked") // What stands under a Setting<T> was made by its own kind.

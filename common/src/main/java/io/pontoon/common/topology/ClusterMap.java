@@ -197,16 +197,25 @@ public record ClusterMap(
 
   /** The same as the first map of a cluster that starts with these prefix rules. */
   public ClusterMap founded(PrefixRules initial) {
-    return with(epoch, slotsEpoch, ClusterRules.initial(initial));
+    return with(epoch, slotsEpoch, ClusterRules.initial(initial), settings);
+  }
+
+  /** The same as the first map of a cluster that starts with these settings. */
+  public ClusterMap founded(ClusterSettings initial) {
+    return with(epoch, slotsEpoch, rules, initial);
   }
 
   /** The next map. If it has other rules, keys have changed their slots. */
   public ClusterMap withRules(ClusterRules changed) {
     return with(
-        epoch + 1, changed.revision() == rules.revision() ? slotsEpoch : epoch + 1, changed);
+        epoch + 1,
+        changed.revision() == rules.revision() ? slotsEpoch : epoch + 1,
+        changed,
+        settings);
   }
 
-  private ClusterMap with(long newEpoch, long newSlotsEpoch, ClusterRules changed) {
+  private ClusterMap with(
+      long newEpoch, long newSlotsEpoch, ClusterRules changed, ClusterSettings newSettings) {
     return new ClusterMap(
         newEpoch,
         cluster,
@@ -219,7 +228,7 @@ public record ClusterMap(
         newSlotsEpoch,
         nextGroup,
         version,
-        settings,
+        newSettings,
         users,
         changed);
   }

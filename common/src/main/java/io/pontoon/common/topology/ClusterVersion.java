@@ -69,6 +69,12 @@ public final class ClusterVersion {
   /** From here on a script may use any key of its group, and a MULTI with scripts runs there. */
   public static final int GROUP_SCRIPTS = 6;
 
+  /** From here on the settings may hold {@code default-expiry}. */
+  public static final int DEFAULT_EXPIRY = 6;
+
+  /** From here on nodes understand the frames of {@code FAULT}. */
+  public static final int FAULTS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

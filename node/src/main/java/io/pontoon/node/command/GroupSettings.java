@@ -27,6 +27,7 @@ public final class GroupSettings {
   private final TreeMap<Transactions.Id, ClusterSettings> earlier = new TreeMap<>();
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
+  private long defaultExpiryMillis;
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -39,6 +40,11 @@ public final class GroupSettings {
   /** What the command at hand goes by. The same object until they are others. */
   public ClusterSettings current() {
     return current;
+  }
+
+  /** When a string expires that is set at {@code now} without an expiry of its own. */
+  public long defaultExpireAt(long now) {
+    return defaultExpiryMillis == 0 ? Keyspace.NO_EXPIRY : now + defaultExpiryMillis;
   }
 
   /** Of the newest settings in the log. */
@@ -69,6 +75,7 @@ public final class GroupSettings {
     if (settings != current) {
       current = settings;
       keyspace.configure(settings);
+      defaultExpiryMillis = settings.number("default-expiry") * 1000;
     }
   }
 

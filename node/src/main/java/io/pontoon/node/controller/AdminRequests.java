@@ -226,7 +226,9 @@ final class AdminRequests {
     SortedMap<String, String> values = new TreeMap<>();
     for (int i = 0; i < pairs.size(); i += 2) {
       ConfigOption option = ConfigOption.find(pairs.get(i));
-      if (option == null || !option.scope().isOfCluster()) {
+      if (option == null
+          || !option.scope().isOfCluster()
+          || map.version() < option.clusterVersion()) {
         return AdminOutcome.refused(UNKNOWN);
       }
       values.put(option.name(), option.normalize(pairs.get(i + 1), option.defaultValue()));

@@ -13,6 +13,8 @@ package io.pontoon.node.replica;
  * @param tailBytes log in memory above which applied entries are dropped
  * @param snapshotAfterBytes log since the last snapshot after which a new one is taken, as long as
  *     it is also more than the state itself
+ * @param snapshotAfterMillis age of the oldest entry that no snapshot covers after which one is
+ *     taken; 0: never
  * @param sessionMax sessions remembered
  * @param sessionExpiryMillis log time after which an unused session is forgotten
  * @param checksumEveryMillis log time between two checksums of a state that changes; 0: only on
@@ -25,6 +27,31 @@ public record ReplicaConfig(
     int waitingBytesMax,
     long tailBytes,
     long snapshotAfterBytes,
+    long snapshotAfterMillis,
     int sessionMax,
     long sessionExpiryMillis,
-    long checksumEveryMillis) {}
+    long checksumEveryMillis) {
+  /** With snapshots by size only. */
+  public ReplicaConfig(
+      int entryBytes,
+      int entryBytesMax,
+      int underWayMax,
+      int waitingBytesMax,
+      long tailBytes,
+      long snapshotAfterBytes,
+      int sessionMax,
+      long sessionExpiryMillis,
+      long checksumEveryMillis) {
+    this(
+        entryBytes,
+        entryBytesMax,
+        underWayMax,
+        waitingBytesMax,
+        tailBytes,
+        snapshotAfterBytes,
+        0,
+        sessionMax,
+        sessionExpiryMillis,
+        checksumEveryMillis);
+  }
+}

@@ -20,6 +20,8 @@ import java.util.BitSet;
  * it. Owned by the replica's lane.
  */
 public final class ReplicaSnapshots {
+  private static final long COVERED = Long.MIN_VALUE;
+
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -40,6 +42,9 @@ public final class ReplicaSnapshots {
   private boolean rotten;
 
   private long loggedBytes;
+
+  /** When an entry that no snapshot covers was first noticed, if snapshots are taken by age. */
+  private long uncoveredSince = COVERED;
 
   /**
    * The state of a snapshot that has arrived from the leader, until the core accepts or drops it.
@@ -121,12 +126,25 @@ public final class ReplicaSnapshots {
     // Writing a snapshot costs about as much as the state is large, so at least as much log is
     // written between two.
     return wanted
-        || loggedBytes > Math.max(config.snapshotAfterBytes(), replica.machine().usedBytes());
+        || loggedBytes > Math.max(config.snapshotAfterBytes(), replica.machine().usedBytes())
+        || config.snapshotAfterMillis() > 0 && isLogOld();
+  }
+
+  private boolean isLogOld() {
+    if (replica.appliedIndex() <= (underWay == null ? newest : begun).index()) {
+      uncoveredSince = COVERED;
+      return false;
+    }
+    if (uncoveredSince == COVERED) {
+      uncoveredSince = replica.now();
+    }
+    return replica.now() - uncoveredSince >= config.snapshotAfterMillis() * 1_000_000;
   }
 
   private void begin() {
     wanted = false;
     loggedBytes = 0;
+    uncoveredSince = COVERED;
     underWay = replica.machine().snapshot();
     begun = present();
     host.writeSnapshot(replica, begun, underWay);

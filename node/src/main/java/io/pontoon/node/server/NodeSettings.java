@@ -20,6 +20,7 @@ import io.pontoon.node.wal.WalConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** What the parts of a node are set to, from what its user set. */
 final class NodeSettings {
@@ -56,6 +57,11 @@ final class NodeSettings {
     int version = config.get(NodeConfig.CLUSTER_VERSION);
     ClusterMap first =
         version == 0 || version >= newest.version() ? newest : newest.founded(version);
+    int expiry = config.get(NodeConfig.CLUSTER_DEFAULT_EXPIRY);
+    if (expiry > 0 && first.version() >= ClusterVersion.DEFAULT_EXPIRY) {
+      first =
+          first.founded(first.settings().with(Map.of("default-expiry", Integer.toString(expiry))));
+    }
     return first.version() < ClusterVersion.PREFIX_RULES
         ? first
         : first.founded(config.get(NodeConfig.CLUSTER_PREFIX_RULES));
@@ -134,6 +140,7 @@ final class NodeSettings {
         Math.min(4 * ENTRY_BYTES, recordMax - 4096),
         logMax / 4,
         config.get(NodeConfig.SNAPSHOT_AFTER_BYTES),
+        config.get(NodeConfig.SNAPSHOT_AFTER_AGE),
         config.get(NodeConfig.SESSION_MAX),
         config.get(NodeConfig.SESSION_EXPIRY),
         config.get(NodeConfig.RAFT_CHECKSUM_EVERY));

@@ -70,6 +70,36 @@ class GroupSettingsTest {
     assertEquals(":12304", group.read("strlen k"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "set k v, :15",
+    "set k v nx, :15",
+    "setnx k v, :15",
+    "getset k v, :15",
+    "mset k v, :15",
+    "msetnx k v, :15",
+    "set k v ex 99, :99",
+    "incr k, :-1",
+    "hset k f v, :-1"
+  })
+  void aStringThatIsSetWithoutAnExpiryGetsTheDefault(String command, String ttl) {
+    set("default-expiry", "15");
+    group.write(command);
+    assertEquals(ttl, group.read("ttl k"));
+  }
+
+  @Test
+  void theDefaultExpiryLeavesOtherKeysAloneAndCanBeTurnedOff() {
+    group.write("set k v");
+    set("default-expiry", "15");
+    group.write("getex k");
+    group.write("set k w keepttl");
+    assertEquals(":-1", group.read("ttl k"));
+    set("default-expiry", "0");
+    group.write("set k v");
+    assertEquals(":-1", group.read("ttl k"));
+  }
+
   @Test
   void settingsThatComeLateChangeNothing() {
     set("list-max-listpack-size", "9");

@@ -9,6 +9,7 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.wal.WalStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -105,6 +106,31 @@ class NodeTest {
     for (int i = 0; i < 7; i++) {
       assertEquals(i < 5 ? ":87\r\n" : ":86\r\n", router.command("INCR", "counter" + i));
     }
+  }
+
+  @Test
+  void aSmallLogGetsASnapshotByAgeAndKeepsTheInitialDefaultExpiry() throws Exception {
+    configure(1);
+    configs.replaceAll(
+        config ->
+            config
+                .with(NodeConfig.SNAPSHOT_AFTER_AGE, 50)
+                .with(NodeConfig.CLUSTER_DEFAULT_EXPIRY, 3600));
+    start();
+    router.command("SET", "k", "v");
+    Await.until("a snapshot with the key", 30, () -> aSnapshotCoversTheKey(nodes.getFirst()));
+    stop();
+    start();
+    assertEquals(":1\r\n", router.command("PERSIST", "k"));
+  }
+
+  private static boolean aSnapshotCoversTheKey(Node node) {
+    return node.lanes().status(1, 0, new WalStatus(0, 0, 0, new int[0])).replicas().stream()
+        .anyMatch(
+            replica ->
+                replica.group() > 0
+                    && replica.keys() == 1
+                    && replica.snapshotIndex() == replica.applied());
   }
 
   @Test

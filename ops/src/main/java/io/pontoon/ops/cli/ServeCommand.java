@@ -1,5 +1,6 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.Setting;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.process.Serving;
@@ -75,21 +76,27 @@ final class ServeCommand implements Callable<Integer> {
               + (setting.defaultText().isEmpty() ? "none" : setting.defaultText())
               + ")";
       spec.addOption(
-          OptionSpec.builder(flags(setting))
+          OptionSpec.builder(flags(command.serving.schema(), setting))
               .paramLabel("X")
               .type(String.class)
               .description(meaning.replace("%", "%%"))
+              .build());
+    }
+    for (Setting<?> alias : command.serving.schema().converted()) {
+      spec.addOption(
+          OptionSpec.builder(alias.flag())
+              .type(String.class)
+              .arity("0..1")
+              .fallbackValue("true")
+              .hidden(true)
               .build());
     }
     return line;
   }
 
   /** The setting's own name first, then those that it is also known by. */
-  private static String[] flags(Setting<?> setting) {
-    return Stream.concat(Stream.of(setting.name()), setting.aliases().stream())
-        .map(name -> "--" + name)
-        .distinct()
-        .toArray(String[]::new);
+  private static String[] flags(Schema schema, Setting<?> setting) {
+    return schema.names(setting).stream().map(name -> "--" + name).toArray(String[]::new);
   }
 
   /** One line for a flag that is no setting. */
@@ -102,7 +109,9 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException {
     Map<String, String> flags = new LinkedHashMap<>();
-    for (Setting<?> setting : serving.schema().settings()) {
+    Schema schema = serving.schema();
+    for (Setting<?> setting :
+        Stream.concat(schema.converted().stream(), schema.settings().stream()).toList()) {
       String text = spec.commandLine().getParseResult().matchedOptionValue(setting.flag(), null);
       if (text != null) {
         flags.put(setting.name(), text);

@@ -20,10 +20,10 @@ public record Settings(Map<String, String> given) {
   public Map<String, String> of(Schema schema) throws StartupException {
     Map<String, String> known = new LinkedHashMap<>();
     for (Map.Entry<String, String> entry : given.entrySet()) {
-      if (schema.find(entry.getKey()) != null) {
+      if (schema.takesShared(entry.getKey())) {
         known.put(entry.getKey(), entry.getValue());
-      } else if (NodeConfig.SCHEMA.find(entry.getKey()) == null
-          && RouterConfig.SCHEMA.find(entry.getKey()) == null) {
+      } else if (!NodeConfig.SCHEMA.takesShared(entry.getKey())
+          && !RouterConfig.SCHEMA.takesShared(entry.getKey())) {
         throw StartupException.configuration("--set: " + schema.unknown(entry.getKey()));
       }
     }

@@ -41,8 +41,7 @@ final class Surface {
 
   private static void addSettings(String process, Schema schema, SortedSet<String> names) {
     for (Setting<?> setting : schema.settings()) {
-      names.add("setting " + process + " " + setting.name());
-      setting.aliases().forEach(alias -> names.add("setting " + process + " " + alias));
+      schema.names(setting).forEach(alias -> names.add("setting " + process + " " + alias));
     }
   }
 

@@ -5,6 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.ValueType.STRING;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
@@ -28,7 +29,7 @@ final class SetCommand {
 
   static void set(Execution x) {
     if (x.args.count() == 2) {
-      x.changes.put(0, 1, NO_EXPIRY);
+      x.changes.put(0, 1, defaultExpireAt(x));
       x.reply.ok();
       return;
     }
@@ -61,6 +62,15 @@ final class SetCommand {
         x.reply.ok();
       }
     }
+  }
+
+  /** Routers store the function libraries with SET, and those must never expire. */
+  private static long defaultExpireAt(Execution x) {
+    long expireAt = x.settings().defaultExpireAt(x.now);
+    return expireAt == NO_EXPIRY
+            || CatalogKey.is(x.args.array(), x.args.offset(0), x.args.length(0))
+        ? NO_EXPIRY
+        : expireAt;
   }
 
   static void getEx(Execution x) {
@@ -151,7 +161,7 @@ final class SetCommand {
   /** {@link Deadlines#INVALID} when the error is the reply. */
   private static long expireAt(Execution x, int options, int argument) {
     if ((options & TIMES) == 0) {
-      return NO_EXPIRY;
+      return defaultExpireAt(x);
     }
     if (!x.parser.integer(argument)) {
       return Deadlines.INVALID;

@@ -2,14 +2,12 @@ package io.pontoon.node.command.string;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.ValueType.STRING;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Keyspace;
 
 /** Strings as a whole: https://redis.io/docs/latest/commands/?group=string. */
 public final class StringCommands {
@@ -39,7 +37,7 @@ public final class StringCommands {
       x.reply.integer(0);
       return;
     }
-    x.changes.put(0, 1, NO_EXPIRY);
+    x.changes.put(0, 1, x.settings().defaultExpireAt(x.now));
     x.reply.integer(1);
   }
 
@@ -58,7 +56,7 @@ public final class StringCommands {
 
   private static void getSet(Execution x) {
     if (x.result.value(x.find(0, STRING))) {
-      x.changes.put(0, 1, NO_EXPIRY);
+      x.changes.put(0, 1, x.settings().defaultExpireAt(x.now));
     }
   }
 
@@ -113,7 +111,7 @@ public final class StringCommands {
 
   private static void putAll(Execution x) {
     for (int i = 0; i < x.args.count(); i += 2) {
-      x.changes.put(i, i + 1, Keyspace.NO_EXPIRY);
+      x.changes.put(i, i + 1, x.settings().defaultExpireAt(x.now));
     }
   }
 

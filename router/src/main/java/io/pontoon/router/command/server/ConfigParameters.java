@@ -9,7 +9,6 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -145,12 +144,14 @@ final class ConfigParameters {
     SortedMap<String, String> shared = new TreeMap<>(values);
     String error = null;
     shared.keySet().removeIf(name -> !ConfigOption.find(name).scope().isOfCluster());
-    if (routes == null || routes.map().version() < ClusterVersion.SETTINGS) {
-      shared
-          .entrySet()
-          .removeIf(set -> set.getValue().equals(value(ConfigOption.find(set.getKey()))));
-      if (!shared.isEmpty()) {
-        error = routes == null ? ClusterCommands.NO_MAP : failed(shared.firstKey(), TOO_NEW);
+    for (String name : values.keySet()) {
+      ConfigOption option = ConfigOption.find(name);
+      boolean tooNew = routes == null || routes.map().version() < option.clusterVersion();
+      if (tooNew
+          && shared.containsKey(name)
+          && !shared.remove(name, value(option))
+          && error == null) {
+        error = routes == null ? ClusterCommands.NO_MAP : failed(name, TOO_NEW);
       }
     }
     if (error != null) {

@@ -33,19 +33,28 @@ public final class GroupRules {
     }
   }
 
+  /** The order is that of snapshots. */
+  private enum State {
+    SERVING,
+    /** No key is served and none is locked. */
+    FROZEN,
+    /** Keys are served, but no transaction is prepared, so that their locks end. */
+    DRAINING
+  }
+
   private final Keyspace keyspace;
   private final SlotOwnership table;
   private final Mailboxes mailboxes;
 
-  /** By source group. Empty unless frozen. */
+  /** By source group. Empty while serving. */
   private final TreeMap<Integer, Received> received = new TreeMap<>();
 
   private long revision;
 
-  /** The latest change that the group has frozen for or settled. */
+  /** The latest change that the group has taken part in or settled. */
   private long latest;
 
-  private boolean frozen;
+  private State state = State.SERVING;
 
   /** The slots epoch of the last switch. */
   private long epoch;
@@ -62,22 +71,33 @@ public final class GroupRules {
   }
 
   /** Whether the group has neither frozen for this change nor settled it. */
-  public boolean isNew(long number) {
-    return number > latest;
+  public boolean mayFreeze(long number) {
+    return number > latest || number == latest && isDraining();
+  }
+
+  /** Whether the group waits for its locks to end in order to freeze, and prepares nothing more. */
+  public boolean isDraining() {
+    return state == State.DRAINING;
+  }
+
+  /** Whether the group is draining or frozen for this change, and so collects its transfers. */
+  public boolean takesPartIn(long number) {
+    return state != State.SERVING && latest == number;
   }
 
   public boolean isFrozenFor(long number) {
-    return frozen && latest == number;
+    return state == State.FROZEN && latest == number;
   }
 
   /** Whether the map has decided something that this group has not applied. */
   public boolean isBehind(ClusterMap map) {
-    return revision < map.rules().revision() || frozen && latest <= map.rules().decided();
+    return revision < map.rules().revision()
+        || state != State.SERVING && latest <= map.rules().decided();
   }
 
   /** How much of the transfer from a group is here, for the reply of {@code group} to it. */
   public RuleReply progress(long number, int from, int group, int leader) {
-    Received transfer = isFrozenFor(number) ? received.get(from) : null;
+    Received transfer = takesPartIn(number) ? received.get(from) : null;
     return transfer == null
         ? new RuleReply(number, group, leader, 0, 0, false)
         : new RuleReply(number, group, leader, transfer.attempt, transfer.next, transfer.complete);
@@ -85,27 +105,33 @@ public final class GroupRules {
 
   /** Bytes on the heap, about. */
   public long bytes() {
-    return frozen ? received.values().stream().mapToLong(each -> each.bytes.length()).sum() : 0;
+    return received.isEmpty()
+        ? 0
+        : received.values().stream().mapToLong(each -> each.bytes.length()).sum();
   }
 
   /**
    * Applies a step of the log. Returns the group's time afterwards, which is no earlier than {@code
    * now} and than that of any group whose keys have arrived.
+   *
+   * @param hasLocks whether any transaction holds or awaits a key
    */
-  public long apply(RuleStep step, long now, long seed) {
+  public long apply(RuleStep step, boolean hasLocks, long now, long seed) {
     long time = now;
     switch (step) {
       case RuleStep.Freeze freeze -> {
-        if (isNew(freeze.number())) {
-          latest = freeze.number();
-          frozen = true;
+        if (freeze.number() > latest) {
           received.clear();
+        }
+        if (mayFreeze(freeze.number())) {
+          latest = freeze.number();
+          state = hasLocks ? State.DRAINING : State.FROZEN;
         }
       }
       case RuleStep.Piece piece -> receive(piece);
       case RuleStep.Settle settle -> time = settle(settle, now, seed);
     }
-    table.followRules(frozen, epoch);
+    table.followRules(state == State.FROZEN, epoch);
     return time;
   }
 
@@ -115,7 +141,7 @@ public final class GroupRules {
    */
   private void receive(RuleStep.Piece piece) {
     Received transfer = received.get(piece.from());
-    if (!isFrozenFor(piece.number()) || transfer != null && transfer.complete) {
+    if (!takesPartIn(piece.number()) || transfer != null && transfer.complete) {
       return;
     }
     if (piece.index() == 0 && (transfer == null || piece.attempt() > transfer.attempt)) {
@@ -144,7 +170,7 @@ public final class GroupRules {
     }
     if (settle.decided() >= latest) {
       latest = settle.decided();
-      frozen = false;
+      state = State.SERVING;
       received.clear();
     }
     return time;
@@ -179,7 +205,7 @@ public final class GroupRules {
     to.putVarint(revision);
     to.putVarint(latest);
     to.putVarint(epoch);
-    to.putByte(frozen ? 1 : 0);
+    to.putByte(state.ordinal());
     received.forEach(
         (from, transfer) -> {
           to.putVarint(from);
@@ -198,7 +224,7 @@ public final class GroupRules {
     revision = from.hasMore() ? from.nextVarint() : 0;
     latest = from.hasMore() ? from.nextVarint() : 0;
     epoch = from.hasMore() ? from.nextVarint() : 0;
-    frozen = from.hasMore() && from.nextByte() != 0;
+    state = from.hasMore() ? State.values()[from.nextByte()] : State.SERVING;
     received.clear();
     while (from.hasMore()) {
       int source = (int) from.nextVarint();
@@ -208,7 +234,7 @@ public final class GroupRules {
       append(transfer, from.nextSized());
       received.put(source, transfer);
     }
-    table.followRules(frozen, epoch);
+    table.followRules(state == State.FROZEN, epoch);
   }
 
   /** The rules in what {@link #write} wrote. */

@@ -42,7 +42,11 @@ public sealed interface RuleStep {
     }
   }
 
-  /** The group serves no key until this change is settled. */
+  /**
+   * The group serves no key until this change is settled. If it holds locks it only stops preparing
+   * transactions, and its leader repeats the step when they have ended: a frozen group redirects
+   * commands, and a router's commit could wait behind those indefinitely.
+   */
   record Freeze(long number, PrefixRules next) implements RuleStep {}
 
   /**

@@ -52,7 +52,7 @@ public final class RuleTransfer {
   }
 
   /**
-   * Encodes the transfers of a group that is frozen for the map's change and holds no locks.
+   * Encodes the transfers of a group that is frozen for the map's change.
    *
    * @param names of all its keys that change their slot
    * @param stamp the group's time

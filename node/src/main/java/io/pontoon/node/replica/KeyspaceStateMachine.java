@@ -337,12 +337,12 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   private void change(RuleStep step, long seed) {
-    if (step instanceof RuleStep.Freeze freeze && slots.rules().isNew(freeze.number())) {
+    stamp = slots.rules().apply(step, !transactions.locks().isIdle(), stamp, seed);
+    if (step instanceof RuleStep.Freeze freeze && slots.rules().isFrozenFor(freeze.number())) {
       Predicate<byte[]> moves = key -> keyspace.rules().slot(key) != freeze.next().slot(key);
       watches.keysLeft(moves);
       blocked.keysLeft(moves, stamp);
     }
-    stamp = slots.rules().apply(step, stamp, seed);
     transactions.rest().allChanged();
   }
 
@@ -634,6 +634,10 @@ public final class KeyspaceStateMachine implements StateMachine {
   private boolean waits(CommandSpec spec, int flags, long now, int place) {
     if (transactions.locks().isIdle() && !compound.isPart(spec)) {
       return false;
+    }
+    if (slots.rules().isDraining() && compound.isPart(spec)) {
+      reply.raw(Refusal.MOVED.reply());
+      return true;
     }
     long id = session == 0 ? 0 : mix(session + mix(seq * 0x9e3779b97f4a7c15L + place)) | 1;
     return lockedKeys.waits(execution, spec, flags, session, id, now);

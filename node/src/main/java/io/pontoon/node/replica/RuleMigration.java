@@ -47,7 +47,10 @@ final class RuleMigration implements AutoCloseable {
 
   private @Nullable RuleSurvey survey;
   private long surveyedAt;
-  private boolean freezeProposed;
+
+  /** 1 once a freeze was proposed, 2 once it was repeated after the group had drained. */
+  private int freezes;
+
   private long freezeProposedAt;
 
   /** What to report once all senders are complete; null before the keys are exported. */
@@ -131,23 +134,22 @@ final class RuleMigration implements AutoCloseable {
   }
 
   private void freeze(RuleChange change) {
-    boolean isDue = !freezeProposed || replica.now() - freezeProposedAt > REPEAT_NANOS;
+    boolean drains = slots.rules().isDraining() && slots.rules().takesPartIn(number);
+    boolean isDue = freezes < (drains ? 2 : 1) || replica.now() - freezeProposedAt > REPEAT_NANOS;
     // A reservation is a promise to execute a run; no further one is granted in this phase.
-    boolean isReserved = !machine.runs().reservations().isEmpty();
-    if (isDue && !isReserved && slots.rules().isNew(number) && proposals.mayAdd(0)) {
+    boolean isFree =
+        machine.runs().reservations().isEmpty()
+            && (!drains || machine.transactions().locks().isIdle());
+    if (isDue && isFree && slots.rules().mayFreeze(number) && proposals.mayAdd(0)) {
       proposals.addRules(new RuleStep.Freeze(number, change.next()));
-      freezeProposed = true;
+      freezes = drains ? 2 : 1;
       freezeProposedAt = replica.now();
     }
   }
 
-  /**
-   * Keys are exported when the transactions that were prepared before the freeze have ended: from
-   * then on nothing changes them.
-   */
   private void copy(ClusterMap map, RuleSurvey found) {
     if (copied == null) {
-      if (!machine.transactions().locks().isIdle() || !slots.isAtRest()) {
+      if (!slots.isAtRest()) {
         return;
       }
       RuleTransfer.Export export =
@@ -188,7 +190,7 @@ final class RuleMigration implements AutoCloseable {
             && before.index == piece.index()
             && replica.now() - before.at < REPEAT_NANOS;
     if (piece.number() == number
-        && (freezeProposed || slots.rules().isFrozenFor(number))
+        && (freezes > 0 || slots.rules().takesPartIn(number))
         && !isPending
         && !has(progress, piece.attempt(), piece.index())
         && proposals.mayAdd(piece.bytes().length)) {

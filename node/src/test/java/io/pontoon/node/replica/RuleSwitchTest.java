@@ -170,6 +170,25 @@ class RuleSwitchTest {
   }
 
   @Test
+  void aGroupWithLocksServesCommandsButPreparesNothingUntilItCanFreeze() {
+    TwoReplicas group = group(source);
+    String key = key(source);
+    group.write(PartCommand.prepare(1, 0, "set " + key + " v"));
+    freeze(NEXT);
+    group.restore();
+    assertEquals("+OK", call("set " + key(source) + " w"));
+    assertEquals("MOVED", group.write(PartCommand.prepare(2, 0, "set " + key(source) + " v")));
+
+    group.write(PartCommand.commit(1));
+    group.rules(new RuleStep.Freeze(number(), NEXT));
+    assertEquals(TwoReplicas.MOVED, call("get " + key));
+    copy();
+    settle(1);
+    settle(2);
+    assertEquals("$1 v", call("get " + key));
+  }
+
+  @Test
   void whatWasRoutedByTheOldRulesIsRedirected() {
     String key = key(source);
     change(NEXT);

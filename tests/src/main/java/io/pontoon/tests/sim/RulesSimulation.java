@@ -25,17 +25,17 @@ public final class RulesSimulation {
 
   /** The same with these faults only, for so many simulated seconds. */
   public static @Nullable String run(long seed, String faults, int seconds) {
-    return Simulation.run(plan(seed, faults, seconds), false).failure();
+    return Simulation.run(plan(seed, faults, seconds, ConnectionOrder.NONE), false).failure();
   }
 
-  static Plan plan(long seed, String faults, int seconds) {
+  static Plan plan(long seed, String faults, int seconds, ConnectionOrder pipelines) {
     Settings settings =
         new Settings(3, 2, 3, 4, seconds * 1_000_000_000L, FaultKind.parse(faults))
             .with(seed % 3 == 0 ? Spread.SCRIPTS : Spread.ALL_GROUPS)
             .withLevels()
             .withExpiring()
             .withWorkers(3)
-            .withPipelines(seed % 2 == 0 ? ConnectionOrder.PER_KEY : ConnectionOrder.NONE);
+            .withPipelines(pipelines);
     Plan plan = Plan.draw(seed, seed % 4 == 0 ? settings.withClientsOfNodes() : settings);
     SimRandom random = new SimRandom(seed).stream("rule changes");
     List<Fault> all = new ArrayList<>(plan.faults());

@@ -24,10 +24,10 @@ final class RuleVariants {
                   SEEN)
               .under("none", 4),
           Variant.of(
-                  "keys are copied before prepared transactions have ended",
-                  NODE + "replica/RuleMigration.java",
-                  "!machine.transactions().locks().isIdle() || ",
-                  "",
+                  "a group freezes under a lock",
+                  NODE + "migration/GroupRules.java",
+                  "hasLocks ? State.DRAINING : State.FROZEN",
+                  "State.FROZEN",
                   60,
                   SEEN)
               .under("none", 4),

@@ -64,7 +64,10 @@ enum CrossGroupPath {
       return TRANSACTION;
     }
     return switch (origin) {
-      case MOVED_FROM_REPLICA -> null;
+      case MOVED_FROM_REPLICA ->
+          spec.across() == Across.TRANSACTION || spec.across() == Across.STREAMS
+              ? TRANSACTION
+              : null;
       case MOVED_FROM_LEADER -> spec.across() == Across.GATHER ? null : TRANSACTION;
       case STRONG, RELAXED ->
           switch (spec.across()) {

@@ -83,6 +83,26 @@ final class BlockedRoundsTest extends Scenario {
   }
 
   @Test
+  void aRelaxedReadWhoseKeysHavePartedIsAnswered() {
+    start(1);
+    String stays = key(1);
+    String leaves = key(1);
+    check("XADD " + leaves + " 1-1 f v", "$1-1");
+    ask(router(1), "CONSISTENCY QUORUM; EXISTS " + leaves, ":1");
+    judge();
+    world.nodes().forEach(node -> delay(router(1), node, 3 * SECOND / 2));
+    String both = "CONSISTENCY QUORUM; MULTI; EXISTS " + stays + "; EXISTS " + leaves + "; EXEC";
+    ask(router(1), both, "[:0, :1]");
+    ask(
+        router(1),
+        "CONSISTENCY QUORUM; XREAD STREAMS " + stays + " " + leaves + " 0 0",
+        "[[$" + leaves + ", [[$1-1, [$f, $v]]]]]");
+    pass(100 * MILLI);
+    move(leaves);
+    judge();
+  }
+
+  @Test
   void whoWaitsKeepsItsPlaceWhenTheSlotMoves() {
     start(1);
     String queue = key(1);

@@ -46,7 +46,7 @@ final class PipelineClient implements Work, Asker {
   private final SimRandom random;
   private final ArrayDeque<PendingCommand> unsent = new ArrayDeque<>();
   private final List<String> messages = new ArrayList<>();
-  private Connection connection = new Connection(0, "not connected");
+  private Connection connection = new Connection(0, "not connected", false);
   private Pace pace = Pace.AT_ONCE;
   private int inFlight;
 
@@ -149,14 +149,15 @@ final class PipelineClient implements Work, Asker {
     if (!client.connect(router)) {
       return false;
     }
-    connection = work.newConnection("client" + number() + " at " + router.name());
+    connection =
+        work.newConnection("client" + number() + " at " + router.name(), random.chance(0.3));
     return true;
   }
 
   private void greet() {
     pace = Pace.SERIAL;
-    boolean quorum = random.chance(0.3);
-    unsent.add(new Exchange(quorum ? "CONSISTENCY QUORUM" : "PING", this::requireSuccess));
+    unsent.add(
+        new Exchange(connection.quorum() ? "CONSISTENCY QUORUM" : "PING", this::requireSuccess));
     if (role == Role.SUBSCRIBER) {
       unsent.add(new Exchange("HELLO 3", this::requireSuccess));
       unsent.add(

@@ -90,9 +90,12 @@ final class PipelineWork {
     clients.forEach(PipelineClient::stop);
   }
 
-  Connection newConnection(String client) {
+  Connection newConnection(String client, boolean quorum) {
     connections++;
-    return new Connection(connections, "connection " + connections + " (" + client + ")");
+    return new Connection(
+        connections,
+        "connection " + connections + " (" + client + (quorum ? ", QUORUM)" : ")"),
+        quorum);
   }
 
   void pipelineBegan() {
@@ -153,7 +156,7 @@ final class PipelineWork {
 
   private void readAll() {
     Set<String> done = new HashSet<>();
-    int all = pipelines.finalReads(new Connection(0, "")).size();
+    int all = pipelines.finalReads(new Connection(0, "", false)).size();
     long deadline = world.time() + DRAINS_WITHIN;
     while (done.size() < all) {
       clients.getFirst().read(connection -> finalReads(connection, done));

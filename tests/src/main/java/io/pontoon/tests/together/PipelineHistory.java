@@ -12,6 +12,7 @@ import io.pontoon.tests.check.Publications.Message;
 import io.pontoon.tests.check.Publications.Subscription;
 import io.pontoon.tests.check.Serializability;
 import io.pontoon.tests.check.Transaction;
+import io.pontoon.tests.check.Transaction.Read;
 import io.pontoon.tests.check.Transaction.Step;
 import io.pontoon.tests.together.Access.Verb;
 import java.util.ArrayList;
@@ -34,8 +35,9 @@ public final class PipelineHistory {
    *
    * @param number unique among all connections
    * @param name describes it in a report
+   * @param quorum whether it reads at {@code QUORUM}, where a read of several keys is not atomic
    */
-  public record Connection(int number, String name) {}
+  public record Connection(int number, String name, boolean quorum) {}
 
   private final History clock;
   private final boolean faultless;
@@ -93,10 +95,13 @@ public final class PipelineHistory {
   public void received(Connection by, String channel, String text) {
     long now = clock.mark();
     String description = by.name() + ", at " + seconds(now) + ": receives message " + text;
-    // Pushes are not ordered with the connection's commands, so this is a client of its own.
-    int client = -1 - transactions.size();
     List<Step> steps = List.of(Access.received(channel, text));
-    transactions.add(new Transaction(client, steps, now, now, Fate.ANSWERED, description));
+    transactions.add(new Transaction(unordered(), steps, now, now, Fate.ANSWERED, description));
+  }
+
+  /** A client of its own, for an entry that has no place in its connection's order. */
+  private int unordered() {
+    return -1 - transactions.size();
   }
 
   private static String seconds(long nanos) {
@@ -131,8 +136,16 @@ public final class PipelineHistory {
           by.name() + ", sent " + seconds(sent) + ", " + end + " " + seconds(now) + ": " + summary;
       long returned = fate == Fate.UNKNOWN ? Operation.NEVER : now;
       answered += fate == Fate.ANSWERED ? 1 : 0;
-      transactions.add(new Transaction(by.number(), steps, sent, returned, fate, description));
-      return transactions.getLast();
+      Transaction whole = new Transaction(by.number(), steps, sent, returned, fate, description);
+      if (by.quorum() && steps.size() > 1 && steps.stream().allMatch(Read.class::isInstance)) {
+        for (Step step : steps) {
+          transactions.add(
+              new Transaction(unordered(), List.of(step), sent, returned, fate, description));
+        }
+      } else {
+        transactions.add(whole);
+      }
+      return whole;
     }
   }
 

@@ -2,6 +2,7 @@ package io.pontoon.router;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.AclException;
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
@@ -151,6 +152,11 @@ public final class Router implements AutoCloseable {
         && members().stream()
             .anyMatch(
                 member -> member.role() == Hello.Role.NODE && member.state() == Member.State.ALIVE);
+  }
+
+  /** What {@code CONFIG SET} has set for the cluster. Any thread. */
+  public ClusterSettings settings() {
+    return core.settings();
   }
 
   /** Its users. */

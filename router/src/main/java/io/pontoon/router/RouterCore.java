@@ -1,5 +1,6 @@
 package io.pontoon.router;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
@@ -163,6 +164,11 @@ public final class RouterCore {
               }
             });
     return access;
+  }
+
+  /** What {@code CONFIG SET} has set for the cluster. Any thread. */
+  public ClusterSettings settings() {
+    return clientGateway.settings();
   }
 
   /** Its users. */

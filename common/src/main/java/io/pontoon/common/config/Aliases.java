@@ -21,6 +21,8 @@ final class Aliases {
   private static final List<Alias> BOTH =
       List.of(
           of("cluster-id", "cluster.name"),
+          of("loglevel", "log-level"),
+          of("logfile", "log-file"),
           of("appendfsync", "wal.fsync"),
           of("maxmemory-policy", "memory.policy"),
           of("tls-cert-file", "tls.clients.cert-file"),

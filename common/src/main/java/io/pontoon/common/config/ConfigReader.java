@@ -1,23 +1,10 @@
 package io.pontoon.common.config;
 
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.CollectionEndEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -30,12 +17,6 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * variables that name no setting are left alone, since whoever starts containers sets some.
  */
 final class ConfigReader {
-  /** A configuration is a page of text; anything larger is the wrong file. */
-  private static final long FILE_BYTES_MAX = 1 << 20;
-
-  /** Sections and lists within each other; no setting needs more than three. */
-  private static final int DEPTH_MAX = 16;
-
   private final Schema schema;
   private Values values;
 
@@ -96,54 +77,10 @@ final class ConfigReader {
   }
 
   private void readFile(Path file) throws StartupException {
-    Optional<Node> root;
-    YamlScalars scalars;
-    try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw StartupException.configuration(
-            file + ": larger than " + FILE_BYTES_MAX + " bytes, this is no configuration");
-      }
-      String text = Files.readString(file);
-      scalars = new YamlScalars(file, text);
-      root = compose(file, text, scalars);
-    } catch (NoSuchFileException e) {
-      throw StartupException.configuration(file + ": no such file", e);
-    } catch (CharacterCodingException e) {
-      throw StartupException.configuration(file + ": not UTF-8 text", e);
-    } catch (IOException e) {
-      throw StartupException.configuration(file + ": cannot be read: " + e.getMessage(), e);
-    } catch (MarkedYamlEngineException e) {
-      throw StartupException.configuration(
-          place(file, e.getProblemMark()) + ": not YAML: " + e.getProblem(), e);
-    } catch (RuntimeException e) {
-      // Not only the library's own exception: it lets others through, as for a cut-off escape.
-      throw StartupException.configuration(file + ": not YAML: " + e.getMessage(), e);
+    YamlFile yaml = YamlFile.read(file);
+    if (yaml.root().isPresent()) {
+      readMapping(file, yaml.scalars(), "", yaml.root().get(), new TreeMap<>());
     }
-    if (root.isEmpty()) {
-      return;
-    }
-    if (!(root.get() instanceof MappingNode mapping)) {
-      throw StartupException.configuration(
-          place(file, root.get()) + ": expected lines of the form 'setting: value'");
-    }
-    readMapping(file, scalars, "", mapping, new TreeMap<>());
-  }
-
-  /** The depth is checked first: the library builds the tree by recursion, without a bound. */
-  private static Optional<Node> compose(Path file, String text, YamlScalars scalars)
-      throws StartupException {
-    LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
-    int depth = 0;
-    for (Event event : new Parse(settings).parseString(text)) {
-      scalars.check(event);
-      if (event instanceof CollectionEndEvent) {
-        depth--;
-      } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
-        throw StartupException.configuration(
-            place(file, event.getStartMark()) + ": nested more than " + DEPTH_MAX + " deep");
-      }
-    }
-    return new Compose(settings).composeString(text);
   }
 
   private void readMapping(
@@ -168,6 +105,13 @@ final class ConfigReader {
         continue;
       }
       Setting<?> setting = schema.find(name);
+      if (setting == null && schema.isSection(name)) {
+        if (scalars.isNull(tuple.getValueNode())) {
+          continue; // All its lines are commented out.
+        }
+        throw StartupException.configuration(
+            place + ": " + name + " is a section; indent its settings on the lines below it");
+      }
       if (setting == null) {
         throw StartupException.configuration(place + ": " + schema.unknown(name));
       }
@@ -212,10 +156,6 @@ final class ConfigReader {
   }
 
   private static String place(Path file, Node node) {
-    return place(file, node.getStartMark());
-  }
-
-  private static String place(Path file, Optional<Mark> mark) {
-    return file + mark.map(m -> ":" + (m.getLine() + 1)).orElse("");
+    return YamlFile.place(file, node.getStartMark());
   }
 }

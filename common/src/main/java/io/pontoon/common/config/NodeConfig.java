@@ -385,6 +385,7 @@ public final class NodeConfig {
                   METRICS_GROUPS_MAX,
                   FAULT_COMMAND,
                   FAULT_FILE))
+          .and(LogConfig.ALL)
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
           .and(TlsConfig.ALL)
@@ -428,7 +429,7 @@ public final class NodeConfig {
         RouterConfig.defaults()
             .with(RouterConfig.CONSISTENCY, get(CLIENT_CONSISTENCY))
             .with(RouterConfig.MAX_CLIENTS, get(CLIENT_MAX));
-    for (List<Setting<?>> shared : List.of(AuthConfig.ALL, LimitConfig.ALL)) {
+    for (List<Setting<?>> shared : List.of(AuthConfig.ALL, LimitConfig.ALL, LogConfig.ALL)) {
       for (Setting<?> setting : shared) {
         port = copy(setting, port);
       }

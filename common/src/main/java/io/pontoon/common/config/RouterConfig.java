@@ -227,6 +227,7 @@ public final class RouterConfig {
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT))
+          .and(LogConfig.ALL)
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
           .and(TlsConfig.ALL)
@@ -257,6 +258,12 @@ public final class RouterConfig {
     config.check();
     config.tls().check();
     return config;
+  }
+
+  /** As {@link #read}, without checking that the settings fit each other. */
+  public static RouterConfig readUnchecked(
+      Map<String, String> environment, Map<String, String> flags) throws StartupException {
+    return new RouterConfig(ConfigReader.read(SCHEMA, null, environment, flags));
   }
 
   public <T> T get(Setting<T> setting) {

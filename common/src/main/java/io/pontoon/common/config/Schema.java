@@ -11,8 +11,6 @@ import java.util.stream.Stream;
  * All settings of one kind of process, in the order in which help and docs show them. Immutable.
  */
 public final class Schema {
-  private static final int NEAR = 3;
-
   private final String title;
   private final List<Setting<?>> settings;
   private final Map<String, Setting<?>> byName = new TreeMap<>();
@@ -101,43 +99,26 @@ public final class Schema {
     return settings.stream().anyMatch(setting -> setting.name().startsWith(name + "."));
   }
 
-  /** One line for a name that does not exist: the nearest names, or the way to all of them. */
+  /** One line for a name that does not exist: the nearest name, or the way to all of them. */
   public String unknown(String name) {
-    String nearest = null;
-    int least = Integer.MAX_VALUE;
-    for (String candidate : byName.keySet()) {
-      if (candidate.equals(name)) {
-        continue; // an alias that is not accepted in this place
-      }
-      int distance = distance(name, candidate);
-      if (distance < least) {
-        least = distance;
-        nearest = candidate;
-      }
-    }
-    String hint =
-        least <= Math.max(NEAR, name.length() / 4)
-            ? "did you mean '" + nearest + "'?"
-            : "allowed are " + String.join(", ", settings.stream().map(Setting::name).toList());
-    return "unknown setting '" + name + "'; " + hint;
+    return "unknown setting '" + name + "'; " + hint(name);
   }
 
-  /** Levenshtein's distance, one row at a time. */
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j < row.length; j++) {
-      row[j] = j;
+  /** What to write in place of a name that does not exist. */
+  String hint(String name) {
+    boolean ofNode = this == NodeConfig.SCHEMA;
+    if (find(name) == null
+        && (ofNode ? RouterConfig.SCHEMA : NodeConfig.SCHEMA).find(name) != null) {
+      return "only a " + (ofNode ? "router" : "node") + " has it";
     }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j < row.length; j++) {
-        int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
+    // The name itself may be an alias that is not accepted in this place.
+    List<String> others = byName.keySet().stream().filter(known -> !known.equals(name)).toList();
+    return others.stream()
+        .filter(known -> known.endsWith("." + name))
+        .findFirst()
+        .or(() -> Spelling.nearest(name, others))
+        .map(known -> "did you mean '" + known + "'?")
+        .orElse("'pontoon " + (ofNode ? "node" : "router") + " --help' lists all settings");
   }
 
   /** For {@code --help}: two lines a setting. */

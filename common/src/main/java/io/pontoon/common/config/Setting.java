@@ -35,14 +35,15 @@ public record Setting<T>(String name, ValueKind<T> kind, String defaultText, Str
    * @throws StartupException naming origin, setting, text and what is allowed
    */
   public T parse(String text, String origin) throws StartupException {
+    String prefix =
+        origin.equals(flag()) || origin.equals(environment()) ? origin : origin + ": " + name;
     try {
       return kind.reader().apply(text.strip());
     } catch (ValueKind.Refused e) {
-      throw StartupException.configuration(origin + ": " + name + ": " + e.getMessage(), e);
+      throw StartupException.configuration(prefix + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw StartupException.configuration(
-          origin + ": " + name + ": '" + text + "' is not allowed, it must be " + kind.allowed(),
-          e);
+          prefix + ": '" + text + "' is not allowed, it must be " + kind.allowed(), e);
     }
   }
 }

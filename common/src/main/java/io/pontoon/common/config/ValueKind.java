@@ -1,6 +1,7 @@
 package io.pontoon.common.config;
 
 import io.pontoon.common.ring.PrefixRules;
+import java.math.BigDecimal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,11 +35,14 @@ public record ValueKind<T>(
     for (String letter : letters) {
       SIZES.put(letter, decimal *= 1000);
       SIZES.put(letter + "b", binary *= 1024);
+      SIZES.put(letter + "i", binary); // as in Kubernetes
+      SIZES.put(letter + "ib", binary);
     }
     SIZES.put("", 1L);
     SIZES.put("b", 1L);
     DURATIONS.putAll(
         Map.of("", 1L, "ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L));
+    DURATIONS.putAll(Map.of("sec", 1000L, "min", 60_000L));
   }
 
   /** A failure whose message says all there is to say. */
@@ -71,7 +75,7 @@ public record ValueKind<T>(
   }
 
   /** Bytes, with Redis's suffixes. */
-  static ValueKind<Long> size(String min, String max) {
+  public static ValueKind<Long> size(String min, String max) {
     long least = scaled(min, SIZES);
     long most = scaled(max, SIZES);
     String allowed = "a size from " + min + " to " + max + " (b, k, kb, m, mb, g, gb)";
@@ -80,7 +84,7 @@ public record ValueKind<T>(
   }
 
   /** Milliseconds. */
-  static ValueKind<Integer> duration(String min, String max) {
+  public static ValueKind<Integer> duration(String min, String max) {
     long least = scaled(min, DURATIONS);
     long most = Math.min(scaled(max, DURATIONS), Integer.MAX_VALUE);
     String allowed = "a duration from " + min + " to " + max + " (ms, s, m, h, d)";
@@ -194,7 +198,7 @@ public record ValueKind<T>(
       throw new IllegalArgumentException("empty path");
     }
     try {
-      return Path.of(text);
+      return UserPath.of(text);
     } catch (InvalidPathException e) {
       throw new Refused("'" + text + "' is not a path: " + e.getReason());
     }
@@ -258,15 +262,23 @@ public record ValueKind<T>(
   private static long scaled(String text, Map<String, Long> suffixes) {
     String trimmed = lowerCase(text.strip());
     int digits = 0;
-    while (digits < trimmed.length() && Character.isDigit(trimmed.charAt(digits))) {
+    while (digits < trimmed.length() && "0123456789.".indexOf(trimmed.charAt(digits)) >= 0) {
       digits++;
     }
     Long factor = suffixes.get(trimmed.substring(digits).strip());
     if (factor == null) {
       throw new IllegalArgumentException("unknown unit");
     }
+    String number = trimmed.substring(0, digits);
     try {
-      return Math.multiplyExact(Long.parseLong(trimmed.substring(0, digits)), factor);
+      if (factor > 1 && number.matches("[0-9]{1,9}\\.[0-9]{1,2}")) {
+        // Not three decimals: in 1.500kb the point may separate thousands.
+        return new BigDecimal(number)
+            .multiply(BigDecimal.valueOf(factor))
+            .toBigInteger()
+            .longValueExact();
+      }
+      return Math.multiplyExact(Long.parseLong(number), factor);
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException("too large", e);
     }

@@ -38,7 +38,7 @@ final class Values {
   Values with(String name, String text, String origin) throws StartupException {
     Setting<?> setting = schema.find(name);
     if (setting == null) {
-      throw StartupException.configuration(origin + ": " + schema.unknown(name));
+      throw StartupException.configuration(origin + ": unknown setting; " + schema.hint(name));
     }
     Object value = setting.parse(text, origin);
     if (!(value instanceof Alias.Converted converted)) {

@@ -12,6 +12,7 @@ import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
@@ -73,6 +74,12 @@ final class YamlScalars {
             : tag.equals(CORE_TAG + "null"))) {
       nulls.add(start.getIndex());
     }
+  }
+
+  /** Whether the node is empty, or one of YAML's words for null. */
+  boolean isNull(Node node) {
+    return node instanceof ScalarNode
+        && nulls.contains(node.getStartMark().orElseThrow().getIndex());
   }
 
   /** The text of a value or list element; null is the empty text. */

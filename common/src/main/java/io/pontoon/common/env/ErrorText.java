@@ -10,6 +10,12 @@ import java.nio.file.FileSystemException;
 public final class ErrorText {
   private ErrorText() {}
 
+  /** Why a port cannot be bound, without the system call and errno that Netty puts first. */
+  public static String ofBind(Throwable failure) {
+    String text = failure.getMessage() == null ? "unknown host" : failure.getMessage();
+    return text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+  }
+
   public static String of(Exception failure) {
     return switch (failure) {
       case FileAlreadyExistsException e -> e.getFile() + " is in the way";

@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.socket.AcceptFailures;
@@ -68,7 +69,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
               + ":"
               + address.getPort()
               + ": "
-              + bound.cause().getMessage(),
+              + ErrorText.ofBind(bound.cause()),
           new java.io.IOException(bound.cause()));
     }
     return new Bound(bound.channel());

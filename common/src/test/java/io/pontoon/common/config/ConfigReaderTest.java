@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigReaderTest {
   @TempDir Path dir;
@@ -65,7 +67,7 @@ class ConfigReaderTest {
       textBlock =
           """
           wal:\\n  fsyc: os                    | F:2: unknown setting 'wal.fsyc'; did you mean 'wal.fsync'?
-          completely-else: 1                   | F:1: unknown setting 'completely-else'; allowed are node.id,
+          completely-else: 1                   | F:1: unknown setting 'completely-else'; 'pontoon node --help' lists all settings
           wal.fsync: sometimes                 | F:1: wal.fsync: 'sometimes' is not allowed, it must be one of always, everysec, os
           \\n\\nlanes: many                    | F:3: lanes: 'many' is not allowed, it must be a whole number from 0 to 256
           lanes: -1                            | F:1: lanes: '-1' is not allowed
@@ -82,6 +84,15 @@ class ConfigReaderTest {
           cluster.nodes: 1@a:99999             | F:1: cluster.nodes: '99999' in '1@a:99999' is not a number from 1 to 65535
           cluster.nodes: 2@a:1                 | node.id: node 1 does not stand in cluster.nodes
           raft.election-timeout: 60            | raft.election-timeout: 60 ms is less than two of raft.heartbeat
+          fsync: os                            | F:1: unknown setting 'fsync'; did you mean 'wal.fsync'?
+          router.loops: 1                      | F:1: unknown setting 'router.loops'; only a router has it
+          wal: os                              | F:1: wal is a section; indent its settings
+          wal:\\n\tfsync: os                   | F:2: YAML does not allow a tab as indentation
+          lanes: 1\\n---\\nlanes: 2            | F:3: a second YAML document begins here
+          \\n# Redis\\nport 6379\\nsave 60 1    | F:3: this looks like a redis.conf
+          bind 127.0.0.1 ::1\\n# a\\nport 6379  | F:1: this looks like a redis.conf
+          lanes=2                              | F:1: Pontoon reads YAML; write 'setting: value'
+          memory.max: 1.500gb                  | F:1: memory.max: '1.500gb' is not allowed
           - lanes                              | F:1: expected lines of the form
           'wal: [1'                            | F:1: not YAML:
           """)
@@ -94,22 +105,59 @@ class ConfigReaderTest {
     assertFalse(shown.contains("\n"), shown);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "wal:\n  # fsync: os\nlanes: 3\n",
+        "lanes:\t3\t# three\n\t\n\t# a comment\nnode.zone:\t'a'\t\n",
+        "---\nlanes: 3\n---\n",
+        "---\n# nothing\n---\nlanes: 3\n...\n",
+        "\ufefflanes: 3\r\n"
+      })
+  void ordinaryYamlIsRead(String text) throws Exception {
+    assertEquals(3, read(text).get(NodeConfig.LANES));
+  }
+
+  @Test
+  void aFileWithoutSettingsGivesTheDefaults() throws Exception {
+    for (String text : List.of("", "# lanes: 3\n", "# lanes: 3", "---\n# lanes: 3\n")) {
+      assertEquals(0, read(text).get(NodeConfig.LANES));
+    }
+  }
+
+  @Test
+  void utf16IsReadByItsByteOrderMark() throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("wide.yaml"), "\ufefflanes: 3\r\n", StandardCharsets.UTF_16LE);
+    assertEquals(3, NodeConfig.read(file, Map.of(), Map.of()).get(NodeConfig.LANES));
+  }
+
+  @Test
+  void unitsAndPathsAreReadAsElsewhere() throws Exception {
+    assertEquals(1L << 30, read("memory.max: 1Gi").get(NodeConfig.MEMORY_MAX));
+    assertEquals(512L << 20, read("memory.max: 512 MiB").get(NodeConfig.MEMORY_MAX));
+    assertEquals(3L << 29, read("memory.max: 1.5gb").get(NodeConfig.MEMORY_MAX));
+    assertEquals(1500, read("raft.election-timeout: 1.5s").get(NodeConfig.RAFT_ELECTION_TIMEOUT));
+    assertEquals(UserPath.home().resolve("x"), read("data-dir: ~/x").get(NodeConfig.DATA_DIR));
+    assertEquals(LogLevel.WARN, read("loglevel: warning").get(LogConfig.LEVEL));
+  }
+
   @Test
   void flagAndVariableAreNamedInTheirErrors() {
     assertEquals(
-        "--lanes: lanes: 'x' is not allowed, it must be a whole number from 0 to 256",
+        "--lanes: 'x' is not allowed, it must be a whole number from 0 to 256",
         assertThrows(
                 StartupException.class, () -> NodeConfig.read(null, Map.of(), Map.of("lanes", "x")))
             .getMessage());
     assertEquals(
-        "PONTOON_ROUTER_PORT: router.port: 'x' is not allowed, it must be a whole number from 0 to"
-            + " 65535",
+        "PONTOON_ROUTER_PORT: 'x' is not allowed, it must be a whole number from 0 to" + " 65535",
         assertThrows(
                 StartupException.class,
                 () -> RouterConfig.read(null, Map.of("PONTOON_ROUTER_PORT", "x"), Map.of()))
             .getMessage());
     assertEquals(
-        "--lane: unknown setting 'lane'; did you mean 'lanes'?",
+        "--lane: unknown setting; did you mean 'lanes'?",
         assertThrows(
                 StartupException.class, () -> NodeConfig.read(null, Map.of(), Map.of("lane", "x")))
             .getMessage());

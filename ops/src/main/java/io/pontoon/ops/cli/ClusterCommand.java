@@ -5,6 +5,7 @@ import io.pontoon.common.config.TlsConfig;
 import io.pontoon.ops.local.ClusterChanges;
 import io.pontoon.ops.local.LocalCluster;
 import io.pontoon.ops.local.LocalProcess;
+import io.pontoon.ops.local.Settings;
 import io.pontoon.ops.local.TestAuthority;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -98,6 +99,7 @@ final class ClusterCommand implements Runnable {
     CountRange.check("--routers", routers, 1, 64);
     CountRange.check("--client-port", clientPort, 0, 65_535);
     Map<String, String> given = settings == null ? new LinkedHashMap<>() : settings;
+    new Settings(given).check();
     return start(new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given), tls);
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -13,6 +14,7 @@ import io.pontoon.ops.local.Ports;
 import io.pontoon.ops.local.ProcessLocation;
 import io.pontoon.ops.local.Settings;
 import io.pontoon.ops.local.TestAuthority;
+import io.pontoon.ops.process.ClusterLogLevel;
 import io.pontoon.ops.process.Components;
 import io.pontoon.ops.process.IdleMemory;
 import io.pontoon.ops.process.Logging;
@@ -49,7 +51,7 @@ final class DevCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--port",
+      names = {"--port", "--router.port"},
       paramLabel = "P",
       defaultValue = "6379",
       description = "Port for clients; 0 picks a free one (default: ${DEFAULT-VALUE}).")
@@ -76,7 +78,7 @@ final class DevCommand implements Callable<Integer> {
   private Integer clientPort;
 
   @Option(
-      names = "--data",
+      names = {"--data", "--data-dir"},
       paramLabel = "DIR",
       defaultValue = "data",
       description = "Where log and snapshots are kept (default: ./${DEFAULT-VALUE}).")
@@ -85,7 +87,7 @@ final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting of nodes and router, as in a configuration file.")
+      description = "A setting of nodes and router; --NAME=VALUE does the same.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
@@ -100,7 +102,12 @@ final class DevCommand implements Callable<Integer> {
   public Integer call() throws StartupException {
     PrintWriter out = spec.commandLine().getOut();
     CountRange.check(nodes, shards, port);
+    RouterConfig checked = check();
     Logging.toFile(data.resolve("log"));
+    Logging.configure(
+        checked.get(LogConfig.LEVEL),
+        checked.get(LogConfig.RAFT_LEVEL),
+        checked.get(LogConfig.FILE));
     Shutdown shutdown = Shutdown.install(out);
     try {
       if (withTls) {
@@ -128,6 +135,17 @@ final class DevCommand implements Callable<Integer> {
     IdleMemory.start();
     shutdown.serveUntilAsked();
     return 0;
+  }
+
+  /** Rejects wrong settings and taken ports before anything is written. */
+  private RouterConfig check() throws StartupException {
+    Settings given = new Settings(settings);
+    given.check();
+    Map<String, String> flags = given.of(RouterConfig.SCHEMA);
+    flags.put(RouterConfig.PORT.name(), Integer.toString(port));
+    RouterConfig config = RouterConfig.readUnchecked(ProcessText.environment(), flags);
+    Components.checkPorts(config);
+    return config;
   }
 
   private int start(Shutdown shutdown, PrintWriter out) throws StartupException {
@@ -160,6 +178,7 @@ final class DevCommand implements Callable<Integer> {
     RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
     Components.Part router = shutdown.closing(Components.router(config, tls));
     parts.add(router);
+    ClusterLogLevel.follow(router::settings);
     if (config.get(RouterConfig.METRICS_PORT) != Components.OFF) {
       String bind = config.get(RouterConfig.METRICS_BIND);
       int metricsPort = config.get(RouterConfig.METRICS_PORT);

@@ -5,6 +5,7 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.StartupException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,6 +17,13 @@ public record Settings(Map<String, String> given) {
     given = Map.copyOf(given);
   }
 
+  /** One line for a name that neither nodes nor routers know. */
+  private static String unknown(String name) {
+    String ofRouter = RouterConfig.SCHEMA.unknown(name);
+    String ofNode = NodeConfig.SCHEMA.unknown(name);
+    return ofRouter.endsWith("?") && !ofNode.endsWith("?") ? ofRouter : ofNode;
+  }
+
   /** Those of one kind of process, in a map that the caller may change. */
   public Map<String, String> of(Schema schema) throws StartupException {
     Map<String, String> known = new LinkedHashMap<>();
@@ -24,10 +32,19 @@ public record Settings(Map<String, String> given) {
         known.put(entry.getKey(), entry.getValue());
       } else if (!NodeConfig.SCHEMA.takesShared(entry.getKey())
           && !RouterConfig.SCHEMA.takesShared(entry.getKey())) {
-        throw StartupException.configuration("--set: " + schema.unknown(entry.getKey()));
+        throw StartupException.configuration("--set: " + unknown(entry.getKey()));
       }
     }
     return known;
+  }
+
+  /** Rejects unknown names and values that are not allowed. */
+  public void check() throws StartupException {
+    for (Schema schema : List.of(NodeConfig.SCHEMA, RouterConfig.SCHEMA)) {
+      for (Map.Entry<String, String> entry : of(schema).entrySet()) {
+        schema.find(entry.getKey()).parse(entry.getValue(), "--" + entry.getKey());
+      }
+    }
   }
 
   /** Of a node that has them. */

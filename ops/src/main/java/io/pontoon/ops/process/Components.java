@@ -1,5 +1,6 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
@@ -14,6 +15,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.MetricsServer;
 import io.pontoon.common.metrics.ProcessMeters;
 import io.pontoon.common.tls.Tls;
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.server.Node;
 import io.pontoon.router.Router;
 import io.pontoon.router.auth.Account;
@@ -53,6 +55,9 @@ public final class Components {
     /** What is missing before it can serve as it should; null when nothing is. Any thread. */
     String unready();
 
+    /** What {@code CONFIG SET} has set for the cluster. Any thread. */
+    ClusterSettings settings();
+
     /** Who may read what it measures. */
     MetricsServer.Readers readers();
 
@@ -67,6 +72,12 @@ public final class Components {
     @Override
     public int port() {
       return node.peerPort();
+    }
+
+    @Override
+    public ClusterSettings settings() {
+      ClusterMap map = node.map();
+      return map == null ? ClusterSettings.DEFAULTS : map.settings();
     }
 
     @Override
@@ -100,6 +111,11 @@ public final class Components {
     @Override
     public int port() {
       return router.port();
+    }
+
+    @Override
+    public ClusterSettings settings() {
+      return router.settings();
     }
 
     @Override
@@ -145,6 +161,17 @@ public final class Components {
         "metrics.port", config.get(NodeConfig.METRICS_BIND), config.get(NodeConfig.METRICS_PORT));
   }
 
+  /** Finds a taken port before anything is started or written. */
+  public static void checkPorts(RouterConfig config) throws StartupException {
+    String bind = config.get(RouterConfig.BIND);
+    checkPort("router.port", bind, config.get(RouterConfig.PORT));
+    checkPort("text.port", bind, config.get(RouterConfig.TEXT_PORT));
+    checkPort(
+        "metrics.port",
+        config.get(RouterConfig.METRICS_BIND),
+        config.get(RouterConfig.METRICS_PORT));
+  }
+
   private static void checkPort(String setting, String bind, int port) throws StartupException {
     if (port <= 0) {
       return;
@@ -153,8 +180,14 @@ public final class Components {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(bind, port));
     } catch (IOException taken) {
+      String reason = ErrorText.ofBind(taken);
+      String remedy =
+          reason.contains("in use")
+              ? "stop the process that uses the port, or choose another"
+              : "choose an address of this machine and a port that this user may bind";
       throw new StartupException(
-          setting + ": cannot listen on " + bind + ":" + port + ": " + taken.getMessage(), taken);
+          setting + ": cannot listen on " + bind + ":" + port + ": " + reason + "; " + remedy,
+          taken);
     }
   }
 

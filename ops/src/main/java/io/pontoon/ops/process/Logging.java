@@ -9,17 +9,28 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.util.FileSize;
+import io.pontoon.common.config.LogConfig;
+import io.pontoon.common.config.LogLevel;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /** Where log lines go. Set up in code: reading an XML file would cost a tenth of the start. */
 public final class Logging {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS} %-5level %-16thread %logger{0}: %msg%n%ex{12}";
+
+  private static final List<String> RAFT_LOGGERS =
+      List.of("io.pontoon.node.replica", "io.pontoon.node.lane", "io.pontoon.node.heartbeat");
+  private static final long FILE_BYTES_MAX = 64 << 20;
 
   private Logging() {}
 
@@ -38,6 +49,61 @@ public final class Logging {
 
   /** For a process whose screen belongs to a person. */
   public static void toFile(Path file) throws StartupException {
+    create(file);
+    FileAppender<ILoggingEvent> appender = new FileAppender<>();
+    appender.setFile(file.toString());
+    appender.setAppend(true);
+    start(appender);
+  }
+
+  /** Applies the settings of {@link LogConfig}. With an empty path the log stays where it is. */
+  public static void configure(LogLevel level, Optional<LogLevel> raftLevel, Path file)
+      throws StartupException {
+    if (!file.toString().isEmpty()) {
+      create(file);
+      start(rotating(file));
+    }
+    level(level);
+    for (String name : RAFT_LOGGERS) {
+      context().getLogger(name).setLevel(raftLevel.map(Logging::logback).orElse(null));
+    }
+  }
+
+  /** Libraries log no more than at INFO: their debug output would bury Pontoon's. */
+  static void level(LogLevel wanted) {
+    Level level = logback(wanted);
+    context().getLogger("io.pontoon").setLevel(level);
+    context().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(atLeast(Level.INFO, level));
+    // Who comes and goes is told by Pontoon itself, in one line each.
+    context().getLogger("io.atomix").setLevel(atLeast(Level.WARN, level));
+  }
+
+  private static Level atLeast(Level floor, Level level) {
+    return level.isGreaterOrEqual(floor) ? level : floor;
+  }
+
+  private static Level logback(LogLevel level) {
+    return Level.toLevel(level.name());
+  }
+
+  private static LoggerContext context() {
+    return (LoggerContext) LoggerFactory.getILoggerFactory();
+  }
+
+  private static FileAppender<ILoggingEvent> rotating(Path file) {
+    RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
+    appender.setContext(context());
+    appender.setFile(file.toString());
+    SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
+    trigger.setContext(context());
+    trigger.setMaxFileSize(new FileSize(FILE_BYTES_MAX));
+    appender.setRollingPolicy(new LogRotation(file));
+    appender.setTriggeringPolicy(trigger);
+    trigger.start();
+    return appender;
+  }
+
+  private static void create(Path file) throws StartupException {
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.newOutputStream(
@@ -48,14 +114,10 @@ public final class Logging {
     } catch (IOException e) {
       throw StartupException.storage("cannot write " + file + ": " + ErrorText.of(e), e);
     }
-    FileAppender<ILoggingEvent> appender = new FileAppender<>();
-    appender.setFile(file.toString());
-    appender.setAppend(true);
-    start(appender);
   }
 
   private static void start(OutputStreamAppender<ILoggingEvent> appender) {
-    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    LoggerContext context = context();
     context.reset();
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setContext(context);
@@ -64,10 +126,7 @@ public final class Logging {
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.start();
-    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-    root.setLevel(Level.INFO);
-    root.addAppender(appender);
-    // Who comes and goes is told by Pontoon itself, in one line each.
-    context.getLogger("io.atomix").setLevel(Level.WARN);
+    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+    level(LogLevel.INFO);
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;
@@ -24,7 +25,10 @@ public enum Serving {
         pod = Pod.of(environment.getOrDefault("HOSTNAME", ""), environment);
         flags.put(NodeConfig.NODE_ID.name(), Integer.toString(pod.ordinal() + 1));
       }
-      NodeConfig config = MemoryFit.fit(NodeConfig.read(file, environment, flags), 1);
+      NodeConfig given = NodeConfig.read(file, environment, flags);
+      Logging.configure(
+          given.get(LogConfig.LEVEL), given.get(LogConfig.RAFT_LEVEL), given.get(LogConfig.FILE));
+      NodeConfig config = MemoryFit.fit(given, 1);
       Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));
@@ -47,6 +51,11 @@ public enum Serving {
         Path file, Map<String, String> environment, Map<String, String> flags, Shutdown shutdown)
         throws StartupException {
       RouterConfig config = RouterConfig.read(file, environment, flags);
+      Components.checkPorts(config);
+      Logging.configure(
+          config.get(LogConfig.LEVEL),
+          config.get(LogConfig.RAFT_LEVEL),
+          config.get(LogConfig.FILE));
       Tls tls = Tls.open(config.tls()).watch();
       Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
       return new Started(
@@ -106,6 +115,7 @@ public enum Serving {
     Started started;
     try {
       started = start(file, ProcessText.environment(), flags, shutdown);
+      ClusterLogLevel.follow(started.part::settings);
       out.println(title + " listens on port " + started.part.port());
       if (started.part.clientPort() != 0) {
         out.println("clients that know the slots: port " + started.part.clientPort());

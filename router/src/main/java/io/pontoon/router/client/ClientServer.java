@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.EventExecutor;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.socket.AcceptFailures;
 import io.pontoon.common.socket.HalfClosure;
@@ -96,7 +97,12 @@ public final class ClientServer {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new StartupException(
-          "cannot listen for clients on " + host + ":" + port + ": " + bound.cause().getMessage());
+          "cannot listen for clients on "
+              + host
+              + ":"
+              + port
+              + ": "
+              + ErrorText.ofBind(bound.cause()));
     }
     servers.add(bound.channel());
   }

@@ -21,6 +21,8 @@ public final class ConsistencySyntax {
     TAKE_UP,
     /** Turns the origin in replies to reads {@link #on} or off. */
     TRACE,
+    /** Lists the forms of the command. */
+    HELP,
     /** Invalid: see {@link #error}. */
     ERROR
   }
@@ -59,6 +61,9 @@ public final class ConsistencySyntax {
     Level level = Level.named(args.array(), args.offset(0), args.length(0));
     if (level != null) {
       return atLevel(args, level);
+    }
+    if (args.count() == 1 && args.is(0, "HELP")) {
+      return Kind.HELP;
     }
     if (args.is(0, "TOKEN")) {
       return args.count() == 1

@@ -5,6 +5,7 @@ import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.CommandOrder;
+import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.resp.Args;
@@ -69,6 +70,8 @@ final class ConfigParameters {
       case "bind" -> config.get(RouterConfig.BIND);
       case "client-query-buffer-limit" -> config.get(RouterConfig.CLIENT_QUERY_BUFFER_LIMIT);
       case "cluster-enabled" -> facts.isNodePort() ? "yes" : "no";
+      case "logfile" -> config.get(LogConfig.FILE);
+      case "loglevel" -> config.get(LogConfig.LEVEL).redisName();
       case "maxclients" -> facts.maxClients().getAsInt();
       case "maxmemory-clients" -> config.get(RouterConfig.MAXMEMORY_CLIENTS);
       case "maxmemory-policy" -> facts.evictionPolicy().word();

@@ -7,6 +7,8 @@ import io.pontoon.router.read.ConsistencySyntax;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.SessionToken;
 import io.pontoon.router.request.ClientState;
+import java.util.ArrayList;
+import java.util.List;
 
 /** {@code CONSISTENCY} without a command to run. */
 public final class ConsistencyReplies {
@@ -36,9 +38,29 @@ public final class ConsistencyReplies {
         state.trace = syntax.on();
         to.ok();
       }
+      case HELP -> help(to);
       case ERROR -> to.error(syntax.error());
       case RUN -> throw new IllegalArgumentException("a command is not answered here");
     }
+  }
+
+  private static void help(RespWriter to) {
+    List<String> lines = new ArrayList<>();
+    lines.add("CONSISTENCY [<level> [<command> [<arg> ...]]]");
+    lines.add("    Show or set the connection's read level, or execute one command at a level:");
+    for (Level level : Level.values()) {
+      lines.add("    " + level + ": " + level.promise());
+    }
+    lines.add("CONSISTENCY ANY MAXLAG <milliseconds> [<command> [<arg> ...]]");
+    lines.add("    Read data that is at most this old.");
+    lines.add("CONSISTENCY TOKEN");
+    lines.add("    Return a token for what this connection has seen.");
+    lines.add("CONSISTENCY SESSION <token>");
+    lines.add("    Continue the session of a token.");
+    lines.add("CONSISTENCY TRACE ON|OFF");
+    lines.add("    Add to each read's reply where it came from.");
+    to.array(lines.size());
+    lines.forEach(to::simple);
   }
 
   private static void takeUp(Args args, int i, ClientState state, long cluster, RespWriter to) {

@@ -3,6 +3,7 @@ package io.pontoon.router.command.server;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.status.CommandCounters;
@@ -175,6 +176,7 @@ final class InfoReply {
     line(to, "hz", facts.settings().get().text("hz"));
     line(to, "configured_hz", facts.settings().get().text("hz"));
     line(to, "lru_clock", facts.clock().wallMillis() / 1000 % (1 << 24));
+    line(to, "pontoon_version", Member.About.ownVersion());
     line(to, "pontoon_role", facts.isNodePort() ? "client port of node" + facts.node() : "router");
   }
 

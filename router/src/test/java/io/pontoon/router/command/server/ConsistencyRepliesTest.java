@@ -51,6 +51,13 @@ class ConsistencyRepliesTest {
   }
 
   @Test
+  void helpNamesEveryLevel() {
+    for (Level level : Level.values()) {
+      assertTrue(say("help").contains("+    " + level + ": "), say("help"));
+    }
+  }
+
+  @Test
   void aTokenCarriesWhatWasSeenToAnotherConnection() {
     state.sessionIndexes.saw(3, 77);
     state.sessionIndexes.sawEpoch(5);

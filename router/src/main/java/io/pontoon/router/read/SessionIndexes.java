@@ -73,7 +73,10 @@ public final class SessionIndexes {
   }
 
   private int find(int group) {
-    return Arrays.binarySearch(groups, 0, size, group);
+    // Groups are numbered from 1, and a busy connection has seen all of them.
+    return group > 0 && group <= size && groups[group - 1] == group
+        ? group - 1
+        : Arrays.binarySearch(groups, 0, size, group);
   }
 
   private void insert(int at, int group, long index) {

@@ -64,6 +64,7 @@ class VariantsTest {
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
+  private static final String RUNS = "The order of pipelines";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String NODES = "The life of a node, in scenarios";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
@@ -81,6 +82,7 @@ class VariantsTest {
           OVER_GROUPS,
           MESSAGES,
           SCRIPTS,
+          RUNS,
           SCENARIOS,
           NODES);
 
@@ -138,6 +140,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofScriptsAreCaught() {
     return hunts(SCRIPTS, ScriptVariants.SIMULATION, ScriptVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofRunsAreCaught() {
+    return hunts(RUNS, RunVariants.SIMULATION, RunVariants.ALL);
   }
 
   @TestFactory
@@ -264,6 +271,7 @@ class VariantsTest {
             ReadVariants.ALL,
             MessageVariants.ALL,
             ScriptVariants.ALL,
+            RunVariants.ALL,
             NodeVariants.ALL)
         .flatMap(List::stream)
         .forEach(variant -> variant.applyTo(Build.read(variant)));

@@ -1,0 +1,146 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a pipeline costs in log entries, and what becomes of its order in chosen corners. */
+@Tag("integration")
+final class PipelinesTest extends Scenario {
+  private static final int CALLERS = 50;
+
+  /** As Redlock's script, it uses declared keys only. */
+  private static final String LOCK = "for\ti=1,#KEYS\tdo\tredis.call('incr',KEYS[i])end";
+
+  /** As BullMQ's scripts, it builds a key's name. */
+  private static final String JOB = "return(redis.call('incr',KEYS[1]..':'..ARGV[1]))";
+
+  private long entries() {
+    long entries = 0;
+    for (GroupTruth group : world.watch().groups()) {
+      entries += group.lastCommitted();
+    }
+    return entries;
+  }
+
+  /**
+   * Sends a pipeline of 50 operations twice, and counts the second time, when scripts are known.
+   */
+  private double entriesPerOperation(IntFunction<String> operation) {
+    String line = IntStream.range(0, CALLERS).mapToObj(operation).collect(Collectors.joining("; "));
+    call(line);
+    pass(50 * MILLI);
+    long before = entries();
+    String last = call(line);
+    assertTrue(!last.startsWith("-"), last);
+    return (entries() - before) / (double) CALLERS;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0.2", "6, 0.6"})
+  void aSharedConnectionNeedsFewEntries(int groups, double most) {
+    start(1, groups, config -> config);
+    List<IntFunction<String>> operations =
+        List.of(
+            i -> "EVAL " + LOCK + " 1 lock" + i,
+            i -> "EVAL " + JOB + " 1 {queue} " + i,
+            i -> "SET k" + i + " v; PUBLISH news " + i,
+            i -> "MULTI; INCR {c}" + i + "; PUBLISH news " + i + "; EXEC",
+            i ->
+                "GET a"
+                    + i
+                    + "; MGET a"
+                    + i
+                    + " b"
+                    + i
+                    + "; MULTI; INCR a"
+                    + i
+                    + "; INCR b"
+                    + i
+                    + "; EXEC");
+    for (IntFunction<String> operation : operations) {
+      double entries = entriesPerOperation(operation);
+      assertTrue(entries <= most, entries + " entries for " + operation.apply(0));
+    }
+  }
+
+  @Test
+  void aLaterWriteIsNotVisibleWhileAnEarlierOneIsDelayed() {
+    String[] keys = keysAtDifferentLeaders();
+    delay(router(1), leader(groupOf(keys[0])), 200 * MILLI);
+    ask(router(1), "SET " + keys[0] + " 1; SET " + keys[1] + " 1", "+OK");
+    await("the later write", () -> call("GET " + keys[1]).equals("$1"));
+    check("GET " + keys[0], "$1");
+    judge();
+  }
+
+  @Test
+  void inGroupOrderALaterWriteDoesNotWait() {
+    String[] keys = keysAtDifferentLeaders();
+    delay(router(1), leader(groupOf(keys[0])), 200 * MILLI);
+    ask(router(1), "CLIENT ORDER GROUP; SET " + keys[0] + " 1; SET " + keys[1] + " 1", "+OK");
+    await("the later write", () -> call("GET " + keys[1]).equals("$1"));
+    check("GET " + keys[0], "$null");
+    judge();
+    check("CLIENT ORDER", "+connection");
+    check("CONFIG SET pipeline-order group; CLIENT ORDER", "+group");
+    check("CLIENT ORDER CONNECTION; RESET; CLIENT ORDER", "+group");
+    check("CLIENT ORDER FAST", "-ERR syntax error, use CLIENT ORDER [CONNECTION|GROUP]");
+  }
+
+  @Test
+  void theKeysOfARouterThatIsCutOffAreFreeAgainSoon() {
+    String[] keys = keysAtDifferentLeaders();
+    SimNode first = leader(groupOf(keys[0]));
+    SimNode second = leader(groupOf(keys[1]));
+    delay(first, router(1), 10 * SECOND);
+    ask(router(1), "INCR " + keys[0] + "; INCR " + keys[1], null);
+    pass(100 * MILLI);
+    world.nodes().forEach(node -> separate(router(1), node));
+    Supplier<String> reply = ask(router(2), "INCR " + keys[1], ":1");
+    pass(100 * MILLI);
+    assertNull(reply.get(), "it waits for the reservation at " + second);
+    judge();
+  }
+
+  @Test
+  void aScriptThatItsGroupRefusesKeepsItsPlace() {
+    start(1);
+    String here = key(1);
+    String there = key(2);
+    String script = "redis.call('rpush',KEYS[1],'s');return(redis.call('incr',ARGV[1]))";
+    String eval = "EVAL " + script + " 1 " + here + " ";
+    check(eval + key(1), ":1");
+    check(
+        "RPUSH "
+            + here
+            + " a; "
+            + eval
+            + there
+            + "; RPUSH "
+            + here
+            + " b; LRANGE "
+            + here
+            + " 0 -1",
+        "[$s, $a, $s, $b]");
+    assertEquals("$1", call("GET " + there));
+  }
+
+  /** Starts a cluster, and returns two keys whose groups are led by different nodes. */
+  private String[] keysAtDifferentLeaders() {
+    start(1, 3, config -> config);
+    int other = leader(2) != leader(1) ? 2 : 3;
+    assertTrue(leader(other) != leader(1));
+    return new String[] {key(1), key(other)};
+  }
+}

@@ -1,0 +1,65 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** What may go wrong with the order of a connection's pipeline. */
+final class RunVariants {
+  static final String SIMULATION = "io.pontoon.tests.sim.PipelineSimulation";
+
+  private static final String NODE = "node/src/main/java/io/pontoon/node/";
+  private static final String PIPELINE = "router/src/main/java/io/pontoon/router/pipeline/";
+  private static final String ORDER = "^connection order";
+
+  private RunVariants() {}
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "a run goes on behind a refusal",
+                  NODE + "replica/KeyspaceStateMachine.java",
+                  "stopped = spec.isWrite() && ScriptRefusal",
+                  "stopped = false && ScriptRefusal",
+                  20,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a run goes on behind a command that waits for a lock",
+                  NODE + "replica/KeyspaceStateMachine.java",
+                  "        replies.add(reply);\n        continue;",
+                  "        replies.add(reply);\n        stopped = false;\n        continue;",
+                  20,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a run is sent though some keys were not reserved",
+                  PIPELINE + "ReservedRuns.java",
+                  "complete ? run.count() : reserved(run)",
+                  "run.count()",
+                  30,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a read ignores reservations",
+                  NODE + "replica/RunState.java",
+                  "return !reservations.isEmpty() && reservations.hides(",
+                  "return false && reservations.hides(",
+                  60,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a write ignores reservations",
+                  NODE + "replica/RunState.java",
+                  "return reservations.hasOpen() && any(",
+                  "return false && any(",
+                  60,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a pipelined read is not repeated behind a changed key",
+                  PIPELINE + "ReadRun.java",
+                  "    delivered++;\n",
+                  "    delivered++;\n    read.state = State.UNCHANGED;\n    changedGroup = 0;\n",
+                  30,
+                  ORDER)
+              .under("none", 3));
+}

@@ -284,7 +284,7 @@ final class TransactionVariants {
           Variant.of(
                   "a script takes a key of a frozen slot",
                   NODE + "migration/SlotOwnership.java",
-                  "return states[slot] == HELD\n",
+                  "return serves(slot)\n",
                   "return states[slot] != ABSENT\n",
                   10,
                   "GET .* was: <.1>")

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of one connection, in the order sent. One run of them is in flight at a time, and it
@@ -35,6 +36,9 @@ final class Pipeline implements CommandQueue {
 
   /** Whether it is in its loop's list of pipelines to look at. */
   boolean scheduled;
+
+  /** The round of its run in flight, if that is a reserved one. */
+  ReservedRuns.@Nullable Sent round;
 
   /** False when the next run must not try a reservation, since one has failed. */
   boolean mayReserve = true;
@@ -178,6 +182,10 @@ final class Pipeline implements CommandQueue {
       if (steps.get(i).finishes) {
         steps.get(i).finish();
       }
+    }
+    if (round != null) {
+      round.runs--;
+      round = null;
     }
     remove(run);
     run = 0;

@@ -42,7 +42,7 @@ public final class Pipelines {
     this.cluster = loop.clusterClient();
     this.fanOut = fanOut;
     this.coordinator = coordinator;
-    this.reserved = new ReservedRuns(cluster);
+    this.reserved = new ReservedRuns(loop);
   }
 
   /** Queues a step behind the earlier commands of its client. There must be a cluster map. */
@@ -69,7 +69,8 @@ public final class Pipelines {
   /** At the start of a tick: sends the runs whose keys are reserved, and begins new ones. */
   public void flush() {
     long now = loop.now();
-    if (reserved.sendIfReserved(now)) {
+    reserved.sendIfReserved(now);
+    if (!unreserved.isEmpty() && reserved.hasRoom(now)) {
       while (!unreserved.isEmpty()) {
         scheduled.addFirst(unreserved.removeLast());
       }
@@ -111,7 +112,7 @@ public final class Pipelines {
   }
 
   private void reserve(Pipeline pipeline, int count, long now) {
-    if (!reserved.hasRoom()) {
+    if (!reserved.hasRoom(now)) {
       pipeline.scheduled = true;
       unreserved.add(pipeline);
     } else if (!reserved.add(pipeline, count, now)) {

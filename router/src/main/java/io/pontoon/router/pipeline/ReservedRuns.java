@@ -8,6 +8,8 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReserveRound;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -25,6 +27,16 @@ final class ReservedRuns {
   /** A round's commands for a group must fit one batch. */
   private static final int BYTES_MAX = 3 * RunPlan.BYTES_MAX;
 
+  /**
+   * With so many rounds in the logs the next one waits, and collects more runs: an entry costs as
+   * much as some fifty commands.
+   */
+  private static final int ROUNDS_MAX = 2;
+
+  /** A round that takes longer has a slow group, and no longer holds up the next. */
+  private static final long ROUND_NANOS = 20_000_000;
+
+  private final RouterLoop loop;
   private final ClusterClient cluster;
   private final ReserveRound round;
   private final List<Run> runs = new ArrayList<>();
@@ -38,16 +50,42 @@ final class ReservedRuns {
   private long epoch;
   private boolean isSent;
 
+  /** The rounds whose commands have been sent, oldest first. */
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+
+  private boolean timerArmed;
+
   private record Run(Pipeline pipeline, int count) {}
 
-  ReservedRuns(ClusterClient cluster) {
-    this.cluster = cluster;
+  /** A round whose commands have been sent. */
+  static final class Sent {
+    final long at;
+
+    /** How many of its runs have not ended. */
+    int runs;
+
+    Sent(long at) {
+      this.at = at;
+    }
+  }
+
+  ReservedRuns(RouterLoop loop) {
+    this.loop = loop;
+    this.cluster = loop.clusterClient();
     this.round = cluster.reserveRound();
   }
 
   /** Whether the next round takes another run. */
-  boolean hasRoom() {
-    return !isSent && bytes <= BYTES_MAX;
+  boolean hasRoom(long now) {
+    if (isSent || bytes > BYTES_MAX) {
+      return false;
+    }
+    sent.removeIf(each -> each.runs == 0 || now - each.at >= ROUND_NANOS);
+    if (sent.size() >= ROUNDS_MAX && !timerArmed) {
+      timerArmed = true;
+      loop.later(ROUND_NANOS, () -> timerArmed = false);
+    }
+    return sent.size() < ROUNDS_MAX;
   }
 
   /**
@@ -95,20 +133,23 @@ final class ReservedRuns {
     round.send(epoch, now);
   }
 
-  /** Sends the runs if their round is answered; returns whether it was. */
-  boolean sendIfReserved(long now) {
+  /** Sends the runs if their round is answered. */
+  void sendIfReserved(long now) {
     if (!isSent || !round.isAnswered(now)) {
-      return false;
+      return;
     }
+    Sent these = new Sent(now);
+    these.runs = runs.size();
+    sent.add(these);
     boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
     for (Run run : runs) {
+      run.pipeline().round = these;
       send(run.pipeline(), complete ? run.count() : reserved(run));
     }
     round.finish(now);
     runs.clear();
     bytes = 0;
     isSent = false;
-    return true;
   }
 
   /** Returns how many steps at the start of the run have all their keys. */

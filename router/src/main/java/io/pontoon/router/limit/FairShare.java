@@ -1,106 +1,140 @@
 package io.pontoon.router.limit;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many commands a long pipeline may have under way while modest clients are served. Behind the
+ * How many commands a long pipeline may have in flight while light clients are served. Behind the
  * router all queues are first in, first out, so the only way to keep them short is to leave the
  * pipeline's commands in its socket.
  *
- * <p>The share is a congestion window, and the delay of modest commands is its signal: it is halved
- * when one takes half as long again as is usual without such a pipeline, and else grows a little;
- * once in a round trip at most. So about one in twenty is that late. Without modest clients there
- * is no limit.
+ * <p>The share is a congestion window, and the latency of light commands is its signal. A command
+ * is late if it takes 1.6 times their usual p99. The window shrinks by a quarter for each late one
+ * and grows slowly otherwise, so that about one in a hundred is late. At the start of a load it
+ * doubles quickly until the first is. Without light clients there is no limit.
  *
- * <p>Shared by all loops, since they fill the same groups. Two loops may overwrite each other's
- * step, which costs one sample. Times are monotonic nanoseconds.
+ * <p>Shared by all loops, since they fill the same groups. Times are monotonic nanoseconds.
  */
 final class FairShare {
   /** The least share: so a pipeline always gets on, and in batches. */
   static final int MIN = 32;
 
-  private static final int MAX = 1 << 16;
-
-  /** For so long after its last command a modest client counts as present. */
+  /** For so long after its last command a light client counts as present. */
   static final long PRESENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** For so long after a pipeline was last stopped, delays are taken to be its doing. */
+  /** For so long after a long pipeline was last seen, delays are taken to be its doing. */
   private static final long LOADED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private volatile int share = MIN;
-  private volatile long stoppedAt;
+  /** A load that begins after such a pause starts from {@link #MIN} again. */
+  private static final long FORGOTTEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Of whom the last sample was, when, and when there was one of anybody else. */
+  private static final long DOUBLING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** Light commands are sampled so often at most. */
+  private static final long SAMPLE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+  private final Latencies reads = new Latencies();
+  private final Latencies writes = new Latencies();
+  private volatile int share = MIN;
+  private volatile long loadedAt;
+  private volatile long stoppedAt;
+  private volatile boolean isDoubling = true;
+  private long doubledAt;
+
+  /** Whose the last sample was, when, and when there was one of anybody else. */
   private volatile ClientShare sampled;
 
   private volatile long sampledAt;
   private volatile long otherSampledAt;
 
-  /** Estimates of the 90th percentile of the delay of modest commands; 0 before the first. */
-  private volatile long usualRead;
+  /** The latest latencies of light commands that no long pipeline has delayed. */
+  private static final class Latencies {
+    /** Fewer say little about a p99, and {@link #UNKNOWN_NANOS} is tolerated then. */
+    private static final int ENOUGH = 100;
 
-  private volatile long usualWrite;
+    private static final long UNKNOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+
+    private final long[] latest = new long[512];
+    private long count;
+    private long limit = -1;
+
+    void add(long nanos) {
+      latest[(int) (count++ % latest.length)] = nanos;
+      limit = -1;
+    }
+
+    /** Above this a command is late. */
+    long limit() {
+      if (limit < 0) {
+        long[] sorted = Arrays.copyOf(latest, (int) Math.min(count, latest.length));
+        Arrays.sort(sorted);
+        long p99 = count == 0 ? 0 : sorted[(sorted.length - 1) * 99 / 100];
+        limit = Math.max(p99 * 16 / 10, count < ENOUGH ? UNKNOWN_NANOS : 0);
+      }
+      return limit;
+    }
+  }
 
   FairShare(long now) {
     sampledAt = now - PRESENCE_NANOS;
     otherSampledAt = sampledAt;
-    stoppedAt = now - LOADED_NANOS;
+    loadedAt = now - FORGOTTEN_NANOS;
+    stoppedAt = loadedAt;
   }
 
-  /** Commands that a long pipeline may have under way now. It does not yield to its own past. */
+  /** Commands that a long pipeline may have in flight now. It does not yield to its own past. */
   int commands(ClientShare client, long now) {
+    if (now - loadedAt >= DOUBLING_NANOS) {
+      loaded(now);
+    }
     long othersAt = client == sampled ? otherSampledAt : sampledAt;
     return now - othersAt < PRESENCE_NANOS ? share : Integer.MAX_VALUE;
   }
 
-  /** A pipeline has used its share up. */
-  void stopped(long now) {
-    stoppedAt = now;
+  private synchronized void loaded(long now) {
+    if (now - loadedAt >= FORGOTTEN_NANOS) {
+      share = MIN;
+      isDoubling = true;
+      doubledAt = now;
+    }
+    loadedAt = now;
   }
 
-  /** A group has answered a modest client's command, {@code took} after it came. */
-  void sample(ClientShare client, boolean write, long took, long now) {
-    long before = sampledAt;
-    if (now - took - before < 0) {
-      return; // it was sent before the last step, and says nothing about that
+  /** A pipeline has used its share up. */
+  synchronized void stopped(long now) {
+    stoppedAt = now;
+    if (isDoubling && now - doubledAt >= DOUBLING_NANOS) {
+      doubledAt = now;
+      share *= 2;
     }
+  }
+
+  /** A group has answered a light client's command, {@code took} after it came. */
+  void sample(ClientShare client, boolean write, long took, long now) {
+    // One that was sent before the last step says nothing about that.
+    if (now - sampledAt >= Math.max(took, SAMPLE_NANOS)) {
+      step(client, write ? writes : reads, took, now);
+    }
+  }
+
+  private synchronized void step(ClientShare client, Latencies usual, long took, long now) {
+    long before = sampledAt;
     if (client != sampled) {
       otherSampledAt = before;
       sampled = client;
     }
     sampledAt = now;
-    long usual = write ? usualWrite : usualRead;
-    if (now - before >= PRESENCE_NANOS) {
-      share = MIN; // and no more is learnt: it may have met a pipeline that nothing held back
-    } else if (now - stoppedAt >= LOADED_NANOS) {
-      share = MIN;
-      learn(write, usual == 0 ? took : towards(took, usual, 16));
-    } else if (took <= usual + usual / 2) {
-      share = Math.min(MAX, share + share / 32);
+    if (now - loadedAt >= LOADED_NANOS) {
+      usual.add(took);
+    } else if (now - before >= PRESENCE_NANOS) {
+      return; // it has met a pipeline that nothing held back
+    } else if (took <= usual.limit()) {
+      share += now - stoppedAt < LOADED_NANOS ? Math.max(1, share / 256) : 0;
     } else if (share > MIN) {
-      share = Math.max(MIN, share / 2);
+      share = Math.max(MIN, isDoubling ? share / 2 : share * 3 / 4);
+      isDoubling = false;
     } else {
-      // Slowly: the cluster may have become slower for good, and the pipeline may never end.
-      learn(write, usual == 0 ? took / 2 : towards(took, usual, 4096));
-    }
-  }
-
-  /**
-   * Steps of fixed size, nine times as large upwards, come to rest where one sample in ten is
-   * above. An estimate that is far too high, as after a cold start, is halved.
-   */
-  private static long towards(long sample, long usual, int steps) {
-    if (sample < usual / 16) {
-      return usual / 2;
-    }
-    return sample > usual ? usual + usual / steps + 1 : usual - usual / steps / 9;
-  }
-
-  private void learn(boolean write, long usual) {
-    if (write) {
-      usualWrite = usual;
-    } else {
-      usualRead = usual;
+      usual.add(took); // the pipeline is not to blame: the cluster may have become slower
     }
   }
 }

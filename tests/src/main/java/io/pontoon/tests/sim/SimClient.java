@@ -20,6 +20,7 @@ final class SimClient {
 
   private ClientSockets.Socket socket;
   private ReplyReader reader;
+  private int depth = 32;
   private final ArrayDeque<PendingCommand> open = new ArrayDeque<>();
   private final ArrayDeque<PendingCommand> next = new ArrayDeque<>();
   private Runnable whenDone = () -> {};
@@ -106,9 +107,14 @@ final class SimClient {
     send(commands);
   }
 
+  /** Sets how many of the commands given to {@link #ask} it sends in one piece. */
+  void depth(int commands) {
+    depth = commands;
+  }
+
   private void proceed() {
     List<PendingCommand> commands = new ArrayList<>();
-    while (commands.size() < 32 && !next.isEmpty()) {
+    while (commands.size() < depth && !next.isEmpty()) {
       commands.add(next.poll());
     }
     if (commands.isEmpty()) {

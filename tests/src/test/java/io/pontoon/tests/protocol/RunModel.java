@@ -131,7 +131,8 @@ final class RunModel {
     boolean answered = other != Phase.IDLE || flaw == Flaw.SENDS_BEFORE_ALL_HAVE_ANSWERED;
     if (own == Phase.IDLE) {
       reach(state, group, client, mayReserve(state.get(group)) ? Phase.RESERVED : Phase.REFUSED);
-    } else if (own == Phase.REFUSED && (other == Phase.DONE || (isFirst && other == Phase.REFUSED))) {
+    } else if (own == Phase.REFUSED
+        && (other == Phase.DONE || (isFirst && other == Phase.REFUSED))) {
       propose(state, group, client);
     } else if ((own == Phase.RESERVED || own == Phase.FORGOTTEN) && answered) {
       if (!isFirst && other == Phase.REFUSED) {

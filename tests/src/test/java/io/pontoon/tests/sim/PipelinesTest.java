@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a pipeline costs in log entries, and what becomes of its order in chosen corners. */
 @Tag("integration")
 final class PipelinesTest extends Scenario {
-  private static final int CALLERS = 50;
+  private static final int CALLERS = 40;
 
   /** As Redlock's script, it uses declared keys only. */
   private static final String LOCK = "for\ti=1,#KEYS\tdo\tredis.call('incr',KEYS[i])end";
@@ -34,15 +35,18 @@ final class PipelinesTest extends Scenario {
   }
 
   /**
-   * Sends a pipeline of 50 operations twice, and counts the second time, when scripts are known.
+   * Sends a pipeline of 40 operations twice, and counts the second time, when scripts are known.
    */
   private double entriesPerOperation(IntFunction<String> operation) {
     String line = IntStream.range(0, CALLERS).mapToObj(operation).collect(Collectors.joining("; "));
     call(line);
     pass(50 * MILLI);
     long before = entries();
-    String last = call(line);
-    assertTrue(!last.startsWith("-"), last);
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    Supplier<String> last = ask(client, router(2), line, null, true);
+    await("the last reply", () -> last.get() != null);
+    assertFalse(last.get().startsWith("-"), last.get());
     return (entries() - before) / (double) CALLERS;
   }
 

@@ -63,14 +63,12 @@ final class ReadVariants {
           Variant.of(
                   "hedge answered by the older replica",
                   ROUTER + "cluster/GroupReads.java",
-                  "nodeSender.send(node, group, requestId, batch.word(), 0, batch.atLeast,"
-                      + " batch.commands);",
+                  "nodeSender.send(node, group, requestId, terms, 0, index, batch.commands);",
                   "batch.isAsked()\n"
                       + "            ? nodeSender.send(\n"
                       + "                node, group, requestId, ANYHOW, 0, 0, batch.commands)\n"
                       + "            : nodeSender.send(\n"
-                      + "                node, group, requestId, batch.word(), 0, batch.atLeast,"
-                      + " batch.commands);",
+                      + "                node, group, requestId, terms, 0, index, batch.commands);",
                   30,
                   "^(stale( session| quorum| all)?|older than ALL|lag exceeded):")
               .and(

@@ -1,5 +1,6 @@
 package io.pontoon.tests.variant;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -259,22 +261,23 @@ class VariantsTest {
   /** Also of those whose turn it is not. */
   @Test
   void whatTheyReplaceIsThere() {
-    Stream.of(
-            RaftVariants.ALL,
-            MembershipVariants.ALL,
-            ClusterVariants.ALL,
-            SlotVariants.ALL,
-            RuleVariants.ALL,
-            TransactionVariants.ALL,
-            TransactionVariants.OVER_GROUPS,
-            TransactionVariants.IN_SCENARIOS,
-            ReadVariants.ALL,
-            MessageVariants.ALL,
-            ScriptVariants.ALL,
-            RunVariants.ALL,
-            NodeVariants.ALL)
-        .flatMap(List::stream)
-        .forEach(variant -> variant.applyTo(Build.read(variant)));
+    assertAll(
+        Stream.of(
+                RaftVariants.ALL,
+                MembershipVariants.ALL,
+                ClusterVariants.ALL,
+                SlotVariants.ALL,
+                RuleVariants.ALL,
+                TransactionVariants.ALL,
+                TransactionVariants.OVER_GROUPS,
+                TransactionVariants.IN_SCENARIOS,
+                ReadVariants.ALL,
+                MessageVariants.ALL,
+                ScriptVariants.ALL,
+                RunVariants.ALL,
+                NodeVariants.ALL)
+            .flatMap(List::stream)
+            .<Executable>map(variant -> () -> variant.applyTo(Build.read(variant))));
   }
 
   /** So that what is caught is the change and not the way in which it is compiled and loaded. */

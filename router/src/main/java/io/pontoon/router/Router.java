@@ -7,6 +7,7 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.Metrics;
@@ -18,6 +19,7 @@ import io.pontoon.common.tls.Tls;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.client.ClientServer;
+import io.pontoon.router.http.HttpFront;
 import io.pontoon.router.request.BackupFiles;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,11 +50,15 @@ public final class Router implements AutoCloseable {
           Thread.ofPlatform().name("passwords").daemon().factory(),
           new ThreadPoolExecutor.DiscardPolicy());
 
+  private final RouterConfig config;
+  private final Tls tls;
   private final RouterCore core;
   private final ClientServer server;
 
   /** {@code own}: null for a router of its own. */
   private Router(RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own) {
+    this.config = config;
+    this.tls = tls;
     this.loops = loops;
     this.ownsLoops = own == null;
     this.deadlineMillis = config.get(RouterConfig.DEADLINE);
@@ -157,6 +163,11 @@ public final class Router implements AutoCloseable {
   /** What {@code CONFIG SET} has set for the cluster. Any thread. */
   public ClusterSettings settings() {
     return core.settings();
+  }
+
+  /** Starts the REST API and the web console, for an HTTP port. Called at most once. */
+  public HttpEndpoint.Handler http() {
+    return new HttpFront(config, tls.clients(), core.clientGateway().loops(), core.access());
   }
 
   /** Its users. */

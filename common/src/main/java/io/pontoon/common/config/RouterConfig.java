@@ -7,6 +7,7 @@ import static io.pontoon.common.config.ValueKind.integer;
 import static io.pontoon.common.config.ValueKind.nodes;
 import static io.pontoon.common.config.ValueKind.optionalPath;
 import static io.pontoon.common.config.ValueKind.size;
+import static io.pontoon.common.config.ValueKind.text;
 import static io.pontoon.common.config.ValueKind.word;
 
 import java.nio.file.Path;
@@ -194,6 +195,31 @@ public final class RouterConfig {
           "-1",
           "the port of /metrics; -1: none, 0 picks a free one");
 
+  /** Who is served by the REST API and the web console. */
+  public enum HttpApi {
+    LOCAL,
+    ON,
+    OFF
+  }
+
+  public static final Setting<HttpApi> HTTP_API =
+      Setting.of(
+          "http.api",
+          choice(
+              HttpApi.class,
+              Map.of(
+                  "yes", HttpApi.ON, "true", HttpApi.ON, "no", HttpApi.OFF, "false", HttpApi.OFF)),
+          "local",
+          "who gets the REST API and the console at metrics.port; local: clients on loopback, on:"
+              + " all who reach the port");
+  public static final Setting<String> HTTP_HOSTS =
+      Setting.of(
+          "http.hosts",
+          text(),
+          "",
+          "host names, separated by commas, by which the REST API and the console may be called,"
+              + " besides localhost and IP addresses");
+
   public static final Schema SCHEMA =
       new Schema(
               "Settings of a router",
@@ -226,7 +252,9 @@ public final class RouterConfig {
                   WAL_FSYNC,
                   BACKUP_DIR,
                   METRICS_BIND,
-                  METRICS_PORT))
+                  METRICS_PORT,
+                  HTTP_API,
+                  HTTP_HOSTS))
           .and(LogConfig.ALL)
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)

@@ -1,23 +1,28 @@
 package io.pontoon.common.http;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import java.net.InetSocketAddress;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
-import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -28,33 +33,53 @@ import org.slf4j.LoggerFactory;
 
 /** Serves the requests of one connection one at a time, in order. Used on the event loop. */
 @NullMarked
-final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
   private static final int PIPELINED_MAX = 64;
-  private static final int PIPELINED_BYTES_MAX = 128 << 10;
+  private static final int PIPELINED_HEAD_BYTES_MAX = 128 << 10;
+
+  /** A request with its body, or with the response that rejects it. */
+  private static final class Received {
+    final HttpRequest head;
+    final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+    @Nullable FullHttpResponse rejection;
+
+    /** Whether the stream cannot be parsed beyond this request. */
+    boolean isLast;
+
+    Received(HttpRequest head) {
+      this.head = head;
+    }
+  }
 
   private final Channel channel;
-
-  /** All connections of the endpoint, least recently answered first. */
-  private final SequencedSet<HttpConnection> connections;
-
-  private final Duration timeout;
+  private final HttpConnections connections;
+  private final long timeoutNanos;
   private final HttpEndpoint.Handler handler;
 
-  /** Complete requests without their bodies; the first is being served. */
-  private final Queue<HttpRequest> requests = new ArrayDeque<>();
+  /** Complete requests; the first is being served. */
+  private final Queue<Received> requests = new ArrayDeque<>();
 
-  private @Nullable Future<?> deadline;
+  private @Nullable Received incomplete;
+  private int reservedBytes;
+  private @Nullable Future<?> timer;
+  private long deadline;
+
+  /** The time that the handler takes is not the client's. */
+  private boolean inHandler;
+
+  private boolean promoted;
   private boolean inputEnded;
+  private boolean closed;
 
   HttpConnection(
       Channel channel,
-      SequencedSet<HttpConnection> connections,
+      HttpConnections connections,
       Duration timeout,
       HttpEndpoint.Handler handler) {
     this.channel = channel;
     this.connections = connections;
-    this.timeout = timeout;
+    this.timeoutNanos = timeout.toNanos();
     this.handler = handler;
   }
 
@@ -62,67 +87,156 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     return !requests.isEmpty();
   }
 
-  void close() {
+  void promote() {
+    promoted = true;
     connections.remove(this);
-    cancelDeadline();
+  }
+
+  void close() {
+    closed = true;
+    connections.remove(this);
+    release(reservedBytes);
+    if (timer != null) {
+      timer.cancel(false);
+    }
     var _ = channel.close();
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     restartDeadline();
+    checkDeadline();
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, FullHttpRequest full) {
-    if (requests.size() == PIPELINED_MAX
-        || requests.stream().mapToInt(HttpConnection::bytes).sum() > PIPELINED_BYTES_MAX) {
-      close();
+  protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+    if (closed) {
       return;
     }
-    HttpRequest request =
-        new DefaultHttpRequest(full.protocolVersion(), full.method(), full.uri(), full.headers());
-    request.setDecoderResult(full.decoderResult());
-    requests.add(request);
-    if (requests.size() == 1) {
-      serve(request);
+    if (part instanceof HttpRequest head) {
+      incomplete = new Received(head);
+    }
+    Received request = incomplete;
+    if (request == null) {
+      return;
+    }
+    if (part.decoderResult().isFailure()) {
+      request.isLast = true;
+      reject(request, HttpResponseStatus.BAD_REQUEST, "the request is not valid HTTP/1.1");
+    } else if (part instanceof HttpContent content) {
+      append(request, content.content());
+    } else if (HttpUtil.is100ContinueExpected(request.head)) {
+      answerExpectation(request);
+    }
+    if (request.isLast || part instanceof LastHttpContent) {
+      incomplete = null;
+      enqueue(request);
     }
   }
 
-  /** What a queued request takes on the heap, roughly. */
-  private static int bytes(HttpRequest request) {
-    int bytes = request.uri().length();
-    for (Map.Entry<String, String> header : request.headers()) {
+  private void answerExpectation(Received request) {
+    if (HttpUtil.getContentLength(request.head, 0L) > handler.bodyBytesMax()) {
+      request.isLast = true;
+      rejectAsTooLarge(request);
+    } else if (requests.isEmpty()) {
+      var _ =
+          channel.writeAndFlush(
+              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+  }
+
+  /** The rest of a rejected body is read and dropped, so that the client gets the response. */
+  private void append(Received request, ByteBuf part) {
+    int bytes = part.readableBytes();
+    if (bytes == 0 || request.rejection != null) {
+      return;
+    }
+    if (request.body.size() + bytes > handler.bodyBytesMax()) {
+      rejectAsTooLarge(request);
+    } else if (connections.reserve(bytes)) {
+      reservedBytes += bytes;
+      request.body.writeBytes(ByteBufUtil.getBytes(part));
+    } else {
+      reject(
+          request,
+          HttpResponseStatus.SERVICE_UNAVAILABLE,
+          "BUSY too many request bodies are being received; retry; not executed");
+    }
+  }
+
+  private void rejectAsTooLarge(Received request) {
+    reject(
+        request,
+        HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+        "the body is larger than " + handler.bodyBytesMax() + " bytes; send less at a time");
+  }
+
+  private void reject(Received request, HttpResponseStatus status, String why) {
+    request.rejection = handler.rejection(status, why);
+  }
+
+  private void release(int bytes) {
+    int held = Math.min(bytes, reservedBytes);
+    reservedBytes -= held;
+    connections.release(held);
+  }
+
+  private void enqueue(Received request) {
+    if (requests.isEmpty()) {
+      requests.add(request);
+      serve(request);
+    } else if (requests.size() == PIPELINED_MAX
+        || requests.stream().mapToInt(HttpConnection::headBytes).sum() > PIPELINED_HEAD_BYTES_MAX) {
+      close();
+    } else {
+      requests.add(request);
+    }
+  }
+
+  /** What a queued request takes on the heap without its body, roughly. */
+  private static int headBytes(Received request) {
+    int bytes = request.head.uri().length();
+    for (Map.Entry<String, String> header : request.head.headers()) {
       bytes += header.getKey().length() + header.getValue().length() + 64;
     }
     return bytes;
   }
 
-  private void serve(HttpRequest request) {
-    if (request.decoderResult().isFailure()) {
-      respond(request, empty(HttpResponseStatus.BAD_REQUEST));
+  private void serve(Received request) {
+    if (request.rejection != null) {
+      respond(request, request.rejection);
       return;
     }
-    cancelDeadline(); // the time that the handler takes is not the client's
-    String host = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
+    inHandler = true;
+    HttpRequest head = request.head;
+    DefaultFullHttpRequest full =
+        new DefaultFullHttpRequest(
+            head.protocolVersion(),
+            head.method(),
+            head.uri(),
+            Unpooled.wrappedBuffer(request.body.toByteArray()),
+            head.headers(),
+            EmptyHttpHeaders.INSTANCE);
     var _ =
-        CompletableFuture.completedStage(request)
-            .thenCompose(each -> handler.handle(host, each))
-            .exceptionally(HttpConnection::failed)
+        CompletableFuture.completedStage(full)
+            .thenCompose(each -> handler.handle(channel, each))
+            .exceptionally(this::failed)
             .thenAcceptAsync(response -> respond(request, response), channel.eventLoop());
   }
 
-  private void respond(HttpRequest request, FullHttpResponse response) {
-    boolean keepAlive = request.decoderResult().isSuccess() && HttpUtil.isKeepAlive(request);
-    HttpUtil.setKeepAlive(response.headers(), request.protocolVersion(), keepAlive);
+  private void respond(Received request, FullHttpResponse response) {
+    boolean keepAlive =
+        !request.isLast && HttpUtil.isKeepAlive(request.head) && HttpUtil.isKeepAlive(response);
+    HttpUtil.setKeepAlive(response.headers(), request.head.protocolVersion(), keepAlive);
     HttpUtil.setContentLength(response, response.content().readableBytes());
+    inHandler = false;
     restartDeadline();
     var _ =
         channel.writeAndFlush(response).addListener(done -> written(done.isSuccess() && keepAlive));
   }
 
   private void written(boolean keepAlive) {
-    requests.remove();
+    release(requests.remove().body.size());
     if (!keepAlive || (inputEnded && requests.isEmpty())) {
       close();
     } else if (requests.isEmpty()) {
@@ -134,17 +248,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   /** Bytes that trickle in do not extend it. */
   private void restartDeadline() {
-    cancelDeadline();
-    if (channel.isOpen()) {
-      connections.addLast(this);
-      deadline = channel.eventLoop().schedule(this::close, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    deadline = now() + timeoutNanos;
+    if (!closed && !promoted) {
+      connections.touch(this);
     }
   }
 
-  private void cancelDeadline() {
-    if (deadline != null) {
-      deadline.cancel(false);
+  /** One timer follows the deadline, so that a request schedules nothing. */
+  private void checkDeadline() {
+    long left = inHandler ? timeoutNanos : deadline - now();
+    if (left <= 0) {
+      close();
+    } else if (!closed) {
+      timer = channel.eventLoop().schedule(this::checkDeadline, left, TimeUnit.NANOSECONDS);
     }
+  }
+
+  private long now() {
+    return channel.eventLoop().ticker().nanoTime();
   }
 
   @Override
@@ -166,12 +287,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     close();
   }
 
-  private static FullHttpResponse failed(Throwable cause) {
+  private FullHttpResponse failed(Throwable cause) {
     log.warn("an HTTP request failed", cause);
-    return empty(HttpResponseStatus.INTERNAL_SERVER_ERROR);
-  }
-
-  private static FullHttpResponse empty(HttpResponseStatus status) {
-    return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+    return handler.rejection(
+        HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the server's log");
   }
 }

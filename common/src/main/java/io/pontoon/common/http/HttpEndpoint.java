@@ -1,25 +1,25 @@
 package io.pontoon.common.http;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
 import io.pontoon.common.socket.AcceptFailures;
-import io.pontoon.common.socket.HalfClosure;
 import io.pontoon.common.socket.Transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -38,8 +38,23 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Answers requests. Called on the event loop, so slow work belongs on another thread. */
   @FunctionalInterface
   public interface Handler {
-    /** {@code host}: the client's address. */
-    CompletionStage<FullHttpResponse> handle(String host, HttpRequest request);
+    /** The request's body is on the heap and need not be released. */
+    CompletionStage<FullHttpResponse> handle(Channel client, FullHttpRequest request);
+
+    /** Larger bodies are rejected. */
+    default int bodyBytesMax() {
+      return BODY_BYTES_MAX;
+    }
+
+    /** The response to a request that is malformed or too large, or whose handler has failed. */
+    default FullHttpResponse rejection(HttpResponseStatus status, String why) {
+      return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+    }
+
+    /** The client begins a TLS handshake: adds TLS to its pipeline, or returns false. */
+    default boolean startTls(Channel client) {
+      return false;
+    }
   }
 
   private final EventLoopGroup loop;
@@ -59,14 +74,14 @@ public final class HttpEndpoint implements AutoCloseable {
   public static HttpEndpoint listen(InetSocketAddress address, Duration timeout, Handler handler)
       throws IOException {
     EventLoopGroup loop = Transport.eventLoops(1, "http");
-    SequencedSet<HttpConnection> connections = new LinkedHashSet<>();
+    HttpConnections connections = new HttpConnections();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
             .channel(Transport.serverChannel())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
-            // A pooled allocator would reserve a whole chunk for this thread.
+            // A pooled allocator would reserve a whole chunk for this thread; see promote.
             .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .handler(new AcceptFailures())
@@ -74,14 +89,13 @@ public final class HttpEndpoint implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    makeRoom(connections);
+                    connections.makeRoom();
                     channel
                         .pipeline()
                         .addLast(
+                            new TlsDetector(handler),
                             new HttpServerCodec(decoding()),
-                            new HttpObjectAggregator(BODY_BYTES_MAX, true),
                             new HttpConnection(channel, connections, timeout, handler));
-                    HalfClosure.install(channel);
                   }
                 })
             .bind(address)
@@ -103,17 +117,20 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /**
-   * At the limit an old connection is closed, preferably one without a complete request. Rejecting
-   * the new one instead would let stalled clients lock out the probes.
+   * Treats a connection as a client of the data path: it gets pooled buffers and no longer counts
+   * against this endpoint's limit, because the caller counts it against its own. Any thread.
    */
-  private static void makeRoom(SequencedSet<HttpConnection> connections) {
-    if (connections.size() >= CONNECTIONS_MAX) {
-      connections.stream()
-          .filter(connection -> !connection.isServing())
-          .findFirst()
-          .orElseGet(connections::getFirst)
-          .close();
-    }
+  public static void promote(Channel client) {
+    client
+        .eventLoop()
+        .execute(
+            () -> {
+              HttpConnection connection = client.pipeline().get(HttpConnection.class);
+              if (connection != null) {
+                client.config().setAllocator(ByteBufAllocator.DEFAULT);
+                connection.promote();
+              }
+            });
   }
 
   public int port() {

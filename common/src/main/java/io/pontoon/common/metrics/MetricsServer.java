@@ -9,7 +9,9 @@ import static io.netty.handler.codec.http.HttpResponseStatus.UNAUTHORIZED;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -49,6 +51,10 @@ public final class MetricsServer implements AutoCloseable {
   private static final int QUEUED_MAX = 256;
   private static final Set<String> PATHS = Set.of("/metrics", "/health", "/ready");
 
+  /** For a process that serves nothing else over HTTP. */
+  public static final HttpEndpoint.Handler NO_OTHER_PATHS =
+      (_, _) -> completedStage(empty(NOT_FOUND));
+
   /** Who may read the metrics, and why a process is not ready. Asked on the worker thread. */
   @FunctionalInterface
   public interface Readers {
@@ -72,12 +78,55 @@ public final class MetricsServer implements AutoCloseable {
           Thread.ofPlatform().name("metrics").daemon().factory());
 
   private MetricsServer(
-      InetSocketAddress address, List<Metrics> sources, Supplier<String> unready, Readers readers)
+      InetSocketAddress address,
+      List<Metrics> sources,
+      Supplier<String> unready,
+      Readers readers,
+      HttpEndpoint.Handler others)
       throws IOException {
     this.readers = readers;
     this.sources = sources;
     this.unready = unready;
-    this.endpoint = HttpEndpoint.listen(address, TIMEOUT, this::answer);
+    this.endpoint = HttpEndpoint.listen(address, TIMEOUT, new Paths(others));
+  }
+
+  /** Answers this server's own paths, and leaves all else to {@code others}. */
+  private final class Paths implements HttpEndpoint.Handler {
+    private final HttpEndpoint.Handler others;
+
+    Paths(HttpEndpoint.Handler others) {
+      this.others = others;
+    }
+
+    @Override
+    public CompletionStage<FullHttpResponse> handle(Channel client, FullHttpRequest request) {
+      if (request.uri().startsWith("/api/")) { // its keys need not be valid in a java.net.URI
+        return others.handle(client, request);
+      }
+      String path;
+      try {
+        path = String.valueOf(new URI(request.uri()).getPath());
+      } catch (URISyntaxException malformed) {
+        return completedStage(rejection(BAD_REQUEST, "the URL is malformed; percent-encode it"));
+      }
+      String host = ((InetSocketAddress) client.remoteAddress()).getAddress().getHostAddress();
+      return PATHS.contains(path) ? answer(host, path, request) : others.handle(client, request);
+    }
+
+    @Override
+    public int bodyBytesMax() {
+      return others.bodyBytesMax();
+    }
+
+    @Override
+    public FullHttpResponse rejection(HttpResponseStatus status, String why) {
+      return others.rejection(status, why);
+    }
+
+    @Override
+    public boolean startTls(Channel client) {
+      return others.startTls(client);
+    }
   }
 
   /**
@@ -93,12 +142,24 @@ public final class MetricsServer implements AutoCloseable {
   public static MetricsServer start(
       String bind, int port, List<Metrics> sources, Supplier<String> unready, Readers readers)
       throws StartupException {
+    return start(bind, port, sources, unready, readers, NO_OTHER_PATHS);
+  }
+
+  /** {@code others}: answers all other paths of the port. */
+  public static MetricsServer start(
+      String bind,
+      int port,
+      List<Metrics> sources,
+      Supplier<String> unready,
+      Readers readers,
+      HttpEndpoint.Handler others)
+      throws StartupException {
     InetSocketAddress address = new InetSocketAddress(bind, port);
     if (address.isUnresolved()) {
       throw new StartupException("metrics.bind: there is no host '" + bind + "'");
     }
     try {
-      return new MetricsServer(address, List.copyOf(sources), unready, readers);
+      return new MetricsServer(address, List.copyOf(sources), unready, readers, others);
     } catch (IOException e) {
       throw new StartupException(
           "metrics.port: cannot listen on " + bind + ":" + port + ": " + e.getMessage(), e);
@@ -109,16 +170,7 @@ public final class MetricsServer implements AutoCloseable {
     return endpoint.port();
   }
 
-  private CompletionStage<FullHttpResponse> answer(String host, HttpRequest request) {
-    String path;
-    try {
-      path = String.valueOf(new URI(request.uri()).getPath());
-    } catch (URISyntaxException malformed) {
-      return completedStage(empty(BAD_REQUEST));
-    }
-    if (!PATHS.contains(path)) {
-      return completedStage(empty(NOT_FOUND));
-    }
+  private CompletionStage<FullHttpResponse> answer(String host, String path, HttpRequest request) {
     if (!request.method().equals(HttpMethod.GET)) {
       return completedStage(empty(METHOD_NOT_ALLOWED));
     }
@@ -128,6 +180,10 @@ public final class MetricsServer implements AutoCloseable {
       return onWorker(() -> admitted.getAsBoolean() ? metrics() : unauthorized());
     }
     String missing = path.equals("/ready") ? unready.get() : null;
+    if (path.equals("/health") && wantsJson(request)) {
+      byte[] json = "{\"success\":true,\"data\":\"OK\"}".getBytes(StandardCharsets.UTF_8);
+      return completedStage(response(OK, "application/json", json));
+    }
     if (missing == null) {
       return completedStage(say(OK, "ok"));
     }
@@ -136,6 +192,10 @@ public final class MetricsServer implements AutoCloseable {
             say(
                 SERVICE_UNAVAILABLE,
                 "not ready" + (admitted.getAsBoolean() ? ": " + missing : "")));
+  }
+
+  private static boolean wantsJson(HttpRequest request) {
+    return request.headers().get(HttpHeaderNames.ACCEPT, "").contains("application/json");
   }
 
   private CompletionStage<FullHttpResponse> onWorker(Supplier<FullHttpResponse> slow) {

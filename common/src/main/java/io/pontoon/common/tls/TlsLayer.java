@@ -118,7 +118,8 @@ public final class TlsLayer {
     return use;
   }
 
-  boolean allowsPlain() {
+  /** Whether connections without TLS are served too. */
+  public boolean allowsPlain() {
     return config.get(use.mode) == TlsConfig.Mode.OPTIONAL;
   }
 

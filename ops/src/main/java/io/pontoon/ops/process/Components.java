@@ -9,6 +9,7 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.Switch;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -60,6 +61,11 @@ public final class Components {
 
     /** Who may read what it measures. */
     MetricsServer.Readers readers();
+
+    /** What it serves on the HTTP port besides metrics and probes. Called once. */
+    default HttpEndpoint.Handler http() {
+      return MetricsServer.NO_OTHER_PATHS;
+    }
 
     /** The port for clients that know the slots; 0 when it takes none. */
     default int clientPort() {
@@ -126,6 +132,11 @@ public final class Components {
     @Override
     public List<Metrics> metrics() {
       return List.of(router.metrics());
+    }
+
+    @Override
+    public HttpEndpoint.Handler http() {
+      return router.http();
     }
 
     @Override
@@ -303,6 +314,11 @@ public final class Components {
     sources.add(own);
     return new RunningMetrics(
         MetricsServer.start(
-            bind, port, sources, () -> unready(parts, stops), parts.getLast().readers()));
+            bind,
+            port,
+            sources,
+            () -> unready(parts, stops),
+            parts.getLast().readers(),
+            parts.getLast().http()));
   }
 }

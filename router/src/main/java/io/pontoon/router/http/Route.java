@@ -1,0 +1,44 @@
+package io.pontoon.router.http;
+
+import io.netty.handler.codec.http.FullHttpResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One operation of the HTTP port.
+ *
+ * @param path as in the OpenAPI description; a final {@code {key}} matches the rest of the path
+ * @param parameters the query parameters that it accepts
+ */
+@NullMarked
+record Route(String method, String path, Form form, List<String> parameters, Operation operation) {
+  private static final String KEY = "{key}";
+
+  /** The shape of its responses. */
+  enum Form {
+    /** {@code success} with {@code data} or {@code error}. */
+    PLAIN,
+    /** {@code header}, counts and a numeric {@code code}. */
+    COUNTED,
+    /** A page that other sites may link to. Its errors are plain. */
+    PAGE
+  }
+
+  /** Runs on the client's router loop, after the login. */
+  @FunctionalInterface
+  interface Operation {
+    CompletableFuture<FullHttpResponse> run(ApiRequest request, GateClient client);
+  }
+
+  /** The path before its key. */
+  String prefix() {
+    return path.substring(0, path.length() - KEY.length());
+  }
+
+  boolean matches(String requested) {
+    return path.endsWith(KEY)
+        ? requested.regionMatches(0, path, 0, path.length() - KEY.length())
+        : requested.equals(path);
+  }
+}

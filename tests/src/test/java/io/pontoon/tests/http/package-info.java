@@ -1,0 +1,2 @@
+/** The REST API and the web console, over real sockets. */
+package io.pontoon.tests.http;

@@ -59,7 +59,7 @@ class RuleSwitchTest {
 
   /** Runs a command at the group of its first key. */
   private String call(String line) {
-    return group(map.slots().of(map.slotOf(bytes(line.split(" ")[1])))).write(line);
+    return group(map.slots().of(map.slotOf(bytes(line.split(" ", 3)[1])))).write(line);
   }
 
   private void report(Phase phase) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A router that runs. Start and close it from any thread but its own. */
 public final class Router implements AutoCloseable {
@@ -56,7 +57,13 @@ public final class Router implements AutoCloseable {
   private final ClientServer server;
 
   /** {@code own}: null for a router of its own. */
-  private Router(RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own) {
+  private Router(
+      RouterConfig config,
+      Tls tls,
+      int node,
+      NettyLoops loops,
+      PeerNetwork own,
+      UnaryOperator<PeerNetwork> toOthers) {
     this.config = config;
     this.tls = tls;
     this.loops = loops;
@@ -66,7 +73,7 @@ public final class Router implements AutoCloseable {
         new RouterPorts(
             Clock.system(),
             Randomness.system(),
-            new NettyPeerNetwork(loops, tls.peers()),
+            toOthers.apply(new NettyPeerNetwork(loops, tls.peers())),
             id -> id == node ? own : null,
             ByteBufAllocator.DEFAULT,
             loops.all(),
@@ -90,7 +97,14 @@ public final class Router implements AutoCloseable {
   public static Router start(RouterConfig config, Tls tls) throws StartupException {
     checkStartValues(config);
     return start(
-        new Router(config, tls, 0, new NettyLoops(config.loops(), "router"), null), config);
+        new Router(
+            config,
+            tls,
+            0,
+            new NettyLoops(config.loops(), "router"),
+            null,
+            UnaryOperator.identity()),
+        config);
   }
 
   /**
@@ -105,8 +119,20 @@ public final class Router implements AutoCloseable {
   public static Router onNode(
       RouterConfig config, Tls tls, int node, NettyLoops loops, PeerNetwork own)
       throws StartupException {
+    return onNode(config, tls, node, loops, own, UnaryOperator.identity());
+  }
+
+  /** The same; {@code toOthers} decorates the network by which it reaches the other nodes. */
+  public static Router onNode(
+      RouterConfig config,
+      Tls tls,
+      int node,
+      NettyLoops loops,
+      PeerNetwork own,
+      UnaryOperator<PeerNetwork> toOthers)
+      throws StartupException {
     checkStartValues(config);
-    return start(new Router(config, tls, node, loops, own), config);
+    return start(new Router(config, tls, node, loops, own, toOthers), config);
   }
 
   /**

@@ -57,6 +57,38 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void raftStatusIsThatOfTheGroupsLeader() throws IOException {
+    String status = client.call("RAFT", "RAFT_STATUS");
+    assertTrue(status.matches("STATE:3 TERM:[0-9]+ LEADER:node1 LOG_SIZE:[0-9]+"), status);
+    assertTrue(client.call("RAFT", "RAFT_STATUS", "99").contains("no such group"));
+  }
+
+  @Test
+  void raftReplicateTakesWritesOnly() throws IOException {
+    assertEquals(
+        "+OK replicated command SET", client.call("RAFT", "RAFT_REPLICATE", "set", "k", "v"));
+    assertTrue(client.call("RAFT", "RAFT_REPLICATE").contains("No command specified"));
+    assertTrue(client.call("RAFT", "RAFT_REPLICATE", "SET", "k").contains("wrong number"));
+    for (String other : List.of("GET", "BLPOP", "RAFT", "NOSUCH")) {
+      assertTrue(client.call("RAFT", "RAFT_REPLICATE", other, "k", "0").contains("takes a write"));
+    }
+  }
+
+  @Test
+  void statsAndInfoShowTheSameCounters() throws IOException {
+    client.call("SET", "k", "v");
+    String info = client.call("INFO", "node", "storage", "migration");
+    for (String line :
+        List.of("leader_id:node1", "cluster_size:3", "sets:1", "active_migrations:0")) {
+      assertTrue(info.contains(line), info);
+    }
+    String stats = client.call("STATS");
+    for (String part : List.of("sets :1", "leader_id node1", "read_repairs :0", "rate_limit [")) {
+      assertTrue(stats.contains(part), stats);
+    }
+  }
+
+  @Test
   void nodesAsATable() throws IOException {
     List<String> rows = rows("NODES");
     assertEquals("Cluster Nodes:", rows.get(0));

@@ -122,6 +122,12 @@ public final class Frame {
   /** What was asked for, or why there is nothing. Body: {@link BackupReply}. */
   public static final byte BACKUP_REPLY = 41;
 
+  /** From a router to each node. No injected fault affects it. Body: {@link FaultRequest}. */
+  public static final byte FAULT = 50;
+
+  /** The reply to {@link #FAULT}, which no fault affects either. Body: {@link FaultReply}. */
+  public static final byte FAULT_REPLY = 51;
+
   /** Bytes before the body. */
   public static final int HEADER = 9;
 

@@ -20,6 +20,7 @@ import java.util.List;
  * @param dataBytes memory of keys and values
  * @param checksums the last ones taken, the newest last
  * @param followers what a leader knows of the others; empty elsewhere
+ * @param copies the slots that a leader is copying to other groups
  */
 public record ReplicaStatus(
     int group,
@@ -39,7 +40,11 @@ public record ReplicaStatus(
     long keys,
     long dataBytes,
     List<Checksum> checksums,
-    List<Follower> followers) {
+    List<Follower> followers,
+    List<Copy> copies) {
+  /** A slot of {@code keys} keys that is being copied, and how much of it has been sent. */
+  public record Copy(int slot, int keys, int percent) {}
+
   /** The order is that of the wire. */
   public enum Role {
     LEARNER,
@@ -69,5 +74,48 @@ public record ReplicaStatus(
   public ReplicaStatus {
     checksums = List.copyOf(checksums);
     followers = List.copyOf(followers);
+    copies = List.copyOf(copies);
+  }
+
+  /** Of a replica that copies no slot. */
+  public ReplicaStatus(
+      int group,
+      int replica,
+      Role role,
+      long term,
+      int leader,
+      String config,
+      long first,
+      long last,
+      long commit,
+      long applied,
+      long snapshotIndex,
+      long snapshotBytes,
+      long logBytes,
+      long walBytes,
+      long keys,
+      long dataBytes,
+      List<Checksum> checksums,
+      List<Follower> followers) {
+    this(
+        group,
+        replica,
+        role,
+        term,
+        leader,
+        config,
+        first,
+        last,
+        commit,
+        applied,
+        snapshotIndex,
+        snapshotBytes,
+        logBytes,
+        walBytes,
+        keys,
+        dataBytes,
+        checksums,
+        followers,
+        List.of());
   }
 }

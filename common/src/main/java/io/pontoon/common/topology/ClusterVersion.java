@@ -72,9 +72,6 @@ public final class ClusterVersion {
   /** From here on the settings may hold {@code default-expiry}. */
   public static final int DEFAULT_EXPIRY = 6;
 
-  /** From here on nodes understand the frames of {@code FAULT}. */
-  public static final int FAULTS = 6;
-
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

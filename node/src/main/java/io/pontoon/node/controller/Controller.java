@@ -300,9 +300,9 @@ public final class Controller {
   }
 
   /** A slot has arrived, for which so many bytes were sent; it may be said more than once. */
-  public void arrived(SlotMove move, long bytes) {
+  public void arrived(SlotMove move, long bytes, int keys) {
     if (leads() && arrived.add(move.id() << 14 | move.slot())) {
-      rebalanceProgress.arrived(bytes);
+      rebalanceProgress.arrived(bytes, keys);
       if (arrived.size() > 100_000) {
         arrived.pollFirst();
       }
@@ -322,6 +322,8 @@ public final class Controller {
     UpgradeStatus upgrade = UpgradeStatus.of(map, around.members());
     if (words.equals(List.of("UPGRADE", "STATUS"))) {
       adminOutcome = AdminOutcome.told(upgrade.text());
+    } else if (words.equals(List.of("MIGRATE", "STATUS"))) {
+      adminOutcome = AdminOutcome.told(rebalanceProgress.migrations(map));
     } else if (words.size() == 2 && words.getLast().equals("STATUS")) {
       adminOutcome = AdminOutcome.told(rebalanceProgress.text(map));
     } else if (SlotUsage.isReport(words)) {

@@ -12,6 +12,7 @@ final class RebalanceProgress {
 
   private long moved;
   private long bytes;
+  private long keys;
   private long windowAt = NEVER;
   private long windowMoved;
   private long windowBytes;
@@ -21,7 +22,8 @@ final class RebalanceProgress {
   private int left;
 
   /** A slot has arrived, for which so many bytes were sent. */
-  void arrived(long sentBytes) {
+  void arrived(long sentBytes, int slotKeys) {
+    keys += slotKeys;
     moved++;
     bytes += sentBytes;
   }
@@ -49,6 +51,17 @@ final class RebalanceProgress {
     counted = map;
     left = map.slots().differentFrom(map.ring().targets()).length;
     return left;
+  }
+
+  /** {@link #text} and the totals of {@code MIGRATE STATUS}. A move is retried, and never fails. */
+  String migrations(ClusterMap map) {
+    return text(map)
+        + "\ntotal_migrations:"
+        + (moved + map.moves().size())
+        + "\nsuccessful:"
+        + moved
+        + "\nfailed:0\nkeys_migrated:"
+        + keys;
   }
 
   /** Lines of {@code key:value}, of what this leader has seen since it leads. */

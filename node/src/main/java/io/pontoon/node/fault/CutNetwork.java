@@ -8,41 +8,52 @@ import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
  * A network that loses every frame to or from those this node is cut from. The connections stay up,
- * as they do for long when a cable is pulled; greetings pass.
+ * as they do for long when a cable is pulled; greetings and the frames of {@code FAULT} pass.
+ * Injected delays and drops apply to received frames.
  */
 final class CutNetwork implements PeerNetwork {
   private final PeerNetwork sound;
   private final FaultSwitch faults;
+  private final InjectedFaults injected;
 
   CutNetwork(PeerNetwork sound, FaultSwitch faults) {
     this.sound = sound;
     this.faults = faults;
+    this.injected = faults.injected();
   }
 
   @Override
   public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
-    CutHandler between = new CutHandler(handler);
+    CutHandler between = new CutHandler(handler, loop);
     return new CutLink(sound.connect(loop, target, self, between), between);
   }
 
   @Override
   public Listener listen(
       InetSocketAddress address, Hello self, Function<Scheduler, PeerHandler> handlers) {
-    return sound.listen(address, self, loop -> new CutHandler(handlers.apply(loop)));
+    return sound.listen(address, self, loop -> new CutHandler(handlers.apply(loop), loop));
   }
 
-  private boolean lostTo(Hello peer) {
-    return peer != null && faults.now().cutTo().contains(number(peer));
+  private boolean lostTo(Hello peer, ByteBuf frame) {
+    boolean control =
+        frame.readableBytes() >= Frame.HEADER && frame.getByte(Frame.HEADER - 1) == Frame.FAULT;
+    return !control && (isAmong(peer, faults.now().cutTo()) || injected.dropsSent());
   }
 
   private boolean lostFrom(Hello peer) {
-    return peer != null && faults.now().cutFrom().contains(number(peer));
+    return isAmong(peer, faults.now().cutFrom()) || injected.dropsReceived();
+  }
+
+  private static boolean isAmong(Hello peer, Set<Integer> peers) {
+    return !peers.isEmpty() && peer != null && peers.contains(number(peer));
   }
 
   private static int number(Hello peer) {
@@ -52,17 +63,21 @@ final class CutNetwork implements PeerNetwork {
   /** Stands before one connection's handler, or before all that a link has one after the other. */
   private final class CutHandler implements PeerHandler {
     private final PeerHandler handler;
+    private final DelayedFrames delayed;
     private PeerChannel sender;
     private CutChannel shown;
 
-    CutHandler(PeerHandler handler) {
+    CutHandler(PeerHandler handler, Scheduler loop) {
       this.handler = handler;
+      this.delayed = new DelayedFrames(injected, loop, handler);
     }
 
     @Override
     public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
-      if (!lostFrom(from.hello())) {
+      if (kind == Frame.FAULT_REPLY) {
         handler.onFrame(shown(from), kind, body);
+      } else if (!lostFrom(from.hello())) {
+        delayed.onFrame(shown(from), kind, body);
       }
     }
 
@@ -73,6 +88,7 @@ final class CutNetwork implements PeerNetwork {
 
     @Override
     public void onDown(PeerChannel peer) {
+      delayed.discard();
       handler.onDown(shown(peer));
     }
 
@@ -114,7 +130,7 @@ final class CutNetwork implements PeerNetwork {
 
     @Override
     public void send(ByteBuf frame) {
-      if (lostTo(channel.hello())) {
+      if (lostTo(channel.hello(), frame)) {
         frame.release();
       } else {
         channel.send(frame);
@@ -158,7 +174,7 @@ final class CutNetwork implements PeerNetwork {
 
     @Override
     public boolean send(ByteBuf frame) {
-      if (lostTo(handler.peer())) {
+      if (lostTo(handler.peer(), frame)) {
         frame.release();
         return true;
       }
@@ -167,7 +183,7 @@ final class CutNetwork implements PeerNetwork {
 
     @Override
     public boolean send(ByteBuf frame, Runnable taken) {
-      if (lostTo(handler.peer())) {
+      if (lostTo(handler.peer(), frame)) {
         frame.release();
         taken.run();
         return true;

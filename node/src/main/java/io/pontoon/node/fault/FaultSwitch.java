@@ -2,6 +2,7 @@ package io.pontoon.node.fault;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerNetwork;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The hand on the faults of one node: reads a small file several times a second, and what it says
  * becomes true of the ports that were passed through here. While there is no file nothing is
- * broken.
+ * broken. It also holds the faults that {@code FAULT} injects into the node's links.
  *
  * <p>The ports are passed through before the node uses them, and {@link #start} comes before the
  * node does, so that what the file says at a start is true from the first read on.
@@ -23,12 +24,24 @@ public final class FaultSwitch {
   private static final long POLL_NANOS = 100_000_000;
 
   private final Path file;
+  private final InjectedFaults injected;
   private FaultyClock clock;
   private String last = "";
   private volatile Faults faults = Faults.NONE;
 
-  public FaultSwitch(Path file) {
+  /** {@code node}: this node's id; {@code sound}: the clock by which injected faults expire. */
+  public FaultSwitch(Path file, int node, Clock sound, Randomness randomness) {
     this.file = file;
+    this.injected = new InjectedFaults(node, sound, randomness);
+  }
+
+  /** The same network, whose listeners execute the requests of {@code FAULT}. */
+  public PeerNetwork takingCommands(PeerNetwork network) {
+    return new FaultEndpoint(network, injected);
+  }
+
+  InjectedFaults injected() {
+    return injected;
   }
 
   /** The same clock, which this switch sets and bends. Only one clock can be passed through. */

@@ -450,8 +450,8 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public void arrived(SlotMove move, long bytes) {
-    slots.arrived(replicaLifecycle.map(), move, bytes);
+  public void arrived(SlotMove move, long bytes, int keys) {
+    slots.arrived(replicaLifecycle.map(), move, bytes, keys);
   }
 
   @Override

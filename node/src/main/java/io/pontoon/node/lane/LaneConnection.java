@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.FaultReply;
+import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.NodeStatus;
@@ -98,6 +100,10 @@ final class LaneConnection implements PeerHandler {
           int state = Frame.message(DiskSpace.Told.class, body).state();
           own.logSpace().told(Math.toIntExact(from.hello().id()), (byte) state);
         }
+      }
+      case Frame.FAULT -> { // with fault.command on, these do not get here
+        long id = Frame.message(FaultRequest.class, body).id();
+        from.send(Frame.of(from.alloc(), Frame.FAULT_REPLY, FaultReply.notAllowed(id)));
       }
       case Frame.MAP_REQUEST -> sendMap(from);
       case Frame.STATUS_REQUEST ->

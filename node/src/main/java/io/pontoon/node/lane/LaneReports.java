@@ -156,6 +156,7 @@ final class LaneReports {
     boolean same =
         before != null
             && replica.isAsleep()
+            && !replica.slots().isBusy()
             && before.softState == replica.softState()
             && before.info == replica.info()
             && before.last == replica.lastIndex()
@@ -197,7 +198,8 @@ final class LaneReports {
         replica.machine().keys(),
         replica.machine().usedBytes(),
         checksums(replica),
-        followers(replica, raft));
+        followers(replica, raft),
+        replica.slots().copies());
   }
 
   private static ReplicaStatus.Role role(Status raft) {

@@ -36,7 +36,7 @@ public interface NodeMessageHandler {
   void toSelf(byte kind, int group, ByteBuf body);
 
   /** A slot has arrived at its new group, for which so many bytes were sent. */
-  void arrived(SlotMove move, long bytes);
+  void arrived(SlotMove move, long bytes, int keys);
 
   /**
    * Requests a change of the cluster map from the meta group's replica on this node, if that leads.

@@ -34,8 +34,9 @@ public final class SlotMessages {
    * Body of {@link Frame#SLOT_ARRIVED}, to the meta group until its map shows it.
    *
    * @param bytes so many were sent
+   * @param keys so many the slot has
    */
-  public record Arrived(SlotMove move, long bytes) {}
+  public record Arrived(SlotMove move, long bytes, int keys) {}
 
   private final int nodeId;
   private final LaneContext parts;
@@ -129,12 +130,12 @@ public final class SlotMessages {
   }
 
   /** Tells every node that may lead the meta group that a slot has arrived. */
-  void arrived(ClusterMap map, SlotMove move, long bytes) {
+  void arrived(ClusterMap map, SlotMove move, long bytes, int keys) {
     for (GroupInfo.ReplicaInfo replica : map.group(GroupInfo.META).replicas()) {
       if (replica.node() == nodeId) {
-        parts.nodeMessageHandler().arrived(move, bytes);
+        parts.nodeMessageHandler().arrived(move, bytes, keys);
       } else if (replica.node() != GroupInfo.ReplicaInfo.NOWHERE) {
-        Arrived arrived = new Arrived(move, bytes);
+        Arrived arrived = new Arrived(move, bytes, keys);
         parts
             .links()
             .send(replica.node(), Frame.of(parts.allocator(), Frame.SLOT_ARRIVED, arrived));

@@ -67,6 +67,7 @@ public final class SlotCopy implements KeyChangeListener {
   private boolean arrived;
   private boolean told;
   private long bytes;
+  private long entriesSent;
 
   /** {@code attempt}: greater than any before it, of other leaders too. */
   public SlotCopy(SlotMove move, SlotStateMachine slots, long attempt) {
@@ -166,6 +167,7 @@ public final class SlotCopy implements KeyChangeListener {
     Iterator<ByteBuffer> first = todo.iterator();
     byte[] key = first.next().array();
     first.remove();
+    entriesSent++;
     Keyspace keyspace = slots.keyspace();
     long entry = SlotKeyCodec.find(keyspace, key);
     if (entry == Keyspace.ABSENT) {
@@ -223,6 +225,7 @@ public final class SlotCopy implements KeyChangeListener {
     cursor = 0;
     allNamed = false;
     behind = 0;
+    entriesSent = 0;
     longKey = null;
     pending = null;
     sent = false;
@@ -249,6 +252,17 @@ public final class SlotCopy implements KeyChangeListener {
   /** Whom it was sent to does not lead, but has said who does. */
   public void sendAgain() {
     sent = false;
+  }
+
+  /** Keys of the slot at the source. */
+  public int slotKeys() {
+    return slots.keyspace().slotSize(move.slot());
+  }
+
+  /** The share of the slot's entries that this attempt has sent; 100 once the slot has arrived. */
+  public int percent() {
+    long entries = Math.max(1, slots.keyspace().slotEntries(move.slot()));
+    return arrived ? 100 : (int) Math.min(99, 100 * entriesSent / entries);
   }
 
   /** How much was sent. */

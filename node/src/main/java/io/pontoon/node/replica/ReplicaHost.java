@@ -77,7 +77,7 @@ public interface ReplicaHost {
    * Tells the meta group that a slot has arrived at another group, for which so many bytes were
    * sent; may be lost.
    */
-  void arrived(SlotMove move, long bytes);
+  void arrived(SlotMove move, long bytes, int keys);
 
   /** Sends keys whose slot the next prefix rules change to a group's replica; may be lost. */
   void sendRulePiece(int node, int group, RuleStep.Piece piece);

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -137,6 +138,16 @@ public final class SlotMigrations implements KeyChangeListener {
     return left;
   }
 
+  /** The slots that this leader is copying; for status reports. */
+  public List<ReplicaStatus.Copy> copies() {
+    return giving.values().stream()
+        .map(
+            each ->
+                new ReplicaStatus.Copy(
+                    each.copy.move().slot(), each.copy.slotKeys(), each.copy.percent()))
+        .toList();
+  }
+
   /** Continues all migrations as far as possible. */
   void advance() {
     SlotStateMachine slots = slots();
@@ -214,7 +225,8 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
       case SlotCopy.Step.Freeze(SlotChange.Freeze freeze) -> propose(freeze);
-      case SlotCopy.Step.Arrived(SlotMove move, long bytes) -> host.arrived(move, bytes);
+      case SlotCopy.Step.Arrived(SlotMove move, long bytes) ->
+          host.arrived(move, bytes, each.copy.slotKeys());
     }
   }
 

@@ -112,15 +112,15 @@ final class ControllerEndpoint {
       }
       default -> {
         SlotMessages.Arrived said = Frame.message(SlotMessages.Arrived.class, body);
-        arrived(said.move(), said.bytes());
+        arrived(said.move(), said.bytes(), said.keys());
       }
     }
   }
 
   /** A slot has arrived. Any thread. */
-  void arrived(SlotMove move, long bytes) {
+  void arrived(SlotMove move, long bytes, int keys) {
     around.request(new MapChange.Arrived(move));
-    thread.execute(() -> controller.arrived(move, bytes));
+    thread.execute(() -> controller.arrived(move, bytes, keys));
   }
 
   private void join(PeerChannel from, JoinRequest request) {

@@ -3,6 +3,7 @@ package io.pontoon.node.server;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.Switch;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.FileFailure;
@@ -22,7 +23,6 @@ import io.pontoon.node.fault.FaultSwitch;
 import io.pontoon.node.lane.Lanes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,6 +50,8 @@ public final class Node implements AutoCloseable {
   private final WalThread log;
   private final NodeCore core;
   private final LocalNetwork within = new LocalNetwork(PooledByteBufAllocator.DEFAULT);
+  private final FaultSwitch faults;
+  private final boolean takesFaults;
   private boolean retired;
 
   /** As {@link #start(NodeConfig, Tls)}, with certificates that are read once. */
@@ -90,6 +92,13 @@ public final class Node implements AutoCloseable {
     loops = new NettyLoops(config.lanes(), name + "-lane");
     files = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-files"));
     log = new WalThread(name + "-wal");
+    takesFaults = config.get(NodeConfig.FAULT_COMMAND) == Switch.ON;
+    faults =
+        new FaultSwitch(
+            config.get(NodeConfig.FAULT_FILE),
+            config.get(NodeConfig.NODE_ID),
+            Clock.system(),
+            Randomness.system());
     NodePorts ports =
         withFaults(
             config,
@@ -120,22 +129,21 @@ public final class Node implements AutoCloseable {
       throw refused;
     }
     core = opened;
-    core.listen(within);
+    core.listen(takesFaults ? faults.takingCommands(within) : within);
   }
 
-  /** The same ports, unless a test asked for a hand on them. */
-  private static NodePorts withFaults(NodeConfig config, NodePorts sound) {
-    Path file = config.get(NodeConfig.FAULT_FILE);
-    if (file.toString().isEmpty()) {
+  /** The same ports, unless a setting allows faults. */
+  private NodePorts withFaults(NodeConfig config, NodePorts sound) {
+    boolean byFile = !config.get(NodeConfig.FAULT_FILE).toString().isEmpty();
+    if (!byFile && !takesFaults) {
       return sound;
     }
-    FaultSwitch faults = new FaultSwitch(file);
     NodePorts faulty =
         new NodePorts(
-            faults.clock(sound.clock()),
+            byFile ? faults.clock(sound.clock()) : sound.clock(),
             sound.randomness(),
-            faults.disk(sound.disk()),
-            faults.network(sound.network()),
+            byFile ? faults.disk(sound.disk()) : sound.disk(),
+            faults.network(takesFaults ? faults.takingCommands(sound.network()) : sound.network()),
             sound.allocator(),
             sound.loops(),
             sound.files(),
@@ -143,7 +151,9 @@ public final class Node implements AutoCloseable {
             sound.workers(),
             sound.membership(),
             sound.machineBytes());
-    faults.start(sound.files());
+    if (byFile) {
+      faults.start(sound.files());
+    }
     return faulty;
   }
 
@@ -191,6 +201,11 @@ public final class Node implements AutoCloseable {
   /** How what lives on {@link #loops} reaches the lane on the same loop. */
   public PeerNetwork within() {
     return within;
+  }
+
+  /** A network of this node's client port, with the faults that {@code FAULT} injects here. */
+  public PeerNetwork withInjectedFaults(PeerNetwork network) {
+    return takesFaults ? faults.network(network) : network;
   }
 
   /** What this node measures. */

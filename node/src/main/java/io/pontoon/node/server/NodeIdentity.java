@@ -263,8 +263,8 @@ final class NodeIdentity implements NodeMessageHandler {
   }
 
   @Override
-  public void arrived(SlotMove move, long bytes) {
-    controllerEndpoint.arrived(move, bytes);
+  public void arrived(SlotMove move, long bytes, int keys) {
+    controllerEndpoint.arrived(move, bytes, keys);
   }
 
   @Override

@@ -45,7 +45,7 @@ class FaultSwitchTest {
   @BeforeEach
   void make() {
     file = directory.resolve("faults");
-    faults = new FaultSwitch(file);
+    faults = new FaultSwitch(file, 1, Clock.system(), () -> 0);
   }
 
   private void say(String text) throws IOException {

@@ -2,7 +2,9 @@ package io.pontoon.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.ClusterSettings;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +100,14 @@ class GroupSettingsTest {
     set("default-expiry", "0");
     group.write("set k v");
     assertEquals(":-1", group.read("ttl k"));
+  }
+
+  @Test
+  void theFunctionLibrariesNeverGetTheDefaultExpiry() {
+    String key = new String(CatalogKey.name(), StandardCharsets.ISO_8859_1);
+    set("default-expiry", "15");
+    group.write("set " + key + " v");
+    assertEquals(":-1", group.read("ttl " + key));
   }
 
   @Test

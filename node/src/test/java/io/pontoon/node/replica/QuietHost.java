@@ -66,7 +66,7 @@ class QuietHost implements ReplicaHost {
   public void reportRules(MapChange.RulesReported report) {}
 
   @Override
-  public void arrived(io.pontoon.common.topology.SlotMove move, long bytes) {}
+  public void arrived(io.pontoon.common.topology.SlotMove move, long bytes, int keys) {}
 
   @Override
   public ReplicaMeters meters() {

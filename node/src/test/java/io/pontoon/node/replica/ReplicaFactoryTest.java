@@ -57,7 +57,7 @@ class ReplicaFactoryTest {
     public void reportRules(MapChange.RulesReported report) {}
 
     @Override
-    public void arrived(io.pontoon.common.topology.SlotMove move, long bytes) {}
+    public void arrived(io.pontoon.common.topology.SlotMove move, long bytes, int keys) {}
 
     @Override
     public void digesting(Replica replica) {}

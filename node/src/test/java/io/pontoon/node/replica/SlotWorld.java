@@ -173,7 +173,7 @@ final class SlotWorld implements AutoCloseable {
     }
 
     @Override
-    public void arrived(SlotMove move, long bytes) {
+    public void arrived(SlotMove move, long bytes, int keys) {
       letters.add(() -> change(new MapChange.Arrived(move)));
     }
 

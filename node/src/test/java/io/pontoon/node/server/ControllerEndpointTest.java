@@ -203,7 +203,7 @@ class ControllerEndpointTest {
   void aSlotThatHasArrivedIsAskedToBeShown() {
     SlotMove move = new SlotMove(5, 1, 2, 9);
     ByteBuf said =
-        Unpooled.wrappedBuffer(MessageCodec.encode(new SlotMessages.Arrived(move, 1_000)));
+        Unpooled.wrappedBuffer(MessageCodec.encode(new SlotMessages.Arrived(move, 1_000, 7)));
     desk.read(Peer.of(Hello.Role.NODE, 2, 22), Frame.SLOT_ARRIVED, said);
     assertEquals(List.of(new MapChange.Arrived(move)), requested);
   }

@@ -160,6 +160,9 @@ final class DevCommand implements Callable<Integer> {
       flags.put(NodeConfig.NODE_ID.name(), Integer.toString(node.id()));
       flags.put(NodeConfig.NODE_PORT.name(), Integer.toString(node.port()));
       flags.put(NodeConfig.DATA_DIR.name(), data.resolve("node" + node.id()).toString());
+      if (!ProcessText.environment().containsKey(NodeConfig.FAULT_COMMAND.environment())) {
+        flags.putIfAbsent(NodeConfig.FAULT_COMMAND.name(), "on");
+      }
       flags.putIfAbsent(NodeConfig.CLIENT_PORT.name(), doors.removeFirst().toString());
       NodeConfig config =
           NodeConfig.read(data.resolve(Layout.FILE), ProcessText.environment(), flags);

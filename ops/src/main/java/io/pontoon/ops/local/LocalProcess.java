@@ -164,6 +164,10 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.environment().put("PONTOON_DETACHED", "1");
     try {
+      // A variable, not a line in the file: an earlier build must still be able to start from it.
+      if (!Files.readString(config()).contains(NodeConfig.FAULT_COMMAND.name())) {
+        builder.environment().putIfAbsent(NodeConfig.FAULT_COMMAND.environment(), "on");
+      }
       // The launcher becomes the JVM, so its pid is the JVM's.
       started = builder.start();
       Layout.write(home.resolve("pid"), started.pid() + "\n");

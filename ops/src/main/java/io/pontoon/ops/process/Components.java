@@ -272,7 +272,8 @@ public final class Components {
             tls,
             id,
             node.loops(),
-            node.within());
+            node.within(),
+            node::withInjectedFaults);
     door.backupFiles(
         SavedBackups.in(
             config.get(NodeConfig.BACKUP_DIR),

@@ -14,8 +14,11 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
+import io.pontoon.common.protocol.FaultReply;
+import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.protocol.LinkFault;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
@@ -58,6 +61,7 @@ public final class ClusterClient implements NodeSender {
   private final StatusCollector statusCollector;
   private final AdminClient changes;
   private final BackupRequests backups;
+  private final FaultRequests faults;
 
   private final NodeFinder finder;
   private final NodeLinks nodes;
@@ -113,6 +117,7 @@ public final class ClusterClient implements NodeSender {
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.mapAskedAt = clock.monotonicNanos();
     this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX));
+    this.faults = new FaultRequests(nodes, clock, settings.deadline());
     this.backups = new BackupRequests(STATUS_NANOS_MAX);
     this.changes =
         new AdminClient(
@@ -235,6 +240,13 @@ public final class ClusterClient implements NodeSender {
     wake.run();
   }
 
+  /** Sends a request of {@code FAULT} to all nodes of the map. */
+  public void askForFaults(
+      FaultRequest.Action action, List<LinkFault> injected, Consumer<FaultRequests.Result> then) {
+    faults.send(table.map().nodes(), action, injected, then);
+    wake.run();
+  }
+
   /** Time within which a command is executed or fails, in nanoseconds. */
   public long deadline() {
     return settings.deadline();
@@ -318,7 +330,7 @@ public final class ClusterClient implements NodeSender {
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
     boolean waits = statusCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
-    waits |= backups.onTimer(now);
+    waits |= backups.onTimer(now) | faults.onTimer(now);
     if (reserveRound.isOpen()) {
       waits = true;
       wake.run();
@@ -480,6 +492,11 @@ public final class ClusterClient implements NodeSender {
   void onChangeReply(int node, AdminReply reply) {
     wake.run();
     changes.onReply(node, reply, clock.monotonicNanos());
+  }
+
+  void onFaultReply(int node, FaultReply reply) {
+    wake.run();
+    faults.onReply(node, reply);
   }
 
   void onBackupReply(int node, BackupReply reply) {

@@ -14,6 +14,8 @@ import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.FaultReply;
+import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
@@ -150,6 +152,11 @@ final class NodeLink implements PeerHandler {
   }
 
   /** Returns false when the node cannot be reached now. */
+  boolean ask(FaultRequest request) {
+    return peer.isUp() && peer.send(Frame.of(allocator, Frame.FAULT, request));
+  }
+
+  /** Returns false when the node cannot be reached now. */
   boolean ask(BackupRequest request) {
     if (!peer.isUp() || !peer.isWritable()) {
       return false;
@@ -169,6 +176,8 @@ final class NodeLink implements PeerHandler {
       case Frame.STATUS -> clusterClient.onStatus(node, Frame.message(NodeStatus.Part.class, body));
       case Frame.CHANGE_REPLY ->
           clusterClient.onChangeReply(node, Frame.message(AdminReply.class, body));
+      case Frame.FAULT_REPLY ->
+          clusterClient.onFaultReply(node, Frame.message(FaultReply.class, body));
       case Frame.BACKUP_REPLY ->
           clusterClient.onBackupReply(node, Frame.message(BackupReply.class, body));
       default ->

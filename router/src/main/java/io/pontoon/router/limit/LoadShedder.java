@@ -160,7 +160,7 @@ public final class LoadShedder {
   }
 
   /** From 0 to 1: how much of the target the delay has reached; 1 during an overload. */
-  double pressure() {
+  public double pressure() {
     return overloaded ? 1 : targetNanos == 0 ? 0 : Math.min(1, (double) delayNanos / targetNanos);
   }
 }

@@ -5,7 +5,9 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 
 /** One loop's counters of reads; written by the loop's thread only. */
 public final class ReadMeters {
@@ -118,6 +120,31 @@ public final class ReadMeters {
     line(to, "hedged_reads_won", metrics.count(MetricName.READ_EVENTS, HEDGE_WON));
     line(to, "reads_passed_over", metrics.count(MetricName.READ_EVENTS, PASSED_OVER));
     nearCache(metrics, to);
+  }
+
+  /** The read counters of {@code STATS}. Raft replicas never need a read repair. */
+  public static Map<String, Long> totals(Metrics metrics) {
+    long total = 0;
+    long quorum = 0;
+    long leader = 0;
+    for (Level level : LEVELS) {
+      for (ServedBy server : SERVERS) {
+        long count = metrics.count(MetricName.READS, label(level, server));
+        total += count;
+        quorum += level == Level.QUORUM ? count : 0;
+        leader += server == ServedBy.LEADER ? count : 0;
+      }
+    }
+    long local = metrics.count(MetricName.READ_EVENTS, LOCAL);
+    Map<String, Long> totals = new LinkedHashMap<>();
+    totals.put("total_reads", total);
+    totals.put("local_reads", local);
+    totals.put("remote_reads", Math.max(0, total - local));
+    totals.put("quorum_reads", quorum);
+    totals.put("leader_reads", leader);
+    totals.put("stale_reads_detected", metrics.count(MetricName.READ_EVENTS, PASSED_OVER));
+    totals.put("read_repairs", 0L);
+    return totals;
   }
 
   private static void nearCache(Metrics metrics, StringBuilder to) {

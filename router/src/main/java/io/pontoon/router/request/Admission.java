@@ -59,6 +59,13 @@ public final class Admission {
 
   /** {@code RATELIMIT}. */
   public void report(ClientContext client, PendingReply pendingReply) {
+    RespWriter to = new RespWriter(1024).protocol(client.state().resp3);
+    describe(client, to);
+    client.answer(pendingReply, to.array(), 0, to.length());
+  }
+
+  /** Writes the load of this loop and the client's accounts. */
+  public void describe(ClientContext client, RespWriter to) {
     long writes = 0;
     long commands = -1; // not this one
     for (ClientContext connection : connections) {
@@ -69,9 +76,7 @@ public final class Admission {
         writes += !each.answered && isWrite ? 1 : 0;
       }
     }
-    RespWriter to = new RespWriter(1024).protocol(client.state().resp3);
     ClientQuota quota = client.admission().quota();
     RateLimitReply.write(to, limiter.shedder(), writes, commands, quota, client.now());
-    client.answer(pendingReply, to.array(), 0, to.length());
   }
 }

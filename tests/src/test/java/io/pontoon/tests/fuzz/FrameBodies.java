@@ -12,6 +12,8 @@ import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.FaultReply;
+import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
@@ -83,6 +85,8 @@ final class FrameBodies {
     all.put(Frame.RULE_REPORT, message(MapChange.RulesReported.class));
     all.put(Frame.BACKUP_REQUEST, behind(4, message(BackupRequest.class)));
     all.put(Frame.BACKUP_REPLY, message(BackupReply.class));
+    all.put(Frame.FAULT, message(FaultRequest.class));
+    all.put(Frame.FAULT_REPLY, message(FaultReply.class));
     return all;
   }
 

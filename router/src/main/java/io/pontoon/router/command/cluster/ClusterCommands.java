@@ -11,6 +11,7 @@ import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
 import io.pontoon.router.request.LocalCommands;
+import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
 import java.util.function.BiConsumer;
 
@@ -61,6 +62,9 @@ public final class ClusterCommands {
   }
 
   private LocalCommand withMap(CommandSpec spec) {
+    if (spec.name().startsWith("fault")) {
+      return FaultCommand.of(spec);
+    }
     if (ControllerCommands.answers(spec)) {
       return (args, client, to, sink) -> change(spec, args, client, to, sink);
     }
@@ -72,6 +76,7 @@ public final class ClusterCommands {
               withStatus(
                       (status, own) -> meta.write(status, client.clusterClient().unanswered(), own))
                   .run(args, client, to, sink);
+      case "migrate|status" -> ClusterCommands::migrations;
       case "ring" -> local(places::ring);
       case "route" -> local(places::route);
       case "locality", "locality|list" -> Writing.handler(LocalityCommands::list);
@@ -122,6 +127,18 @@ public final class ClusterCommands {
     };
   }
 
+  private static boolean migrations(
+      Args args, ClientContext client, RespWriter to, ReplySink sink) {
+    RespWriter own = new RespWriter(512).protocol(client.state().resp3);
+    MigrationReply.request(
+        client.clusterClient(),
+        migrations -> {
+          ReplyValue.write(own, migrations.fields());
+          sink.onReply(own.array(), 0, own.length());
+        });
+    return false;
+  }
+
   private static boolean change(
       CommandSpec spec, Args args, ClientContext client, RespWriter to, ReplySink sink) {
     ClusterClient clusterClient = client.clusterClient();
@@ -137,7 +154,7 @@ public final class ClusterCommands {
         ControllerCommands.isHarmless(spec),
         answer -> {
           RespWriter own = new RespWriter(512).protocol(resp3);
-          ControllerCommands.reply(spec, answer, clusterClient.table().map(), own);
+          ControllerCommands.reply(answer, own);
           sink.onReply(own.array(), 0, own.length());
         });
     return false;

@@ -5,7 +5,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.topology.SlotMove;
 import io.pontoon.router.cluster.AdminResult;
 import io.pontoon.router.status.ReplyValue;
 import java.util.ArrayList;
@@ -45,7 +44,6 @@ final class ControllerCommands {
         || name.startsWith("shards|")
         || name.startsWith("rebalance")
         || name.startsWith("upgrade|")
-        || name.equals("migrate|status")
         || name.equals("locality|pin")
         || name.equals("locality|unpin")
         || name.equals("failover");
@@ -135,11 +133,8 @@ final class ControllerCommands {
         : Request.of("FAILOVER", group, "TO", node);
   }
 
-  /** {@code map}: the map when the reply came. */
-  static void reply(CommandSpec spec, AdminResult answer, ClusterMap map, RespWriter to) {
-    if (spec.name().equals("migrate|status")) {
-      migrations(answer, map, to);
-    } else if (!answer.done()) {
+  static void reply(AdminResult answer, RespWriter to) {
+    if (!answer.done()) {
       to.error(answer.text());
     } else if (answer.text().isBlank()) {
       to.ok();
@@ -154,7 +149,7 @@ final class ControllerCommands {
   }
 
   /** The lines as fields if each is {@code key:value}; else null. */
-  private static Map<String, Object> fields(String text) {
+  static Map<String, Object> fields(String text) {
     Map<String, Object> fields = ReplyValue.map();
     for (String line : text.strip().split("\r?\n")) {
       int colon = line.indexOf(':');
@@ -166,33 +161,5 @@ final class ControllerCommands {
       fields.put(line.substring(0, colon), number ? Long.valueOf(value) : value);
     }
     return fields;
-  }
-
-  /**
-   * The map shows which slots are moving; only the leader knows their progress and earlier moves.
-   * Without the leader the reply has the first part only, and says so.
-   */
-  private static void migrations(AdminResult answer, ClusterMap map, RespWriter to) {
-    List<Object> active = new ArrayList<>();
-    for (SlotMove move : map.moves()) {
-      Map<String, Object> task = ReplyValue.map();
-      task.put("task_id", move.id() + "-" + move.slot());
-      task.put("slot", move.slot());
-      task.put("source", move.from());
-      task.put("target", move.to());
-      task.put("state", "IN_PROGRESS");
-      active.add(task);
-    }
-    Map<String, Object> stats = answer.done() ? fields(answer.text()) : null;
-    if (stats == null) {
-      stats = ReplyValue.map();
-      if (!answer.text().isBlank()) {
-        stats.put(answer.done() ? "text" : "unavailable", answer.text().strip());
-      }
-    }
-    Map<String, Object> all = ReplyValue.map();
-    all.put("active_migrations", active);
-    all.put("stats", stats);
-    ReplyValue.write(to, all);
   }
 }

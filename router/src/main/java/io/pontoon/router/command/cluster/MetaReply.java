@@ -12,14 +12,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /** CLUSTER without arguments: this process and the status of the meta group. */
-final class MetaReply {
+public final class MetaReply {
   private final RouterFacts facts;
 
-  MetaReply(RouterFacts facts) {
+  public MetaReply(RouterFacts facts) {
     this.facts = facts;
   }
 
   void write(ClusterStatus cluster, long pending, RespWriter to) {
+    ReplyValue.write(to, fields(cluster, pending));
+  }
+
+  /** {@code pending}: commands without a reply. */
+  public Map<String, Object> fields(ClusterStatus cluster, long pending) {
     GroupView meta =
         GroupView.of(cluster).stream()
             .filter(group -> group.info().id() == GroupInfo.META)
@@ -45,7 +50,7 @@ final class MetaReply {
     fields.put("replication", replication);
     fields.put("log_length", meta.last());
     fields.put("commit_index", leader == null ? meta.last() : leader.commit());
-    ReplyValue.write(to, fields);
+    return fields;
   }
 
   private String role(GroupView meta) {

@@ -9,6 +9,7 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.command.cluster.MigrationReply;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientState;
@@ -18,6 +19,7 @@ import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -232,20 +234,40 @@ final class AdminCommands {
 
   private boolean report(
       Set<String> sections, ClientContext client, RespWriter to, ReplySink sink) {
+    if (!sections.contains("migration") || client.clusterClient().table() == null) {
+      return report(sections, Map.of(), client, to, sink);
+    }
+    RespWriter own = new RespWriter(512).protocol(client.state().resp3);
+    MigrationReply.request(
+        client.clusterClient(),
+        migration -> {
+          if (report(sections, migration.summary(), client, own, sink)) {
+            sink.onReply(own.array(), 0, own.length());
+          }
+        });
+    return false;
+  }
+
+  private boolean report(
+      Set<String> sections,
+      Map<String, Object> migration,
+      ClientContext client,
+      RespWriter to,
+      ReplySink sink) {
     boolean resp3 = client.state().resp3;
     boolean status = InfoReply.needsStatus(sections);
     if (!sections.contains("keyspace")) {
       if (!status) {
-        to.verbatim("txt", info.text(sections, null, null));
+        to.verbatim("txt", info.text(sections, null, null, migration));
         return true;
       }
       client
           .clusterClient()
-          .askStatus(cluster -> answer(info.text(sections, null, cluster), resp3, sink));
+          .askStatus(cluster -> answer(info.text(sections, null, cluster, migration), resp3, sink));
       return false;
     }
     if (!status) {
-      keyspace(client, keys -> answer(info.text(sections, keys, null), resp3, sink));
+      keyspace(client, keys -> answer(info.text(sections, keys, null, migration), resp3, sink));
       return false;
     }
     Both both = new Both();
@@ -253,14 +275,15 @@ final class AdminCommands {
         client,
         keys -> {
           both.keys = keys;
-          both.came(() -> answer(info.text(sections, keys, both.cluster), resp3, sink));
+          both.came(() -> answer(info.text(sections, keys, both.cluster, migration), resp3, sink));
         });
     client
         .clusterClient()
         .askStatus(
             cluster -> {
               both.cluster = cluster;
-              both.came(() -> answer(info.text(sections, both.keys, cluster), resp3, sink));
+              both.came(
+                  () -> answer(info.text(sections, both.keys, cluster, migration), resp3, sink));
             });
     return false;
   }

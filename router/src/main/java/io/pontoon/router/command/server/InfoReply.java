@@ -85,6 +85,8 @@ final class InfoReply {
   static boolean needsStatus(Set<String> sections) {
     return sections.contains("replication")
         || sections.contains("raft")
+        || sections.contains("node")
+        || sections.contains("storage")
         || sections.contains("memory")
         || sections.contains("stats");
   }
@@ -92,8 +94,10 @@ final class InfoReply {
   /**
    * @param keys as {@link ClientContext#keyspace} passes them; null when not known or not needed
    * @param cluster null when not needed
+   * @param migration the fields of that section
    */
-  String text(Set<String> sections, long[] keys, ClusterStatus cluster) {
+  String text(
+      Set<String> sections, long[] keys, ClusterStatus cluster, Map<String, Object> migration) {
     ClusterInfo info = cluster == null ? null : new ClusterInfo(cluster);
     StringBuilder text = new StringBuilder(2048);
     section(text, sections, "server", this::server);
@@ -125,12 +129,20 @@ final class InfoReply {
         });
     section(text, sections, "raft", to -> info.raft(to));
     section(text, sections, "reads", to -> ReadMeters.describe(facts.metrics(), to));
+    section(text, sections, "node", to -> lines(to, new StatsReply(facts).node(cluster)));
+    section(text, sections, "storage", to -> lines(to, new StatsReply(facts).storage(cluster)));
+    section(text, sections, "migration", to -> lines(to, migration));
     return text.toString();
+  }
+
+  private static void lines(StringBuilder to, Map<String, Object> fields) {
+    fields.forEach((name, value) -> line(to, name, value == null ? "none" : value));
   }
 
   /** Whether they show what commands have done, so that those pipelined before must have ended. */
   static boolean countsCommands(Set<String> sections) {
-    return sections.stream().anyMatch(name -> name.matches(".*stats|memory|keyspace|reads"));
+    return sections.stream()
+        .anyMatch(name -> name.matches(".*stats|memory|keyspace|reads|storage"));
   }
 
   private interface Section {

@@ -6,6 +6,7 @@ import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.cluster.ClusterCommands;
+import io.pontoon.router.command.cluster.RaftCommands;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
@@ -55,6 +56,8 @@ public final class RouterCommands {
     handlers.bind(
         "ratelimit", request -> loop.admission().report(request.client(), request.reply()));
     new AdminCommands(facts, config, fanOut).register(local);
+    local.bind("stats", new StatsReply(facts).command(loop.admission()));
+    new RaftCommands(facts, loop, routing).register(handlers, local);
     new AclCommands(facts).register(local);
     new ServerCommands(facts).register(local);
     ClientCommands.register(local, facts);

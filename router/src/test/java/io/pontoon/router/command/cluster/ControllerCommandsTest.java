@@ -2,9 +2,9 @@ package io.pontoon.router.command.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
@@ -14,6 +14,7 @@ import io.pontoon.router.cluster.AdminResult;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.NodeHealth;
 import io.pontoon.router.status.ProbedHealth;
+import io.pontoon.router.status.ReplyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class ControllerCommandsTest {
 
   private static String migrations(ClusterMap map, AdminResult answer) {
     RespWriter to = new RespWriter(256).protocol(true);
-    ControllerCommands.reply(CommandTable.standard().find("migrate|status"), answer, map, to);
+    List<ReplicaStatus.Copy> copies = List.of(new ReplicaStatus.Copy(7, 80, 25));
+    ReplyValue.write(to, MigrationReply.of(answer, map, copies).fields());
     return new String(to.toBytes(), StandardCharsets.ISO_8859_1).replace("\r\n", " ");
   }
 
@@ -34,7 +36,8 @@ class ControllerCommandsTest {
   void slotsOnTheirWayAreToldWhetherTheLeaderAnswersOrNot() {
     ClusterMap moving = MAP.moving(List.of(new SlotMove(7, 1, 2, 2)));
     String task =
-        "*1 %5 $7 task_id $3 2-7 $4 slot :7 $6 source :1 $6 target :2 $5 state $11 IN_PROGRESS ";
+        "*1 %7 $7 task_id $3 2-7 $4 slot :7 $6 source :1 $6 target :2 $5 state $11 IN_PROGRESS "
+            + "$8 progress :25 $10 total_keys :80 ";
     assertEquals(
         "%2 $17 active_migrations " + task + "$5 stats %1 $10 successful :12 ",
         migrations(moving, new AdminResult(true, "successful:12\n")));

@@ -1,0 +1,29 @@
+package io.pontoon.common.protocol;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A node's faults after a {@link FaultRequest}. Body of {@link Frame#FAULT_REPLY}. The counts are
+ * since the node's start.
+ *
+ * @param allowed whether its setting {@code fault.command} is on; if not, it has done nothing
+ * @param active each with the time that it has left
+ * @param injected faults, {@code partitions} included
+ * @param delayed frames
+ * @param dropped frames
+ */
+@NullMarked
+public record FaultReply(
+    long id,
+    boolean allowed,
+    boolean enabled,
+    List<LinkFault> active,
+    long injected,
+    long partitions,
+    long delayed,
+    long dropped) {
+  public static FaultReply notAllowed(long id) {
+    return new FaultReply(id, false, false, List.of(), 0, 0, 0, 0);
+  }
+}

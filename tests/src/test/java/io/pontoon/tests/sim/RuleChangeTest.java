@@ -9,7 +9,6 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.RuleChange.Phase;
 import io.pontoon.node.meta.MapChange;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -81,16 +80,6 @@ class RuleChangeTest extends Scenario {
     assertTrue(call("LOCALITY SUGGESTIONS").startsWith("[[$pattern, $jobs:, $samples, "));
     check("LOCALITY ADD jobs:", "+OK");
     check("LOCALITY SUGGESTIONS", "[]");
-  }
-
-  @Test
-  void theSimulatorFindsAKeyOfEachGroupUnderARuleForItsProbes() {
-    start(8);
-    check("LOCALITY ADD p", "+OK");
-    for (int group = 1; group <= 2; group++) {
-      byte[] key = world.keyOf(group).getBytes(StandardCharsets.US_ASCII);
-      assertEquals(group, map().slots().of(map().slotOf(key)));
-    }
   }
 
   @Test

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * and grows slowly otherwise, so that about one in a hundred is late. At the start of a load it
  * doubles quickly until the first is. Without light clients there is no limit.
  *
- * <p>Shared by all loops, since they fill the same groups. Times are monotonic nanoseconds.
+ * <p>Shared by all loops, since they fill the same groups. Two loops may overwrite each other's
+ * step, which costs one sample. Times are monotonic nanoseconds.
  */
 final class FairShare {
   /** The least share: so a pipeline always gets on, and in batches. */
@@ -39,7 +40,7 @@ final class FairShare {
   private volatile long loadedAt;
   private volatile long stoppedAt;
   private volatile boolean isDoubling = true;
-  private long doubledAt;
+  private volatile long doubledAt;
 
   /** Whose the last sample was, when, and when there was one of anybody else. */
   private volatile ClientShare sampled;
@@ -55,23 +56,27 @@ final class FairShare {
     private static final long UNKNOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     private final long[] latest = new long[512];
-    private long count;
-    private long limit = -1;
+    private volatile long count;
+    private volatile long limit = -1;
 
     void add(long nanos) {
-      latest[(int) (count++ % latest.length)] = nanos;
+      long before = count;
+      latest[(int) (before % latest.length)] = nanos;
+      count = before + 1;
       limit = -1;
     }
 
     /** Above this a command is late. */
     long limit() {
-      if (limit < 0) {
+      long known = limit;
+      if (known < 0) {
         long[] sorted = Arrays.copyOf(latest, (int) Math.min(count, latest.length));
         Arrays.sort(sorted);
-        long p99 = count == 0 ? 0 : sorted[(sorted.length - 1) * 99 / 100];
-        limit = Math.max(p99 * 16 / 10, count < ENOUGH ? UNKNOWN_NANOS : 0);
+        long p99 = sorted.length == 0 ? 0 : sorted[(sorted.length - 1) * 99 / 100];
+        known = Math.max(p99 * 16 / 10, sorted.length < ENOUGH ? UNKNOWN_NANOS : 0);
+        limit = known;
       }
-      return limit;
+      return known;
     }
   }
 
@@ -91,7 +96,7 @@ final class FairShare {
     return now - othersAt < PRESENCE_NANOS ? share : Integer.MAX_VALUE;
   }
 
-  private synchronized void loaded(long now) {
+  private void loaded(long now) {
     if (now - loadedAt >= FORGOTTEN_NANOS) {
       share = MIN;
       isDoubling = true;
@@ -101,7 +106,7 @@ final class FairShare {
   }
 
   /** A pipeline has used its share up. */
-  synchronized void stopped(long now) {
+  void stopped(long now) {
     stoppedAt = now;
     if (isDoubling && now - doubledAt >= DOUBLING_NANOS) {
       doubledAt = now;
@@ -117,7 +122,7 @@ final class FairShare {
     }
   }
 
-  private synchronized void step(ClientShare client, Latencies usual, long took, long now) {
+  private void step(ClientShare client, Latencies usual, long took, long now) {
     long before = sampledAt;
     if (client != sampled) {
       otherSampledAt = before;

@@ -32,6 +32,7 @@
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.9.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
+    <jline.version>4.6.0</jline.version>
     <gson.version>2.13.2</gson.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -122,6 +123,9 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <!-- Command line. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <!-- Line editing in pontoon cli; no server loads it. -->
+      <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId><version>${jline.version}</version></dependency>
       <!-- All JSON. Each process reads the command table as it starts, five times as fast as with the YAML library. -->
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <!-- Configuration files. -->

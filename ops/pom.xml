@@ -14,6 +14,8 @@
     <dependency><groupId>io.pontoon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.pontoon</groupId><artifactId>router</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
 
@@ -27,11 +29,17 @@
         <configuration>
           <archive>
             <manifest>
+              <mainClass>io.pontoon.ops.JarMain</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
               <useUniqueVersions>false</useUniqueVersions>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
+            <!-- For java -jar; the launcher passes the same from jvm/libraries.options. -->
+            <manifestEntries>
+              <Add-Opens>java.base/java.util java.base/java.nio</Add-Opens>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>

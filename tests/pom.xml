@@ -57,6 +57,16 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- ops/target/pontoon-VERSION.tar.gz. Runs here because the archive includes this module's jar, for simulate and verify. -->
+            <id>archive</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/ops/package</executable>
+              <arguments><argument>${project.version}</argument></arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Runs here because the test class path of this module has the libraries of all modules. -->
             <id>lint</id>
             <phase>pre-integration-test</phase>

@@ -155,6 +155,12 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
               + ": this looks like a redis.conf, and Pontoon reads YAML; write 'setting: value'"
               + " with the names in --help, and set Redis's other options with CONFIG SET");
     }
+    for (int i = 0; i < lines.size(); i++) {
+      if (lines.get(i).contains("\u00a0") && !lines.get(i).startsWith("#")) {
+        return StartupException.configuration(
+            usual + "; replace the no-break space in line " + (i + 1) + " with a space");
+      }
+    }
     return StartupException.configuration(usual);
   }
 

@@ -126,6 +126,14 @@ class ConfigReaderTest {
   }
 
   @Test
+  void aNoBreakSpaceIsNamed() {
+    String said =
+        assertThrows(StartupException.class, () -> read("node:\n  id:\u00a01\n  zone: a"))
+            .getMessage();
+    assertTrue(said.endsWith("replace the no-break space in line 2 with a space"), said);
+  }
+
+  @Test
   void utf16IsReadByItsByteOrderMark() throws Exception {
     Path file =
         Files.writeString(

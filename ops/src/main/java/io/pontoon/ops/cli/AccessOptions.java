@@ -6,10 +6,15 @@ import io.pontoon.common.tls.Identity;
 import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.RouterClient;
+import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.process.ProcessText;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -18,6 +23,9 @@ import picocli.CommandLine.ScopeType;
  * password: everybody on a machine can read its processes' arguments.
  */
 final class AccessOptions {
+  /** The help of {@code --server}. */
+  static final String SERVER = "A router: HOST:PORT, or a redis:// or rediss:// URL.";
+
   private static final String PASSWORD = Access.PASSWORD_VARIABLE;
   private static final String USER = Access.USER_VARIABLE;
 
@@ -69,15 +77,60 @@ final class AccessOptions {
       description = "The name that the server's certificate must have (default: its host).")
   private String serverName;
 
-  Access access() throws StartupException {
+  /** Parses a server's name; {@code option} is named in the error. */
+  static ServerUrl url(String option, String text) throws StartupException {
+    try {
+      return ServerUrl.parse(text);
+    } catch (IllegalArgumentException unclear) {
+      throw new StartupException(option + ": " + unclear.getMessage(), unclear);
+    }
+  }
+
+  /** As {@link #url}, for a tool that has no use for a database number. */
+  static ServerUrl urlOfAllDatabases(String option, String text) throws StartupException {
+    ServerUrl url = url(option, text);
+    if (url.database() != 0) {
+      throw new StartupException(
+          option + ": this command cannot select a database; remove /" + url.database());
+    }
+    return url;
+  }
+
+  /** The server that {@code --server}, or {@code --host} and {@code --port}, name. */
+  static String serverText(String server, String host, String port) throws StartupException {
+    if (server != null && (host != null || port != null)) {
+      throw new StartupException("give --server, or --host and --port, but not both");
+    }
+    return server != null
+        ? server
+        : (host == null ? "127.0.0.1" : host.matches("[^\\[]*:.*:.*") ? "[" + host + "]" : host)
+            + ":"
+            + (port == null ? "6379" : port);
+  }
+
+  Endpoint endpoint(String option, String text) throws StartupException {
+    return endpoint(urlOfAllDatabases(option, text));
+  }
+
+  /** Options win over the URL, and the URL over the environment. */
+  Endpoint endpoint(ServerUrl url) throws StartupException {
     Access inherited = Access.fromEnvironment(ProcessText.environment(), null);
-    String password = passwordFile == null ? inherited.password() : firstLine(passwordFile);
-    String name = user == null ? inherited.user() : user;
+    String password = url.password() == null ? inherited.password() : url.password();
+    password = passwordFile == null ? password : firstLine(passwordFile);
+    String name = user != null ? user : url.user() != null ? url.user() : inherited.user();
     if (name != null && password == null) {
       throw StartupException.configuration(
           "--user: give the password in " + PASSWORD + " or by --password-file");
     }
-    return new Access(tls("--", tls, authorities, certificate, key, serverName), name, password);
+    TlsClient client = tls("--", tls || url.tls(), authorities, certificate, key, serverName);
+    return new Endpoint(url.place(), new Access(client, name, password));
+  }
+
+  RouterClient routerClient(String option, String text) throws StartupException {
+    Endpoint router = endpoint(option, text);
+    return new RouterClient(
+        List.of(new InetSocketAddress(router.place().host(), router.place().port())),
+        router.access());
   }
 
   /**

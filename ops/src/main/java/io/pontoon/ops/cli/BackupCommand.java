@@ -1,12 +1,10 @@
 package io.pontoon.ops.cli;
 
-import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
-import io.pontoon.ops.client.Access;
-import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.process.Logging;
 import io.pontoon.ops.transfer.BackupDirectory;
 import io.pontoon.ops.transfer.BackupFile;
@@ -55,10 +53,10 @@ final class BackupCommand implements Callable<Integer> {
   private Path file;
 
   @Option(
-      names = "--from",
-      paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:6379",
-      description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
+      names = {"--server", "--from"},
+      paramLabel = "SERVER",
+      defaultValue = ServerUrl.DEFAULT,
+      description = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.")
   private String from;
 
   @Option(
@@ -94,7 +92,7 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private void save(Path to, PrintWriter messages) throws IOException, StartupException {
-    BackupFile backup = new BackupFile(endpoint("--from", from, access.access()), to);
+    BackupFile backup = new BackupFile(access.endpoint("--server", from), to);
     Thread discard = new Thread(backup::discard);
     Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
     CountDownLatch done = new CountDownLatch(1);
@@ -115,14 +113,6 @@ final class BackupCommand implements Callable<Integer> {
     try (OutputStream out = new FileOutputStream(FileDescriptor.out)) {
       save(staged, spec.commandLine().getErr());
       Files.copy(staged, out);
-    }
-  }
-
-  static Endpoint endpoint(String option, String place, Access access) throws StartupException {
-    try {
-      return new Endpoint(HostPort.parse(place), access);
-    } catch (IllegalArgumentException unclear) {
-      throw new StartupException(option + ": " + unclear.getMessage(), unclear);
     }
   }
 }

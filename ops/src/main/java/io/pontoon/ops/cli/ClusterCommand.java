@@ -10,6 +10,7 @@ import io.pontoon.ops.local.TestAuthority;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,15 +27,7 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     description = "Run nodes and routers as processes of their own on this machine.",
     mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "Where the cluster wants a password: PONTOON_USER and PONTOON_PASSWORD.",
-      "",
-      "These three are done by the launcher itself, at once:",
-      "  kill NAME     SIGKILL a node or router",
-      "  pause NAME    SIGSTOP it",
-      "  resume NAME   SIGCONT it"
-    })
+    footer = {"", "Where the cluster wants a password: PONTOON_USER and PONTOON_PASSWORD."})
 final class ClusterCommand implements Runnable {
   @Spec private CommandSpec spec;
 
@@ -92,7 +85,8 @@ final class ClusterCommand implements Runnable {
       @Option(
               names = "--set",
               paramLabel = "NAME=VALUE",
-              description = "A setting of nodes and routers, at the first start.")
+              description =
+                  "A setting of nodes and routers, at the first start; --NAME=VALUE does the same.")
           Map<String, String> settings)
       throws StartupException {
     CountRange.check(nodes, shards, port);
@@ -145,6 +139,30 @@ final class ClusterCommand implements Runnable {
     process.start();
     process.awaitListening();
     out().println(name + " runs");
+    return 0;
+  }
+
+  @Command(description = "Send SIGKILL to a node or router.", mixinStandardHelpOptions = true)
+  int kill(@Parameters(paramLabel = "NAME", description = "node1, …, router1, …") String name)
+      throws StartupException {
+    return signal("KILL", name);
+  }
+
+  @Command(description = "Send SIGSTOP to a node or router.", mixinStandardHelpOptions = true)
+  int pause(@Parameters(paramLabel = "NAME", description = "node1, …, router1, …") String name)
+      throws StartupException {
+    return signal("STOP", name);
+  }
+
+  @Command(description = "Send SIGCONT to a node or router.", mixinStandardHelpOptions = true)
+  int resume(@Parameters(paramLabel = "NAME", description = "node1, …, router1, …") String name)
+      throws StartupException {
+    return signal("CONT", name);
+  }
+
+  /** The launcher has a faster path for the three signals, without a JVM. */
+  private int signal(String signal, String name) throws StartupException {
+    LocalProcess.signal(signal, List.of(LocalCluster.open(home()).process(name)));
     return 0;
   }
 

@@ -1,13 +1,28 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.Spelling;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.UserPath;
+import io.pontoon.ops.shell.OneShot;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -28,9 +43,22 @@ public final class CommandTree implements Runnable {
   /** By name, in the order of the help text. */
   private static final Map<String, Supplier<Object>> COMMANDS = new LinkedHashMap<>();
 
+  /** The verbs of the module {@code tests}, whose jar the launcher adds only for them. */
+  private static final Map<String, String> PROOFS =
+      new TreeMap<>(
+          Map.of(
+              "simulate", "Run simulated clusters with faults, and check every answer.",
+              "verify", "Break a cluster of real processes, and check every answer."));
+
+  private static final String COMPLETION = "completion";
+
   static {
     COMMANDS.put("dev", DevCommand::new);
     COMMANDS.put("cluster", ClusterCommand::new);
+    COMMANDS.put("cli", () -> client("cli"));
+    OneShot.VERBS.keySet().forEach(verb -> COMMANDS.put(verb, () -> client(verb)));
+    COMMANDS.put(
+        "bench", () -> new BenchCommand(writer(FileDescriptor.out), writer(FileDescriptor.err)));
     COMMANDS.put("check", CheckCommand::new);
     COMMANDS.put("import", ImportCommand::new);
     COMMANDS.put("backup", BackupCommand::new);
@@ -44,17 +72,41 @@ public final class CommandTree implements Runnable {
     COMMANDS.put("router", ServeCommand::router);
   }
 
-  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
+  @CommandLine.Spec private CommandSpec spec;
 
   private CommandTree() {}
 
   /** Does what {@code args} ask for, and answers the exit code. */
   public static int execute(String[] args) {
+    return execute(line(args), args);
+  }
+
+  static int execute(CommandLine line, String[] args) {
+    return line.execute(SettingFlags.rewrite(line, args));
+  }
+
+  static CommandLine line(String[] args) {
     CommandLine line = new CommandLine(new CommandTree());
     addCommands(line, args.length == 0 ? "" : args[0]);
+    if (args.length > 0 && (args[0].equals("cli") || OneShot.VERBS.containsKey(args[0]))) {
+      line.setExpandAtFiles(false); // A value may begin with @.
+    }
+    line.registerConverter(Path.class, UserPath::of);
     line.setParameterExceptionHandler(CommandTree::askedWrongly);
     line.setExecutionExceptionHandler(CommandTree::wentWrong);
-    return line.execute(args);
+    return line;
+  }
+
+  private static CommandLine client(String verb) {
+    return CliCommand.line(verb, stream(FileDescriptor.out), stream(FileDescriptor.err));
+  }
+
+  private static PrintStream stream(FileDescriptor screen) {
+    return new PrintStream(new FileOutputStream(screen), true, StandardCharsets.UTF_8);
+  }
+
+  private static PrintWriter writer(FileDescriptor screen) {
+    return new PrintWriter(stream(screen), true, StandardCharsets.UTF_8);
   }
 
   /**
@@ -65,8 +117,27 @@ public final class CommandTree implements Runnable {
       line.addSubcommand(asked, COMMANDS.get(asked).get());
     } else {
       COMMANDS.forEach((name, command) -> line.addSubcommand(name, command.get()));
+      line.addSubcommand(COMPLETION, new CompletionCommand(line));
       ServiceLoader.load(Verb.class).forEach(line::addSubcommand);
+      PROOFS.forEach(
+          (name, description) -> {
+            if (!line.getSubcommands().containsKey(name)) {
+              line.addSubcommand(name, absent(name, description));
+            }
+          });
     }
+  }
+
+  /** Stands in the help for a verb that is not on the class path. */
+  private static CommandSpec absent(String name, String description) {
+    Callable<Integer> refusal =
+        () -> {
+          throw new StartupException(name + " is not in the image; use the archive or a checkout");
+        };
+    CommandSpec spec = CommandSpec.wrapWithoutInspection(refusal).name(name);
+    spec.usageMessage().description(description);
+    spec.parser().unmatchedArgumentsAllowed(true);
+    return spec;
   }
 
   @Override
@@ -77,13 +148,47 @@ public final class CommandTree implements Runnable {
   private static int askedWrongly(ParameterException failure, String[] args) {
     CommandLine line = failure.getCommandLine();
     String message = failure.getMessage();
-    if (failure instanceof UnmatchedArgumentException unmatched
-        && line.getCommand() instanceof ServeCommand serve) {
-      message = serve.unknown(unmatched.getUnmatched().getFirst());
+    if (failure instanceof UnmatchedArgumentException unmatched) {
+      String word = unmatched.getUnmatched().getFirst();
+      message =
+          line.getCommand() instanceof ServeCommand serve
+              ? serve.unknown(word)
+              : unknown(line.getCommandSpec(), word);
     }
+    boolean hasRemedy = message.endsWith("?") || message.contains("--help");
     line.getErr()
-        .println("pontoon: " + oneLine(message) + "; see 'pontoon" + path(line) + " --help'");
+        .println(
+            "pontoon: "
+                + oneLine(message)
+                + (hasRemedy ? "" : "; see 'pontoon" + path(line) + " --help'"));
     return ExitCode.USAGE;
+  }
+
+  private static String unknown(CommandSpec verb, String word) {
+    if (!word.startsWith("-")) {
+      return (verb.subcommands().isEmpty() ? "unexpected '" : "unknown command '")
+          + word
+          + "'"
+          + suggestion(word, verb.subcommands().keySet());
+    }
+    String flag = word.replaceFirst("=.*", "");
+    List<String> flags = new ArrayList<>(verb.optionsMap().keySet());
+    if (SettingFlags.takesSettings(verb) && flag.startsWith("--")) {
+      String problem = SettingFlags.problem(flag);
+      if (!problem.isEmpty()) {
+        return problem;
+      }
+      flags.addAll(SettingFlags.flags());
+    }
+    flags.removeIf(known -> known.length() == 2);
+    return "unknown option '" + flag + "'" + suggestion(flag, flags);
+  }
+
+  private static String suggestion(String word, Collection<String> known) {
+    return Spelling.nearest(word, known)
+        .or(() -> known.stream().filter(name -> name.startsWith(word)).findFirst())
+        .map(near -> "; did you mean '" + near + "'?")
+        .orElse("");
   }
 
   private static int wentWrong(Exception failure, CommandLine line, ParseResult parsed)

@@ -1,14 +1,11 @@
 package io.pontoon.ops.cli;
 
-import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.client.Probe;
 import io.pontoon.ops.client.Replication;
 import io.pontoon.ops.client.RouterClient;
 import io.pontoon.ops.local.ProcessWait;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,9 +29,9 @@ final class HealthCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--router",
-      paramLabel = "HOST:PORT",
-      description = "Ask through this router; it writes one key and deletes it.")
+      names = {"--server", "--router"},
+      paramLabel = "SERVER",
+      description = AccessOptions.SERVER + " One key is written there and deleted.")
   private String router;
 
   @Mixin private AccessOptions access;
@@ -51,7 +48,7 @@ final class HealthCommand implements Callable<Integer> {
       throw new StartupException(
           "health: "
               + NodeConfig.METRICS_PORT.environment()
-              + " does not say where to ask; with --router a router is asked");
+              + " does not say where to ask; with --server a router is asked");
     }
     String answer = Probe.text("http://127.0.0.1:" + port + "/ready");
     if (!answer.equals("ok")) {
@@ -61,15 +58,7 @@ final class HealthCommand implements Callable<Integer> {
   }
 
   private String askCluster() throws StartupException {
-    HostPort place;
-    try {
-      place = HostPort.parse(router);
-    } catch (IllegalArgumentException unclear) {
-      throw new StartupException("--router: " + unclear.getMessage(), unclear);
-    }
-    RouterClient client =
-        new RouterClient(
-            List.of(new InetSocketAddress(place.host(), place.port())), access.access());
+    RouterClient client = access.routerClient("--server", router);
     String key = "pontoon:health:" + UUID.randomUUID();
     told(client, "SET", key, key, "EX", "60");
     if (!told(client, "GET", key).equals(key)) {

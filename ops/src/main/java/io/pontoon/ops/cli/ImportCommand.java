@@ -5,6 +5,7 @@ import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.process.ProcessText;
 import io.pontoon.ops.process.Shutdown;
 import io.pontoon.ops.transfer.Comparison;
@@ -45,8 +46,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--from",
-      paramLabel = "HOST:PORT",
-      description = "A running Redis. It takes this for one of its replicas.")
+      paramLabel = "SERVER",
+      description =
+          "A running Redis, named as for --server. It takes this for one of its replicas.")
   private String from;
 
   @Option(
@@ -74,10 +76,10 @@ final class ImportCommand implements Callable<Integer> {
   private String fromName;
 
   @Option(
-      names = "--to",
-      paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:6379",
-      description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
+      names = {"--server", "--to"},
+      paramLabel = "SERVER",
+      defaultValue = ServerUrl.DEFAULT,
+      description = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.")
   private String to;
 
   @Option(names = "--replace", description = "Overwrite keys that are there already.")
@@ -108,8 +110,7 @@ final class ImportCommand implements Callable<Integer> {
       throw new StartupException("import: name a FILE or a running server by --from, one of them");
     }
     CountRange.check("--connections", connections, 1, 64);
-    Destination target =
-        new Destination(BackupCommand.endpoint("--to", to, access.access()), connections);
+    Destination target = new Destination(access.endpoint("--server", to), connections);
     TransferReport report = new TransferReport();
     if (file != null) {
       readFile(target, report);
@@ -125,10 +126,14 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private Endpoint source() throws StartupException {
+    ServerUrl url = AccessOptions.urlOfAllDatabases("--from", from);
     TlsClient tls =
-        AccessOptions.tls("--from-", fromTls, fromAuthorities, fromCertificate, fromKey, fromName);
-    return BackupCommand.endpoint(
-        "--from", from, new Access(tls, fromUser, ProcessText.environment().get(FROM_PASSWORD)));
+        AccessOptions.tls(
+            "--from-", fromTls || url.tls(), fromAuthorities, fromCertificate, fromKey, fromName);
+    String password =
+        url.password() != null ? url.password() : ProcessText.environment().get(FROM_PASSWORD);
+    return new Endpoint(
+        url.place(), new Access(tls, fromUser != null ? fromUser : url.user(), password));
   }
 
   private void readFile(Destination target, TransferReport report) throws StartupException {

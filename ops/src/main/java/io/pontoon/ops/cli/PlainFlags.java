@@ -1,6 +1,7 @@
 package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.Setting;
+import io.pontoon.common.config.UserPath;
 import io.pontoon.ops.process.Serving;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ public record PlainFlags(Path file, Map<String, String> settings) {
         return null;
       }
       if (flag.equals(FILE) && file == null) {
-        file = Path.of(value);
+        file = UserPath.of(value);
         continue;
       }
       Setting<?> setting = serving.schema().find(flag.substring(2));

@@ -4,6 +4,7 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
@@ -44,10 +45,10 @@ final class RestoreCommand implements Callable<Integer> {
   private Path file;
 
   @Option(
-      names = "--to",
-      paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:6379",
-      description = "A router of the cluster (default: ${DEFAULT-VALUE}).")
+      names = {"--server", "--to"},
+      paramLabel = "SERVER",
+      defaultValue = ServerUrl.DEFAULT,
+      description = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.")
   private String to;
 
   @Option(
@@ -64,7 +65,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException {
     CountRange.check("--connections", connections, 1, 64);
-    Endpoint router = BackupCommand.endpoint("--to", to, access.access());
+    Endpoint router = access.endpoint("--server", to);
     PrintWriter out = spec.commandLine().getOut();
     CountDownLatch done = new CountDownLatch(1);
     Thread.ofVirtual().start(() -> Progress.showUntil(done, () -> progress.get(), out));
@@ -74,7 +75,7 @@ final class RestoreCommand implements Callable<Integer> {
       if (there > 0) {
         throw new StartupException(
             "restore: the cluster at "
-                + to
+                + router.place()
                 + " holds "
                 + there
                 + " keys already; a backup goes into an empty one ('pontoon import' adds keys)");

@@ -2,8 +2,7 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.client.RouterClient;
-import java.net.InetSocketAddress;
-import java.util.List;
+import io.pontoon.ops.client.ServerUrl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,18 +23,20 @@ final class UpgradeCommand implements Runnable {
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--host",
-      defaultValue = "127.0.0.1",
+      names = "--server",
+      paramLabel = "SERVER",
       scope = ScopeType.INHERIT,
-      description = "Where a router is (default: ${DEFAULT-VALUE}).")
-  private String host;
+      description = AccessOptions.SERVER + " Default: " + ServerUrl.DEFAULT + ".")
+  private String server;
 
   @Option(
-      names = "--port",
-      defaultValue = "6379",
+      names = "--host",
       scope = ScopeType.INHERIT,
-      description = "Its port (default: ${DEFAULT-VALUE}).")
-  private int port;
+      description = "With --port, the same as --server.")
+  private String host;
+
+  @Option(names = "--port", scope = ScopeType.INHERIT, description = "The router's port.")
+  private String port;
 
   @Mixin private AccessOptions access;
 
@@ -60,7 +61,8 @@ final class UpgradeCommand implements Runnable {
 
   private int ask(String what) throws StartupException {
     RouterClient.Told told =
-        new RouterClient(List.of(new InetSocketAddress(host, port)), access.access())
+        access
+            .routerClient("--server", AccessOptions.serverText(server, host, port))
             .ask("UPGRADE", what);
     if (!told.done()) {
       throw new StartupException(told.first());

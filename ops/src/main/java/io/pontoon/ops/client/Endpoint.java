@@ -20,6 +20,12 @@ public record Endpoint(HostPort place, Access access) {
     }
   }
 
+  /** Connects and logs in; that and each read may take this long. */
+  public RespConnection connect(int timeoutMillis) {
+    return RespConnection.open(
+        new InetSocketAddress(place.host(), place.port()), access, timeoutMillis, timeoutMillis);
+  }
+
   /** Connects and logs in. Replies may take any time. */
   public RespConnection connect() {
     return RespConnection.open(

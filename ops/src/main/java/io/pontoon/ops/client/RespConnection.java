@@ -146,11 +146,38 @@ public final class RespConnection implements AutoCloseable {
     CommandBytes command = new CommandBytes().begin(words.length);
     List.of(words).forEach(command::add);
     send(command);
+    return expect(words[0]);
+  }
+
+  /**
+   * Reads the reply to the command of this name.
+   *
+   * @throws ServerException also if the reply is an error
+   */
+  public Reply expect(String name) {
     Reply reply = read();
     if (reply.isError()) {
-      throw new ServerException(server + " answers " + words[0] + " with", reply.utf8());
+      throw new ServerException(server + " answers " + name + " with", reply.utf8());
     }
     return reply;
+  }
+
+  /** Whether the server has closed the connection. Waits up to a millisecond. */
+  public boolean hasEnded() {
+    try {
+      int timeout = socket.getSoTimeout();
+      socket.setSoTimeout(1);
+      try {
+        in.mark(1);
+        boolean ended = in.read() < 0;
+        in.reset();
+        return ended;
+      } finally {
+        socket.setSoTimeout(timeout);
+      }
+    } catch (IOException e) {
+      return !(e instanceof java.net.SocketTimeoutException);
+    }
   }
 
   /** The next reply. */

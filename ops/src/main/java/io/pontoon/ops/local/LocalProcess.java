@@ -176,13 +176,16 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     }
   }
 
-  /** The command {@code ops/pontoon} of the tree that this process was started from. */
+  /** The launcher of the checkout or unpacked archive that this process was started from. */
   public static String launcher() throws StartupException {
     String home = System.getProperty("pontoon.home");
     if (home == null) {
-      throw new StartupException("processes can only be started through ops/pontoon");
+      throw new StartupException(
+          "processes can only be started by ops/pontoon of a checkout or bin/pontoon of the"
+              + " archive");
     }
-    return Path.of(home, "ops", "pontoon").toString();
+    boolean unpacked = Files.exists(Path.of(home, "pontoon.jar"));
+    return Path.of(home, unpacked ? "bin" : "ops", "pontoon").toString();
   }
 
   /**

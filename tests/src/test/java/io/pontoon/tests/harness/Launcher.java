@@ -31,6 +31,11 @@ public final class Launcher implements AutoCloseable {
     return run(leash, arguments);
   }
 
+  /** Runs another launcher, such as that of the archive, to its end. */
+  public Processes.Ended run(Path program, String... arguments) {
+    return run(program, TestCluster.START_WITHIN, leash, arguments);
+  }
+
   /** Starts it; what it says on both streams is appended to {@code output}. */
   public Process start(Path output, String... arguments) {
     return start(leash, output, arguments);

@@ -1,0 +1,163 @@
+package io.pontoon.ops.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.UserPath;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.client.ServerUrl;
+import io.pontoon.ops.shell.OneShot;
+import io.pontoon.ops.shell.Shell;
+import io.pontoon.ops.shell.ShellSession;
+import io.pontoon.ops.shell.TerminalShell;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code pontoon cli}, and its one-shot verbs as verbs of {@code pontoon}. */
+@NullMarked
+@Command(
+    name = "cli",
+    description = {
+      "Open a shell on a server, or execute one command.",
+      "WORD is one of the verbs set, get, delete, range-scan, status and leader, or any command."
+          + " Without one, commands are read from the terminal or from standard input."
+    },
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    sortOptions = false)
+final class CliCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "WORD", description = "Put -- before words that begin with a dash.")
+  private List<String> words = new ArrayList<>();
+
+  @Option(
+      names = "--server",
+      paramLabel = "SERVER",
+      description = AccessOptions.SERVER + " Default: " + ServerUrl.DEFAULT + ".")
+  private @Nullable String server;
+
+  @Option(
+      names = {"-H", "--host"},
+      paramLabel = "HOST",
+      description = "With --port, the same as --server.")
+  private @Nullable String host;
+
+  @Option(
+      names = {"-p", "--port"},
+      paramLabel = "PORT",
+      description = "The server's port.")
+  private @Nullable String port;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "The wait for a reply, except of blocking commands (default: 10s).")
+  private String timeout = "10s";
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The most keys that range-scan lists (default: 100).")
+  private int limit = 100;
+
+  @Mixin private AccessOptions access = new AccessOptions();
+
+  private final String verb;
+  private final PrintStream out;
+  private final PrintStream errors;
+  private final CommandLine line;
+
+  private CliCommand(String verb, PrintStream out, PrintStream errors) {
+    this.verb = verb;
+    this.out = out;
+    this.errors = errors;
+    this.line = new CommandLine(this);
+  }
+
+  /** The command for {@code cli}, or for one of {@link OneShot#VERBS}. */
+  static CommandLine line(String verb, PrintStream out, PrintStream errors) {
+    CommandLine line = new CliCommand(verb, out, errors).line;
+    if (OneShot.VERBS.get(verb) instanceof OneShot.Verb known) {
+      line.getCommandSpec()
+          .name(verb)
+          .usageMessage()
+          .description(known.description())
+          .customSynopsis(("pontoon " + verb + " [OPTIONS] " + known.arguments()).strip());
+    }
+    return line;
+  }
+
+  @Override
+  public Integer call() throws StartupException {
+    if (!verb.equals("cli")) {
+      words.addFirst(verb);
+    }
+    ServerUrl url = AccessOptions.url("--server", serverText());
+    checkWords();
+    CountRange.check("--limit", limit, 1, 1_000_000);
+    int millis = FlagValues.millis("--timeout", timeout);
+    Clock clock = Clock.system();
+    try (ShellSession session =
+        new ShellSession(access.endpoint(url), url.database(), json, millis, clock)) {
+      Shell shell = new Shell(session, out, json, clock);
+      if (!words.isEmpty()) {
+        return new OneShot(session, shell, out, json).run(words, limit, errors);
+      }
+      if (System.console() instanceof Console console && console.isTerminal()) {
+        TerminalShell.run(shell, session, UserPath.home().resolve(".pontoon_history"), out);
+        return 0;
+      }
+      return shell.run(new BufferedReader(new InputStreamReader(System.in, UTF_8.newDecoder())));
+    } catch (CharacterCodingException e) {
+      throw new StartupException("the input is not UTF-8; write other bytes as \"\\xff\"", e);
+    } catch (IOException e) {
+      throw new StartupException("cannot read the input: " + ErrorText.of(e), e);
+    }
+  }
+
+  /** Also takes {@code pontoon cli HOST PORT}, unless HOST is the name of a command. */
+  private String serverText() throws StartupException {
+    boolean unnamed = server == null && host == null && port == null;
+    if (unnamed
+        && words.size() == 2
+        && words.get(1).matches("[0-9]{1,5}")
+        && !OneShot.isKnown(words.getFirst())) {
+      host = words.removeFirst();
+      port = words.removeFirst();
+    }
+    return AccessOptions.serverText(server, host, port);
+  }
+
+  private void checkWords() {
+    if (words.isEmpty()) {
+      return;
+    }
+    if (OneShot.VERBS.get(words.getFirst()) instanceof OneShot.Verb known
+        && (words.size() - 1 < known.least() || words.size() - 1 > known.most())) {
+      String arguments = known.arguments().isEmpty() ? "no argument" : known.arguments();
+      throw new ParameterException(line, words.getFirst() + " takes " + arguments);
+    }
+    if (words.stream().anyMatch(word -> word.indexOf('\ufffd') >= 0)) {
+      throw new ParameterException(
+          line, "an argument is not UTF-8; pipe the command into 'pontoon cli' with \"\\xff\"");
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.pontoon.ops.shell;
+
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Clock;
+import io.pontoon.ops.client.Reply;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Executes lines of commands and prints their replies. */
+@NullMarked
+public final class Shell {
+  private static final Set<String> STREAMS =
+      Set.of("subscribe", "psubscribe", "ssubscribe", "monitor");
+
+  /** What became of a line. */
+  enum Outcome {
+    DONE,
+    FAILED,
+    QUIT
+  }
+
+  private final ShellSession session;
+  private final PrintStream out;
+  private final boolean json;
+  private final Clock clock;
+  private boolean timed;
+
+  public Shell(ShellSession session, PrintStream out, boolean json, Clock clock) {
+    this.session = session;
+    this.out = out;
+    this.json = json;
+    this.clock = clock;
+  }
+
+  /**
+   * Executes a script. An error reply makes the exit code 1. A line that cannot be parsed or sent
+   * ends the script, so that a transaction never commits without it.
+   */
+  public int run(BufferedReader script) throws IOException, StartupException {
+    int code = 0;
+    for (String line = script.readLine(); line != null; line = script.readLine()) {
+      Outcome outcome = execute(line.startsWith("\ufeff") ? line.substring(1) : line);
+      if (outcome == Outcome.QUIT) {
+        break;
+      }
+      code = outcome == Outcome.FAILED ? 1 : code;
+    }
+    return code;
+  }
+
+  Outcome execute(String line) throws StartupException {
+    if (line.isBlank() || line.stripLeading().startsWith("#")) {
+      return Outcome.DONE;
+    }
+    List<String> words;
+    try {
+      words = Words.split(line);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(e.getMessage(), e);
+    }
+    return execute(words);
+  }
+
+  Outcome execute(List<String> words) throws StartupException {
+    String name = Words.lower(words, 0);
+    String second = Words.lower(words, 1);
+    if (name.equals("quit") || name.equals("exit")) {
+      return Outcome.QUIT;
+    } else if (name.equals("help") || name.equals("?")) {
+      out.println(CommandHelp.about(words.subList(1, words.size())));
+      return Outcome.DONE;
+    } else if (name.equals("debug") && (second.equals("on") || second.equals("off"))) {
+      timed = second.equals("on");
+      out.println("Timing is " + second);
+      return Outcome.DONE;
+    }
+    long start = clock.monotonicNanos();
+    Reply reply = session.call(words);
+    long nanos = clock.monotonicNanos() - start;
+    print(words, reply);
+    if (timed) {
+      out.printf(Locale.ROOT, "(took %.2fms)%n", nanos / 1e6);
+    }
+    if (STREAMS.contains(name) && !reply.isError() && !reply.utf8().equals("QUEUED")) {
+      while (!out.checkError()) {
+        print(List.of(), session.next());
+      }
+      return Outcome.QUIT;
+    }
+    return reply.isError() ? Outcome.FAILED : Outcome.DONE;
+  }
+
+  private void print(List<String> command, Reply reply) {
+    out.println(json ? ReplyJson.print(ReplyJson.of(reply)) : ReplyText.of(command, reply));
+  }
+}

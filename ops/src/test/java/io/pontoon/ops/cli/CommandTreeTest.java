@@ -1,0 +1,60 @@
+package io.pontoon.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CommandTreeTest {
+  private final StringWriter printed = new StringWriter();
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          dve                            | unknown command 'dve'; did you mean 'dev'?
+          cluster strat                  | unknown command 'strat'; did you mean 'start'?
+          get k --sever x                | unknown option '--sever'; did you mean '--server'?
+          get                            | get takes KEY [LEVEL]; see 'pontoon get --help'
+          get k --timeout soon           | --timeout: 'soon' is not allowed
+          cli --server a:1 -p 2          | give --server, or --host and --port, but not both
+          dev --wal.fsnyc=os             | unknown option '--wal.fsnyc'; did you mean '--wal.fsync'?
+          dev --wal.fsync=often          | --wal.fsync: 'often' is not allowed
+          dev --node.id 2                | --node.id is set by this command itself
+          cluster start --log-level loud | --log-level: 'loud' is not allowed
+          bench -operations set,put      | --operations: 'put' is not one of set, get, scan
+          backup f --server redis://a/1  | --server: this command cannot select a database
+          """)
+  void badInputGetsOneLine(String typed, String message) {
+    assertNotEquals(0, execute(typed));
+    assertTrue(printed.toString().startsWith("pontoon: " + message), printed::toString);
+    assertEquals(1, printed.toString().lines().count(), printed::toString);
+  }
+
+  @Test
+  void helpAndCompletionKnowEveryVerb() {
+    for (String typed : new String[] {"--help", "completion"}) {
+      assertEquals(0, execute(typed));
+      for (String verb : new String[] {"cli", "range-scan", "bench", "simulate", "verify"}) {
+        assertTrue(Pattern.compile("\\b" + verb + "\\b").matcher(printed.toString()).find(), verb);
+      }
+    }
+    assertEquals(0, execute("cluster kill --help"));
+    assertTrue(printed.toString().contains("SIGKILL"));
+  }
+
+  private int execute(String typed) {
+    printed.getBuffer().setLength(0);
+    String[] args = typed.split(" ", -1);
+    PrintWriter writer = new PrintWriter(printed, true);
+    return CommandTree.execute(CommandTree.line(args).setOut(writer).setErr(writer), args);
+  }
+}

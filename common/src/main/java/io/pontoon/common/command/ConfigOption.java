@@ -60,9 +60,11 @@ public record ConfigOption(
 
   /** The cluster version from which the cluster's settings may hold it. */
   public int clusterVersion() {
-    return name().equals("default-expiry")
-        ? ClusterVersion.DEFAULT_EXPIRY
-        : ClusterVersion.SETTINGS;
+    return switch (name()) {
+      case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
+      case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
+      default -> ClusterVersion.SETTINGS;
+    };
   }
 
   /** Its name in Redis 7.2. */

@@ -72,6 +72,9 @@ public final class ClusterVersion {
   /** From here on the settings may hold {@code default-expiry}. */
   public static final int DEFAULT_EXPIRY = 6;
 
+  /** From here on the settings may hold {@code seed-compat}. */
+  public static final int POSITIONAL_EXPIRY = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

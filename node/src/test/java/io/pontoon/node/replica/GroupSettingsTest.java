@@ -111,6 +111,16 @@ class GroupSettingsTest {
   }
 
   @Test
+  void setTakesBareSecondsOnlyWhenAllowed() {
+    assertEquals("-ERR syntax error", group.write("set k v 60"));
+    set("seed-compat", "yes");
+    assertEquals("+OK", group.write("set k v 60"));
+    assertEquals("-ERR value is not an integer or out of range", group.write("set k v soon"));
+    assertEquals("-ERR syntax error", group.write("set k v 60 nx"));
+    assertEquals(":60", group.read("ttl k"));
+  }
+
+  @Test
   void settingsThatComeLateChangeNothing() {
     set("list-max-listpack-size", "9");
     ClusterSettings old = settings;

@@ -34,6 +34,9 @@ final class SetCommand {
       return;
     }
     long parsed = options(x.args, 2, NX | XX | GET | KEEPTTL | TIMES);
+    if (parsed == SYNTAX_ERROR && takesPositionalExpiry(x)) {
+      parsed = 2L << 32 | EX;
+    }
     int options = (int) parsed;
     if (options == SYNTAX_ERROR) {
       x.reply.error(Errors.SYNTAX);
@@ -62,6 +65,11 @@ final class SetCommand {
         x.reply.ok();
       }
     }
+  }
+
+  /** {@code SET key value seconds}. */
+  private static boolean takesPositionalExpiry(Execution x) {
+    return x.args.count() == 3 && x.settings().current().text("seed-compat").equals("yes");
   }
 
   /** Routers store the function libraries with SET, and those must never expire. */

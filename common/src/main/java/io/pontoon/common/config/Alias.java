@@ -23,7 +23,7 @@ public record Alias(
   /** The values that a converted alias sets, by the names of their settings. */
   record Converted(Map<String, String> values) {}
 
-  static Alias of(String name, String target) {
+  static Alias renamed(String name, String target) {
     return new Alias(name, target, null, Setting.environmentName(name));
   }
 

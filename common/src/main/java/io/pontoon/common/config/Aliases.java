@@ -1,7 +1,7 @@
 package io.pontoon.common.config;
 
 import static io.pontoon.common.config.Alias.converted;
-import static io.pontoon.common.config.Alias.of;
+import static io.pontoon.common.config.Alias.renamed;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -20,17 +20,17 @@ final class Aliases {
 
   private static final List<Alias> BOTH =
       List.of(
-          of("cluster-id", "cluster.name"),
-          of("loglevel", "log-level"),
-          of("logfile", "log-file"),
-          of("appendfsync", "wal.fsync"),
-          of("maxmemory-policy", "memory.policy"),
-          of("tls-cert-file", "tls.clients.cert-file"),
-          of("tls-key-file", "tls.clients.key-file"),
-          of("tls-ca-cert-file", "tls.clients.ca-file"),
-          of("tls-auth-clients", "tls.clients.auth"),
-          of("tls-auth-clients-user", "tls.clients.user"),
-          of("initial-cluster", "cluster.nodes"),
+          renamed("cluster-id", "cluster.name"),
+          renamed("loglevel", "log-level"),
+          renamed("logfile", "log-file"),
+          renamed("appendfsync", "wal.fsync"),
+          renamed("maxmemory-policy", "memory.policy"),
+          renamed("tls-cert-file", "tls.clients.cert-file"),
+          renamed("tls-key-file", "tls.clients.key-file"),
+          renamed("tls-ca-cert-file", "tls.clients.ca-file"),
+          renamed("tls-auth-clients", "tls.clients.auth"),
+          renamed("tls-auth-clients-user", "tls.clients.user"),
+          renamed("initial-cluster", "cluster.nodes"),
           converted(
               "listen-client-urls",
               "metrics.bind and metrics.port, the HTTP port, from one URL",
@@ -43,23 +43,23 @@ final class Aliases {
 
   static final List<Alias> OF_NODE =
       withBoth(
-          of("node-id", "node.id"),
-          of("host", "node.host"),
-          of("cluster-port", "node.port"),
-          of("port", "client.port").withoutVariable(),
-          of("consistency", "client.consistency").withoutVariable(),
-          of("max-clients", "client.max-clients").withoutVariable(),
-          of("seed", "cluster.seeds"),
-          of("seeds", "cluster.seeds"),
-          of("shards", "cluster.shards"),
-          of("replication-factor", "cluster.replicas"),
-          of("default-expiry", "cluster.default-expiry"),
-          of("default_expiry", "cluster.default-expiry"),
-          of("raft-dir", "data-dir"),
-          of("persistence_file_dir", "data-dir"),
-          of("election-timeout", "raft.election-timeout"),
-          of("maxmemory", "memory.max"),
-          of("maxmemory-samples", "memory.samples"),
+          renamed("node-id", "node.id"),
+          renamed("host", "node.host"),
+          renamed("cluster-port", "node.port"),
+          renamed("port", "client.port").withoutVariable(),
+          renamed("consistency", "client.consistency").withoutVariable(),
+          renamed("max-clients", "client.max-clients").withoutVariable(),
+          renamed("seed", "cluster.seeds"),
+          renamed("seeds", "cluster.seeds"),
+          renamed("shards", "cluster.shards"),
+          renamed("replication-factor", "cluster.replicas"),
+          renamed("default-expiry", "cluster.default-expiry"),
+          renamed("default_expiry", "cluster.default-expiry"),
+          renamed("raft-dir", "data-dir"),
+          renamed("persistence_file_dir", "data-dir"),
+          renamed("election-timeout", "raft.election-timeout"),
+          renamed("maxmemory", "memory.max"),
+          renamed("maxmemory-samples", "memory.samples"),
           converted(
                   "peers",
                   "cluster.nodes if the entries have ids; cluster.seeds if they are host:port",
@@ -84,13 +84,13 @@ final class Aliases {
 
   static final List<Alias> OF_ROUTER =
       withBoth(
-          of("bind", "router.bind"),
-          of("host", "router.bind").withoutVariable(),
-          of("port", "router.port"),
-          of("peers", "cluster.nodes"),
-          of("consistency", "router.consistency"),
-          of("maxclients", "router.max-clients"),
-          of("max-clients", "router.max-clients"));
+          renamed("bind", "router.bind"),
+          renamed("host", "router.bind").withoutVariable(),
+          renamed("port", "router.port"),
+          renamed("peers", "cluster.nodes"),
+          renamed("consistency", "router.consistency"),
+          renamed("maxclients", "router.max-clients"),
+          renamed("max-clients", "router.max-clients"));
 
   private Aliases() {}
 

@@ -140,6 +140,9 @@ public final class SlotMigrations implements KeyChangeListener {
 
   /** The slots that this leader is copying; for status reports. */
   public List<ReplicaStatus.Copy> copies() {
+    if (!replica.leads()) {
+      return List.of(); // its state machine may have been replaced
+    }
     return giving.values().stream()
         .map(
             each ->

@@ -12,7 +12,6 @@ import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.FaultRequest.Action;
 import io.pontoon.common.protocol.LinkFault;
-import io.pontoon.common.protocol.LinkFault.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -69,25 +68,26 @@ class InjectedFaultsTest implements Clock, Scheduler {
 
   @Test
   void aPartitionCutsOnlyItsNodeAndExpires() {
-    send(Action.INJECT, new LinkFault(Type.PARTITION, 2, 0, 0, 0, 5_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.PARTITION, 2, 0, 0, 0, 5_000));
     assertFalse(faults.dropsSent() || faults.dropsReceived());
-    send(Action.INJECT, new LinkFault(Type.PARTITION, SELF, 0, 0, 0, 1_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.PARTITION, SELF, 0, 0, 0, 1_000));
     advanceTo(999);
     assertTrue(faults.dropsSent() && faults.dropsReceived());
     advanceTo(1_000);
     assertFalse(faults.dropsSent() || faults.dropsReceived());
     FaultReply status = send(Action.STATUS);
-    assertEquals(List.of(new LinkFault(Type.PARTITION, 2, 0, 0, 0, 4_000)), status.active());
+    assertEquals(
+        List.of(new LinkFault(LinkFault.Type.PARTITION, 2, 0, 0, 0, 4_000)), status.active());
     assertEquals(2, status.partitions());
     assertEquals(2, status.dropped());
   }
 
   @Test
   void aNewDropReplacesTheOldOneAndLosesItsShare() {
-    send(Action.INJECT, new LinkFault(Type.DROP, 0, 0, 0, 900_000, 1_000));
-    send(Action.INJECT, new LinkFault(Type.DROP, 0, 0, 0, 250_000, 1_000));
-    assertEquals(
-        2_500, IntStream.range(0, 10_000).filter(i -> faults.dropsReceived()).count(), 200);
+    send(Action.INJECT, new LinkFault(LinkFault.Type.DROP, 0, 0, 0, 900_000, 1_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.DROP, 0, 0, 0, 250_000, 1_000));
+    long dropped = IntStream.range(0, 10_000).filter(i -> faults.dropsReceived()).count();
+    assertTrue(Math.abs(dropped - 2_500) < 200, () -> dropped + " dropped");
     assertTrue(send(Action.CLEAR).enabled());
     assertFalse(faults.dropsReceived());
     assertFalse(send(Action.DISABLE).enabled());
@@ -95,7 +95,7 @@ class InjectedFaultsTest implements Clock, Scheduler {
 
   @Test
   void delayedFramesKeepTheirOrderInSpiteOfJitter() {
-    send(Action.INJECT, new LinkFault(Type.DELAY, 0, 100, 50, 0, 1_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.DELAY, 0, 100, 50, 0, 1_000));
     IntStream.range(0, 20).forEach(i -> receive(i, 0));
     advanceTo(99);
     assertEquals(List.of(), received);
@@ -105,7 +105,7 @@ class InjectedFaultsTest implements Clock, Scheduler {
 
   @Test
   void clearReleasesDelayedFramesBeforeNewOnes() {
-    send(Action.INJECT, new LinkFault(Type.DELAY, 0, 10_000, 0, 0, 60_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.DELAY, 0, 10_000, 0, 0, 60_000));
     receive(1, 0);
     send(Action.CLEAR);
     receive(2, 0);
@@ -114,7 +114,7 @@ class InjectedFaultsTest implements Clock, Scheduler {
 
   @Test
   void delayedFramesAreBoundedAndEndWithTheirConnection() {
-    send(Action.INJECT, new LinkFault(Type.DELAY, 0, 100, 0, 0, 1_000));
+    send(Action.INJECT, new LinkFault(LinkFault.Type.DELAY, 0, 100, 0, 0, 1_000));
     receive(1, 9 << 20);
     receive(2, 9 << 20);
     frames.discard();

@@ -63,7 +63,7 @@ public final class ClusterCommands {
 
   private LocalCommand withMap(CommandSpec spec) {
     if (spec.name().startsWith("fault")) {
-      return FaultCommand.of(spec);
+      return FaultCommand.of(spec.name());
     }
     if (ControllerCommands.answers(spec)) {
       return (args, client, to, sink) -> change(spec, args, client, to, sink);

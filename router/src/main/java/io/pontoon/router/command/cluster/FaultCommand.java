@@ -1,6 +1,5 @@
 package io.pontoon.router.command.cluster;
 
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest.Action;
 import io.pontoon.common.protocol.LinkFault;
@@ -37,16 +36,16 @@ final class FaultCommand {
     this.to = new RespWriter(512).protocol(resp3);
   }
 
-  static LocalCommand of(CommandSpec spec) {
+  static LocalCommand of(String row) {
     return LocalCommand.inOrder(
         (args, client, unused, sink) -> {
-          new FaultCommand(client.clusterClient(), sink, client.state().resp3).run(spec, args);
+          new FaultCommand(client.clusterClient(), sink, client.state().resp3).run(row, args);
           return false;
         });
   }
 
-  private void run(CommandSpec spec, Args args) {
-    switch (spec.name()) {
+  private void run(String row, Args args) {
+    switch (row) {
       case "fault|enable" ->
           ifAllAllow(status -> change(Action.ENABLE, List.of(), "Fault injection enabled"));
       case "fault|disable" -> change(Action.DISABLE, List.of(), "Fault injection disabled");

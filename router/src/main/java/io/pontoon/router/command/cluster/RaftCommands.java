@@ -127,7 +127,7 @@ public final class RaftCommands {
       request.fail(refusal);
       return;
     }
-    String name = write.name().toUpperCase(Locale.ROOT);
+    String name = args.text(1).toUpperCase(Locale.ROOT);
     byte[] done = ("+OK replicated command " + name + "\r\n").getBytes(StandardCharsets.US_ASCII);
     UnaryOperator<byte[]> ofFront =
         request.reply().rendering == null ? UnaryOperator.identity() : request.reply().rendering;

@@ -193,7 +193,8 @@ public final class Router implements AutoCloseable {
 
   /** Starts the REST API and the web console, for an HTTP port. Called at most once. */
   public HttpEndpoint.Handler http() {
-    return new HttpFront(config, tls.clients(), core.clientGateway().loops(), core.access());
+    return new HttpFront(
+        config, tls.clients(), core.clientGateway().loops(), core.access(), core::members);
   }
 
   /** Its users. */

@@ -190,6 +190,13 @@ final class DevCommand implements Callable<Integer> {
               .closing(Components.metrics(bind, metricsPort, "dev", parts, tls, shutdown::isAsked))
               .port();
       out.println("metrics: http://" + bind + ":" + found + "/metrics");
+      out.println(
+          "console: "
+              + (tls.clients() == null ? "http://" : "https://")
+              + bind
+              + ":"
+              + found
+              + "/");
     }
     return router.port();
   }

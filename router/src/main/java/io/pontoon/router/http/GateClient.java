@@ -76,7 +76,8 @@ final class GateClient implements ClientTransport {
   CompletableFuture<?> begin(Identity identity) {
     loop.wake();
     serving = true;
-    if (loop.isStopping()) {
+    // Nothing would remove a client that joins after its connection has closed.
+    if (loop.isStopping() || !channel.isActive()) {
       closing = true;
       throw new ApiException(503, "the router is stopping; retry at another one; not executed");
     }
@@ -217,6 +218,11 @@ final class GateClient implements ClientTransport {
     if (refusal != null) {
       throw ApiException.ofReply(refusal);
     }
+  }
+
+  String userName() {
+    return new String(
+        Objects.requireNonNull(context).state().userName().getBytes(ISO_8859_1), UTF_8);
   }
 
   ClusterMap map() {

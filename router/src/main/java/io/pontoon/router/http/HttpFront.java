@@ -13,11 +13,15 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.AttributeKey;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.http.HttpEndpoint;
+import io.pontoon.common.membership.Member;
 import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.auth.AccessControl;
+import io.pontoon.router.console.ConsoleState;
 import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +45,19 @@ public final class HttpFront implements HttpEndpoint.Handler {
 
   /** {@code tls}: that of the client port; null when it has none. */
   public HttpFront(
-      RouterConfig config, @Nullable TlsLayer tls, List<RouterLoop> loops, AccessControl access) {
+      RouterConfig config,
+      @Nullable TlsLayer tls,
+      List<RouterLoop> loops,
+      AccessControl access,
+      Supplier<List<Member>> members) {
     this.tls = tls;
     this.access = access;
     this.guard = new AccessGuard(config, tls != null && !tls.allowsPlain());
     this.fronts = loops.stream().map(GateClients::new).toList();
-    this.routes = ApiRoutes.ALL;
+    this.routes = new ArrayList<>(ApiRoutes.ALL);
+    if (config.get(RouterConfig.HTTP_API) != RouterConfig.HttpApi.OFF) {
+      routes.addAll(ConsoleRoutes.of(new ConsoleState(loops, members)));
+    }
   }
 
   @Override
@@ -86,7 +97,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
                     .thenCompose(client::begin)
                     .thenCompose(_ -> route.operation().run(request, client))
                     .handle((response, thrown) -> finish(route, client, response, thrown)),
-            client.loop().scheduler()::execute);
+            client.loop().scheduler());
   }
 
   private static FullHttpResponse finish(

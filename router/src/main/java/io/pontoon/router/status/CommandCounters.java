@@ -262,6 +262,27 @@ public final class CommandCounters {
             buckets));
   }
 
+  /** All commands together. The times leave out blocking commands. */
+  public CommandStats total() {
+    long[] buckets = new long[SingleWriterHistogram.BUCKETS];
+    long calls = 0;
+    long failed = 0;
+    long rejected = 0;
+    long nanos = 0;
+    for (Instruments command : commands) {
+      if (command != null) {
+        calls += command.calls.value();
+        failed += command.failed.value();
+        rejected += command.rejected.value();
+        if (command.slowNanos != Long.MAX_VALUE) {
+          nanos += command.took.sum();
+          command.took.addTo(buckets);
+        }
+      }
+    }
+    return new CommandStats(calls, failed, rejected, nanos, buckets);
+  }
+
   long allCalls() {
     long all = 0;
     for (Instruments command : commands) {

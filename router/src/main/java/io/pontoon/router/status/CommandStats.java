@@ -17,11 +17,11 @@ public record CommandStats(long replies, long errors, long rejected, long nanos,
   static final CommandStats NONE =
       new CommandStats(0, 0, 0, 0, new long[SingleWriterHistogram.BUCKETS]);
 
-  CommandStats plus(CommandStats other) {
+  public CommandStats plus(CommandStats other) {
     return add(other, 1);
   }
 
-  CommandStats minus(CommandStats other) {
+  public CommandStats minus(CommandStats other) {
     return add(other, -1);
   }
 

@@ -26,9 +26,13 @@ import java.util.TreeMap;
 
 /** A router with its HTTP port in this process, and one keep-alive connection to that port. */
 final class HttpRouter implements AutoCloseable {
-  record Response(int status, Map<String, String> headers, byte[] bytes) {
+  record Response(int status, Map<String, String> headers, String latin1) {
+    byte[] bytes() {
+      return latin1.getBytes(ISO_8859_1);
+    }
+
     String text() {
-      return new String(bytes, UTF_8);
+      return new String(bytes(), UTF_8);
     }
 
     JsonObject json() {
@@ -115,7 +119,9 @@ final class HttpRouter implements AutoCloseable {
       headers.put(parts[0], parts[1]);
     }
     return new Response(
-        status, headers, in.readNBytes(Integer.parseInt(headers.get("content-length"))));
+        status,
+        headers,
+        new String(in.readNBytes(Integer.parseInt(headers.get("content-length"))), ISO_8859_1));
   }
 
   private static String line(InputStream in) throws IOException {

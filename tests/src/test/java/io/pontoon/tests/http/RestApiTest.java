@@ -274,6 +274,30 @@ final class RestApiTest {
   }
 
   @Test
+  void theConsoleHasTheSameLoginAndGuards() {
+    router.resp("ACL", "SETUSER", "bob", "on", ">pw", "+info");
+    Response page = call("GET /", basic("bob:pw"), "Sec-Fetch-Site: cross-site");
+    assertResponse(200, "console/app.js", page);
+    assertTrue(page.headers().get("content-security-policy").contains("frame-ancestors 'none'"));
+    assertResponse(403, "NOPERM", call("GET /console/state", basic("bob:pw")));
+    assertResponse(403, "origin", call("GET /console/state", "Sec-Fetch-Site: cross-site"));
+    assertResponse(403, "http.hosts", call("GET /", "Host: other.example"));
+    assertResponse(200, "All 2 groups are serving", call("GET /console/state"));
+  }
+
+  @Test
+  void rateLimitsApply() throws Exception {
+    Map<String, String> limit = Map.of("limit.address.commands", "1");
+    try (HttpRouter limited = new HttpRouter(node.peerPort(), limit)) {
+      Response response = limited.send("GET /api/v1/get/absent", new byte[0]);
+      for (int i = 0; i < 1000 && response.status() == 404; i++) {
+        response = limited.send("GET /api/v1/get/absent", new byte[0]);
+      }
+      assertResponse(429, "RATELIMITED", response);
+    }
+  }
+
+  @Test
   void eachRequestOfAConnectionHasItsOwnUser() {
     router.resp("ACL", "SETUSER", "ann", "on", ">pw", "~ann:*", "+@string", "+@transaction");
     String ann = basic("ann:pw");

@@ -1,0 +1,96 @@
+package io.pontoon.router.console;
+
+import com.google.gson.JsonObject;
+import io.pontoon.common.membership.Member;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.status.CommandCounters;
+import io.pontoon.router.status.CommandStats;
+import io.pontoon.router.status.GossipHealth;
+import io.pontoon.router.status.GroupView;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records traffic and events on the router's first loop, and builds one snapshot for all viewers.
+ * Nodes are asked for their status only while somebody is watching, at most once a second.
+ */
+@NullMarked
+public final class ConsoleState {
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final RouterLoop loop;
+  private final List<CommandCounters> counters;
+  private final Supplier<List<Member>> members;
+  private final TrafficHistory traffic = new TrafficHistory();
+  private final EventLog events = new EventLog();
+  private @Nullable CompletableFuture<JsonObject> latest;
+  private long latestAt;
+  private long seconds;
+
+  /** Records until the router stops. */
+  public ConsoleState(List<RouterLoop> loops, Supplier<List<Member>> members) {
+    this.loop = loops.getFirst();
+    this.counters = loops.stream().map(RouterLoop::counters).toList();
+    this.members = members;
+    loop.scheduler().execute(this::sample);
+  }
+
+  private void sample() {
+    long wallMillis = loop.wallMicros() / 1000;
+    ClusterClient cluster = loop.clusterClient();
+    if (cluster.table() != null) {
+      events.observe(cluster.table().map(), cluster::leader, members.get(), wallMillis);
+    }
+    if (seconds++ % TrafficHistory.INTERVAL_SECONDS == 0) {
+      CommandStats total =
+          counters.stream().map(CommandCounters::total).reduce(CommandStats::plus).orElseThrow();
+      traffic.add(total, loop.clockNow(), wallMillis);
+    }
+    if (!loop.isStopping()) {
+      loop.scheduler().schedule(this::sample, SECOND_NANOS);
+    }
+  }
+
+  /** The result is shared and must not be changed. Any thread. */
+  public CompletableFuture<JsonObject> snapshot() {
+    return CompletableFuture.completedFuture(this)
+        .thenComposeAsync(ConsoleState::recentSnapshot, loop.waking());
+  }
+
+  private CompletableFuture<JsonObject> recentSnapshot() {
+    if (latest != null && (!latest.isDone() || loop.now() - latestAt < SECOND_NANOS)) {
+      return latest;
+    }
+    CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
+    loop.clusterClient().askStatus(status::complete);
+    latestAt = loop.now();
+    latest = status.thenApply(this::toJson);
+    return latest;
+  }
+
+  private JsonObject toJson(ClusterStatus cluster) {
+    JsonObject state = new JsonObject();
+    state.addProperty("time", loop.wallMicros() / 1000);
+    state.add("traffic", traffic.toJson());
+    state.add("events", events.toJson());
+    Health health = new Health("down", "This router has not reached any node; start the nodes.");
+    if (cluster.map() != null) {
+      List<GroupView> groups = GroupView.of(cluster);
+      health = Health.of(cluster, groups);
+      state.addProperty("cluster", cluster.map().cluster());
+      state.add("nodes", TopologyJson.nodes(cluster, new GossipHealth(cluster, members.get())));
+      state.add("groups", TopologyJson.groups(cluster.map(), groups));
+      state.add("ring", TopologyJson.ring(cluster.map()));
+      state.add("moves", TopologyJson.moves(cluster.map()));
+    }
+    state.addProperty("level", health.level());
+    state.addProperty("health", health.sentence());
+    return state;
+  }
+}

@@ -1,0 +1,92 @@
+package io.pontoon.router.console;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.SlotMove;
+import io.pontoon.common.topology.SlotOwners;
+import io.pontoon.router.cluster.ClusterStatus;
+import io.pontoon.router.status.GroupView;
+import io.pontoon.router.status.NodeHealth;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** Nodes, groups and the ring as the console's script reads them. */
+@NullMarked
+final class TopologyJson {
+  private TopologyJson() {}
+
+  static JsonArray nodes(ClusterStatus cluster, NodeHealth health) {
+    JsonArray nodes = new JsonArray();
+    for (ClusterStatus.Answer answer : cluster.nodes()) {
+      JsonObject node = new JsonObject();
+      node.addProperty("id", answer.node().id());
+      node.addProperty("address", answer.node().host() + ":" + answer.node().port());
+      node.addProperty("zone", answer.node().zone());
+      node.addProperty(
+          "state", health.of(answer.node().id()).state().name().toLowerCase(Locale.ROOT));
+      node.addProperty("leaving", !answer.node().isActive());
+      nodes.add(node);
+    }
+    return nodes;
+  }
+
+  static JsonArray groups(ClusterMap map, List<GroupView> views) {
+    JsonArray groups = new JsonArray();
+    for (GroupView view : views) {
+      JsonArray replicas = new JsonArray();
+      long keys = 0;
+      long bytes = 0;
+      for (GroupView.Member member : view.members()) {
+        JsonObject replica = new JsonObject();
+        replica.addProperty("node", member.node());
+        if (member.status() != null) {
+          replica.addProperty("lag", view.lag(member));
+          if (view.leader() == null || view.leader().node() == member.node()) {
+            keys = Math.max(keys, member.status().keys());
+            bytes = Math.max(bytes, member.status().dataBytes());
+          }
+        }
+        replicas.add(replica);
+      }
+      JsonObject group = new JsonObject();
+      group.addProperty("id", view.info().id());
+      group.addProperty("leader", Health.isServing(view) ? view.leader().node() : 0);
+      group.addProperty("slots", map.slots().count(view.info().id()));
+      group.addProperty("keys", keys);
+      group.addProperty("bytes", bytes);
+      group.add("replicas", replicas);
+      groups.add(group);
+    }
+    return groups;
+  }
+
+  /** Runs of slots with one owner, each as its first slot and the group. */
+  static JsonArray ring(ClusterMap map) {
+    JsonArray runs = new JsonArray();
+    for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
+      if (slot == 0 || map.slots().of(slot) != map.slots().of(slot - 1)) {
+        runs.add(row(slot, map.slots().of(slot)));
+      }
+    }
+    return runs;
+  }
+
+  /** Each as slot, source group and target group. */
+  static JsonArray moves(ClusterMap map) {
+    JsonArray moves = new JsonArray();
+    for (SlotMove move : map.moves()) {
+      moves.add(row(move.slot(), move.from(), move.to()));
+    }
+    return moves;
+  }
+
+  private static JsonArray row(int... numbers) {
+    JsonArray row = new JsonArray();
+    for (int number : numbers) {
+      row.add(number);
+    }
+    return row;
+  }
+}

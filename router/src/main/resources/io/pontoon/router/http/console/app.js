@@ -1,0 +1,181 @@
+// Polls the router's state and draws it. Data only ever becomes text nodes, never markup.
+
+const POLL_MILLIS = 2000;
+const TIMEOUT_MILLIS = 15000;
+const SLOTS = 16384;
+const GROUPS_SHOWN_MAX = 200;
+const PLOT = { left: 56, right: 432, top: 10, bottom: 168 };
+
+const byId = (id) => document.getElementById(id);
+const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 }).format;
+const whole = new Intl.NumberFormat("en").format;
+const clock = (millis) => new Date(millis).toLocaleTimeString("en-GB");
+const duration = (micros) => (micros < 1e3 ? `${compact(micros)} µs` : micros < 1e6 ? `${compact(micros / 1e3)} ms` : `${compact(micros / 1e6)} s`);
+const colour = (group) => `oklch(68% 0.13 ${(110 + group * 137.5) % 360})`;
+
+function size(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${(bytes / 1024 ** power).toFixed(power ? 1 : 0)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
+function build(element, attributes, children) {
+  Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
+  element.append(...children);
+  return element;
+}
+
+const html = (tag, attributes, ...children) => build(document.createElement(tag), attributes, children);
+const svg = (tag, attributes, ...children) => build(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+const styled = (name, text) => html("span", { class: name }, text);
+
+function drawTable(id, headings, rows) {
+  byId(id).replaceChildren(
+    html("thead", {}, html("tr", {}, ...headings.map((text) => html("th", { scope: "col" }, text)))),
+    html("tbody", {}, ...rows.map((cells) => html("tr", {}, ...cells.map((cell) => html("td", {}, ...[cell].flat()))))),
+  );
+}
+
+function drawNodes({ nodes, groups }) {
+  const rows = nodes.map((node) => {
+    const replicas = groups.flatMap((group) => group.replicas.filter((replica) => replica.node === node.id));
+    const lags = replicas.map((replica) => replica.lag).filter((lag) => lag !== undefined);
+    return [
+      `node${node.id}`,
+      styled(node.state, node.state + (node.leaving ? ", leaving" : "")),
+      node.address,
+      node.zone || "–",
+      replicas.length,
+      groups.filter((group) => group.leader === node.id).length,
+      lags.length ? whole(Math.max(...lags)) : "–",
+    ];
+  });
+  drawTable("nodes", ["Node", "State", "Address", "Zone", "Replicas", "Leads", "Lag (entries)"], rows);
+}
+
+function groupRow(group, moves) {
+  const swatch = styled("swatch", "");
+  swatch.style.background = group.id ? colour(group.id) : "var(--line)";
+  const arriving = moves.filter(([, , to]) => to === group.id).length;
+  const leaving = moves.filter(([, from]) => from === group.id).length;
+  const followers = group.replicas
+    .filter((replica) => replica.node !== group.leader)
+    .map(({ node, lag }) => (lag === undefined ? styled("down", `node${node} (silent)`) : styled("", `node${node} (${whole(lag)})`)));
+  return [
+    [swatch, styled("", group.id || "0 (meta)")],
+    group.leader ? `node${group.leader}` : styled("down", "none"),
+    followers,
+    ...(group.id ? [whole(group.slots), arriving || leaving ? `+${arriving} −${leaving}` : "–", whole(group.keys), size(group.bytes)] : ["", "", "", ""]),
+  ];
+}
+
+function drawGroups({ groups, moves }) {
+  const harm = (group) => (group.leader ? 0 : 100) + group.replicas.filter((replica) => replica.lag === undefined).length;
+  const shown = groups.toSorted((a, b) => harm(b) - harm(a)).slice(0, GROUPS_SHOWN_MAX);
+  byId("groups-note").textContent = shown.length < groups.length ? `${shown.length} of ${groups.length}, worst first` : "";
+  drawTable("groups", ["Group", "Leader", "Followers (lag)", "Slots", "Moving", "Keys", "Memory"], shown.map((group) => groupRow(group, moves)));
+}
+
+// Two halves, because an arc whose ends coincide is not drawn.
+function arc(radius, first, end) {
+  const point = (slot) => [Math.sin, (angle) => -Math.cos(angle)].map((f) => (radius * f((2 * Math.PI * slot) / SLOTS)).toFixed(2));
+  return `M${point(first)}` + [(first + end) / 2, end].map((slot) => `A${radius},${radius} 0 0 1 ${point(slot)}`).join("");
+}
+
+function drawRing({ ring, groups, moves }) {
+  const paths = new Map();
+  ring.forEach(([first, group], i) => paths.set(group, (paths.get(group) ?? "") + arc(84, first, ring[i + 1]?.[0] ?? SLOTS)));
+  const served = new Set(groups.filter((group) => group.leader).map((group) => group.id));
+  const slots = groups.reduce((sum, group) => sum + (group.leader ? group.slots : 0), 0);
+  byId("ring").replaceChildren(
+    ...[...paths].map(([group, d]) => svg("path", { d, stroke: colour(group), opacity: served.has(group) ? 1 : 0.2 }, svg("title", {}, `Group ${group}`))),
+    svg("path", { class: "moving", d: moves.map(([slot]) => arc(104, slot - 12, slot + 12)).join("") }),
+    svg("text", { class: "total", y: 2 }, `${Math.floor((100 * slots) / SLOTS)}%`),
+    svg("text", { y: 20 }, "of slots served"),
+  );
+  byId("moves").textContent = moves.length ? `Slots moving: ${whole(moves.length)}` : "No slots are moving";
+}
+
+// An axis has its ticks, and maps a value to a height from 0 to 1.
+function linearAxis(values) {
+  const most = Math.max(1, ...values);
+  const power = 10 ** Math.floor(Math.log10(most));
+  const top = power * [2, 4, 10].find((step) => step * power >= most);
+  return { ticks: [0, top / 2, top], height: (value) => value / top };
+}
+
+// Logarithmic, so that one slow moment does not flatten the rest of the hour.
+function logAxis(values) {
+  const exponents = (values.length ? values : [100]).map((value) => Math.log10(Math.max(1, value)));
+  const low = Math.floor(Math.min(...exponents));
+  const decades = Math.floor(Math.max(...exponents)) + 1 - low;
+  const ticks = Array.from({ length: decades + 1 }, (_, i) => 10 ** (low + i));
+  return { ticks, height: (value) => (Math.log10(Math.max(1, value)) - low) / decades };
+}
+
+function drawChart(id, { traffic, time }, axisOf, format, series) {
+  const age = traffic.length ? time - traffic[0][0] : 0;
+  const minutes = Math.min(60, Math.floor(age / 60000) + 1);
+  const rows = traffic.filter(([at]) => time - at <= minutes * 60000);
+  const axis = axisOf(rows.flatMap((row) => series.map(({ column }) => row[column])).filter((value) => value !== null));
+  const x = (at) => (PLOT.right - ((time - at) / (minutes * 60000)) * (PLOT.right - PLOT.left)).toFixed(1);
+  const y = (value) => PLOT.bottom - axis.height(value) * (PLOT.bottom - PLOT.top);
+  const line = (column) =>
+    rows.map((row, i) => (row[column] === null ? "" : `${(rows[i - 1]?.[column] ?? null) === null ? "M" : "L"}${x(row[0])},${y(row[column]).toFixed(1)}h0`)).join("");
+  byId(id).replaceChildren(
+    ...axis.ticks.flatMap((value) => [
+      svg("line", { class: "grid", x1: PLOT.left, x2: PLOT.right, y1: y(value), y2: y(value) }),
+      svg("text", { x: PLOT.left - 6, y: y(value) + 4, "text-anchor": "end" }, value ? format(value) : "0"),
+    ]),
+    svg("text", { x: PLOT.left, y: 185 }, `${minutes} min ago`),
+    svg("text", { x: PLOT.right, y: 185, "text-anchor": "end" }, "now"),
+    ...series.toReversed().map(({ column, style }) => svg("path", { class: `plot ${style}`, d: line(column) })),
+  );
+  const latest = (column) => ((rows.at(-1)?.[column] ?? null) === null ? "–" : format(rows.at(-1)[column]));
+  byId(`${id}-legend`).replaceChildren(...series.map(({ name, column, style }) => styled(style, `${name} ${latest(column)}`)));
+}
+
+function drawHealth(level, sentence) {
+  const health = byId("health");
+  health.className = level;
+  if (health.textContent !== sentence) {
+    health.textContent = sentence; // a screen reader announces each assignment
+  }
+}
+
+function draw(user, received) {
+  const state = { nodes: [], groups: [], ring: [], moves: [], cluster: "unknown", ...received };
+  byId("context").textContent = `cluster ${state.cluster} · user ${user} · updated ${clock(state.time)}`;
+  drawHealth(state.level, state.health);
+  drawRing(state);
+  drawNodes(state);
+  drawGroups(state);
+  drawChart("rate", state, linearAxis, compact, [{ name: "commands", column: 1, style: "series" }, { name: "errors", column: 2, style: "down" }]);
+  drawChart("latency", state, logAxis, duration, [{ name: "p50", column: 3, style: "series" }, { name: "p99", column: 4, style: "degraded" }]);
+  byId("events").replaceChildren(...state.events.map(({ time, text }) => html("li", {}, html("time", {}, clock(time)), text)));
+}
+
+// Not relative to the document's URL: fetch refuses one that contains a password.
+async function load() {
+  try {
+    const url = new URL("console/state", location.origin + location.pathname);
+    return await (await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) })).json();
+  } catch {
+    return { error: "This router does not answer; the page shows its last state and keeps trying." };
+  }
+}
+
+async function poll() {
+  try {
+    const { user, state, error } = await load();
+    document.querySelector("main").classList.toggle("stale", !state);
+    if (state) {
+      draw(user, state);
+    } else {
+      drawHealth("down", error);
+    }
+  } finally {
+    setTimeout(poll, POLL_MILLIS);
+  }
+}
+
+poll();

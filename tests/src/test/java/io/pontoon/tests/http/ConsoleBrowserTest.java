@@ -1,0 +1,72 @@
+package io.pontoon.tests.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.TestCluster;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The console in headless Chromium, before a cluster of real processes. */
+@Tag("long")
+final class ConsoleBrowserTest {
+  @Test
+  void showsTheClusterAlsoWithoutAMajority() {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator))
+            .anyMatch(dir -> Files.isExecutable(Path.of(dir, "chromium"))),
+        "chromium is not installed");
+    try (TestCluster cluster = TestCluster.start(3, 2);
+        RespConnection admin = RespConnection.open(cluster.port())) {
+      assertEquals("OK", admin.call("ACL", "SETUSER", "<hr>", "on", ">pw", "+@all").text());
+      assertEquals("OK", admin.call("CONFIG", "SET", "requirepass", "secret").text());
+      String page = awaitPage(cluster, "All 2 groups are serving; any 1 node may fail.");
+      assertTrue(page.contains("user &lt;hr&gt;"), page);
+      assertFalse(page.contains("<hr>"), page);
+      assertTrue(page.contains(">100%<"), page);
+
+      cluster.kill("node2");
+      cluster.kill("node3");
+      page = awaitPage(cluster, "node3 is dead");
+      assertTrue(page.contains("2 of 2 groups cannot serve"), page);
+      assertTrue(page.contains("restart or reconnect node2, node3."), page);
+      assertTrue(page.contains(">0%<"), page);
+    }
+  }
+
+  private static String awaitPage(TestCluster cluster, String text) {
+    AtomicReference<String> page = new AtomicReference<>();
+    Await.until(
+        "the console shows: " + text,
+        Await.PATIENCE,
+        () -> page.updateAndGet(_ -> render(cluster)).contains(text));
+    return page.get();
+  }
+
+  private static String render(TestCluster cluster) {
+    String flags =
+        "chromium --headless --disable-gpu --disable-quic --no-first-run --disable-sync"
+            + " --disable-background-networking --disable-component-update"
+            + " --virtual-time-budget=1500 --dump-dom";
+    List<String> command = new ArrayList<>(List.of(flags.split(" ")));
+    if (System.getProperty("user.name").equals("root")) {
+      command.add("--no-sandbox"); // Chromium does not start as root otherwise
+    }
+    command.add("--user-data-dir=" + cluster.dir().resolve("chromium"));
+    command.add("http://%3Chr%3E:pw@127.0.0.1:" + cluster.metricsPort(TestCluster.router()) + "/");
+    return Processes.run(Await.PATIENCE, Map.of(), new byte[0], command).out();
+  }
+}

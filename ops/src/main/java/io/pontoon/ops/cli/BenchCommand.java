@@ -193,7 +193,11 @@ final class BenchCommand implements Callable<Integer> {
     for (Benchmark.Result result : results) {
       out.printf("%n%-9s", result.operation());
       for (Number number : columns(result).values()) {
-        out.printf(Locale.ROOT, number instanceof Double ? "%11.3f" : "%11d", number);
+        if (number instanceof Double millis) {
+          out.printf(Locale.ROOT, "%11.3f", millis);
+        } else {
+          out.printf("%11s", number);
+        }
       }
     }
     out.println();

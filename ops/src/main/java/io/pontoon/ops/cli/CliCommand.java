@@ -95,7 +95,8 @@ final class CliCommand implements Callable<Integer> {
   /** The command for {@code cli}, or for one of {@link OneShot#VERBS}. */
   static CommandLine line(String verb, PrintStream out, PrintStream errors) {
     CommandLine line = new CliCommand(verb, out, errors).line;
-    if (OneShot.VERBS.get(verb) instanceof OneShot.Verb known) {
+    OneShot.Verb known = OneShot.VERBS.get(verb);
+    if (known != null) {
       line.getCommandSpec()
           .name(verb)
           .usageMessage()
@@ -121,7 +122,7 @@ final class CliCommand implements Callable<Integer> {
       if (!words.isEmpty()) {
         return new OneShot(session, shell, out, json).run(words, limit, errors);
       }
-      if (System.console() instanceof Console console && console.isTerminal()) {
+      if (isTerminal()) {
         TerminalShell.run(shell, session, UserPath.home().resolve(".pontoon_history"), out);
         return 0;
       }
@@ -131,6 +132,12 @@ final class CliCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new StartupException("cannot read the input: " + ErrorText.of(e), e);
     }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again without a terminal.
+  private static boolean isTerminal() {
+    Console console = System.console();
+    return console != null && console.isTerminal();
   }
 
   /** Also takes {@code pontoon cli HOST PORT}, unless HOST is the name of a command. */
@@ -150,8 +157,8 @@ final class CliCommand implements Callable<Integer> {
     if (words.isEmpty()) {
       return;
     }
-    if (OneShot.VERBS.get(words.getFirst()) instanceof OneShot.Verb known
-        && (words.size() - 1 < known.least() || words.size() - 1 > known.most())) {
+    OneShot.Verb known = OneShot.VERBS.get(words.getFirst());
+    if (known != null && (words.size() - 1 < known.least() || words.size() - 1 > known.most())) {
       String arguments = known.arguments().isEmpty() ? "no argument" : known.arguments();
       throw new ParameterException(line, words.getFirst() + " takes " + arguments);
     }

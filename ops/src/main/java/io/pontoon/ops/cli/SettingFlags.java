@@ -36,11 +36,10 @@ final class SettingFlags {
     while (next < args.length) {
       String word = args[next++];
       String[] flag = word.split("=", 2);
-      boolean isSetting =
-          word.startsWith("--")
-              && !verb.getCommandSpec().optionsMap().containsKey(flag[0])
-              && find(flag[0].substring(2)) instanceof Setting<?> setting
-              && !OWN.contains(setting.name());
+      boolean isOther =
+          word.startsWith("--") && !verb.getCommandSpec().optionsMap().containsKey(flag[0]);
+      Setting<?> setting = isOther ? find(flag[0].substring(2)) : null;
+      boolean isSetting = setting != null && !OWN.contains(setting.name());
       if (isSetting && flag.length == 2) {
         rewritten.add("--set=" + word.substring(2));
       } else if (isSetting && next < args.length && !args[next].startsWith("--")) {

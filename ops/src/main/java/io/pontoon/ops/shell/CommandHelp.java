@@ -24,7 +24,6 @@ final class CommandHelp {
         HELP @group     the commands of a group
         DEBUG on|off    show how long each command takes
         QUIT, EXIT      leave; so does Ctrl-D
-      Groups:\s\
       """;
 
   private CommandHelp() {}
@@ -41,7 +40,7 @@ final class CommandHelp {
   /** The answer to {@code HELP} with these words after it. */
   static String about(List<String> topic) {
     if (topic.isEmpty()) {
-      return OVERVIEW + String.join(" ", groups());
+      return OVERVIEW + "Groups: " + String.join(" ", groups());
     }
     String name = Words.lower(topic, 0);
     if (groups().contains(name)) {
@@ -60,11 +59,12 @@ final class CommandHelp {
   /** The words that may follow {@code before}. */
   static SortedSet<String> completions(List<String> before) {
     SortedSet<String> words = new TreeSet<>();
+    CommandSpec row = find(before).orElse(null);
     boolean isHelp = Words.lower(before, 0).equals("help");
     if (before.isEmpty() || (isHelp && before.size() == 1)) {
-      commands().forEach(row -> words.add(row.title()));
+      commands().forEach(each -> words.add(each.title()));
       words.addAll(isHelp ? groups() : Set.of("HELP", "EXIT"));
-    } else if (find(before).orElse(null) instanceof CommandSpec row) {
+    } else if (row != null) {
       if (before.size() == 1) {
         row.subcommands().forEach(sub -> words.add(sub.title().replaceFirst(".* ", "")));
       }

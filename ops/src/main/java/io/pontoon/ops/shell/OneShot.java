@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -139,7 +140,7 @@ public final class OneShot {
     }
   }
 
-  private void printEntries(TreeSet<String> keys, boolean more) throws StartupException {
+  private void printEntries(Set<String> keys, boolean more) throws StartupException {
     int width = keys.stream().mapToInt(key -> ReplyText.label(bulk(key)).length()).max().orElse(0);
     JsonArray entries = new JsonArray();
     for (String key : keys) {

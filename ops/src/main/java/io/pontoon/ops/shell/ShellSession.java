@@ -8,10 +8,11 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +28,15 @@ public final class ShellSession implements AutoCloseable {
   private static final Set<String> LEVELS =
       Set.of("strong", "quorum", "all", "session", "any", "one");
 
+  /** In the order of restoring: the login is first, because the others need it. */
+  private static final List<String> RESTORED = List.of("auth", "hello", "select", "consistency");
+
   private final int timeoutMillis;
   private final Clock clock;
 
   /** The commands that restore the connection's state, by name. */
-  private final Map<String, List<String>> state = new LinkedHashMap<>();
+  private final Map<String, List<String>> state =
+      new TreeMap<>(Comparator.comparingInt(RESTORED::indexOf));
 
   private Endpoint server;
   private volatile @Nullable RespConnection connection;
@@ -180,31 +185,19 @@ public final class ShellSession implements AutoCloseable {
       case "multi" -> inMulti = true;
       case "watch", "unwatch" -> watches = name.equals("watch");
       case "reset" -> state.clear();
-      case "auth", "select" -> remember(name, command);
+      case "auth", "select" -> state.put(name, command);
       case "hello" -> {
         if (command.size() > 1) {
-          remember(name, command);
+          state.put(name, command);
         }
       }
       case "consistency" -> {
         int words = Words.lower(command, 2).equals("maxlag") ? 4 : 2;
         if (LEVELS.contains(Words.lower(command, 1)) && command.size() == words) {
-          remember(name, command);
+          state.put(name, command);
         }
       }
       default -> {}
-    }
-  }
-
-  /** A login stays first, because the other commands need it. */
-  private void remember(String name, List<String> command) {
-    Map<String, List<String>> others = new LinkedHashMap<>(state);
-    others.put(name, command);
-    state.clear();
-    for (String next : List.of("auth", "hello", "select", "consistency")) {
-      if (others.get(next) instanceof List<String> kept) {
-        state.put(next, kept);
-      }
     }
   }
 

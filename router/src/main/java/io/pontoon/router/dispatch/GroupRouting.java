@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.SlotBarrier;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.command.blocking.BlockingCommands;
 import io.pontoon.router.command.blocking.MoveChains;
 import io.pontoon.router.command.script.ScriptCommands;
 import io.pontoon.router.pipeline.Pipelines;
@@ -152,9 +153,10 @@ final class GroupRouting implements Routing {
       return session.mustWait(spec) ? Order.AFTER_EARLIER : Order.AT_ONCE;
     }
     boolean isStep =
-        spec.hasKeys()
+        hasRuns() // else steps would leave one at a time, for as long as any is queued
+            && spec.hasKeys()
             && (!spec.isInternal() || compound.isTransaction(spec))
-            && !spec.has(CommandSpec.Flag.BLOCKING)
+            && !BlockingCommands.waits(spec, request.args())
             && spec.across() != Across.PATTERNS
             && request.reply().parts() == null
             && !(relaxed && level == Level.ALL);
@@ -165,8 +167,11 @@ final class GroupRouting implements Routing {
   }
 
   private boolean keepsOrder(ClientContext client) {
-    return client.keepsOrder()
-        && loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
+    return client.keepsOrder() && hasRuns();
+  }
+
+  private boolean hasRuns() {
+    return loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
   }
 
   /** Returns the group of a command's keys, as {@link KeyGroups#of} does. */

@@ -87,7 +87,7 @@ public final class Pipelines {
 
   private void begin(Pipeline pipeline, long now) {
     List<Step> steps = pipeline.steps;
-    int limit = steps.size() == 1 || !formsRuns(pipeline.client) ? 1 : RunPlan.STEPS_MAX;
+    int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain()) {
       pipeline.takeFirst().runAlone();
       return;
@@ -104,11 +104,20 @@ public final class Pipelines {
   }
 
   /** A traced reply names its own source, and NOLOOP puts a marker behind each write. */
-  private boolean formsRuns(ClientContext client) {
+  private int runLimit(Pipeline pipeline) {
+    ClientContext client = pipeline.client;
+    if (cluster.table().map().version() < ClusterVersion.RUNS || client.state().trace) {
+      return 1;
+    }
     ClientTracking tracking = client.tracking();
-    return cluster.table().map().version() >= ClusterVersion.RUNS
-        && !client.state().trace
-        && (tracking == null || !tracking.options.has(TrackingOptions.Flag.NOLOOP));
+    if (tracking == null || !tracking.options.has(TrackingOptions.Flag.NOLOOP)) {
+      return RunPlan.STEPS_MAX;
+    }
+    int reads = 0;
+    while (reads < pipeline.steps.size() && pipeline.steps.get(reads).isRead()) {
+      reads++;
+    }
+    return Math.max(1, reads);
   }
 
   private void reserve(Pipeline pipeline, int count, long now) {

@@ -16,6 +16,12 @@ final class RunPlan {
   /** So many reads in front of a write go through the log with it; more are sent first. */
   private static final int LEADING_READS_MAX = 64;
 
+  /**
+   * So many reads behind the last write go through the log with it. There a read fails once the
+   * replies of its batch exceed 32 MiB; plain reads have no such limit.
+   */
+  private static final int TRAILING_READS_MAX = 32;
+
   /** A transaction takes so many steps for one group before or after one for several. */
   private static final int JOINED_GAP_MAX = 32;
 
@@ -56,8 +62,8 @@ final class RunPlan {
     count = 0;
     consider(Kind.READS, reads);
     if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
-      consider(Kind.GROUP, ofOneGroup(steps, routed));
-      consider(Kind.RESERVED, mayReserve ? certain(steps, routed) : 0);
+      consider(Kind.GROUP, trimReads(steps, ofOneGroup(steps, routed)));
+      consider(Kind.RESERVED, mayReserve ? trimReads(steps, certain(steps, routed)) : 0);
       consider(Kind.TRANSACTION, shortReplies ? joined(steps, routed) : 0);
     }
     if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
@@ -98,6 +104,15 @@ final class RunPlan {
       publishesLater |= publishes && step.group != channels;
     }
     return Math.min(limit, steps.size());
+  }
+
+  /** Returns the length of a run without the reads beyond {@link #TRAILING_READS_MAX}. */
+  private static int trimReads(List<Step> steps, int count) {
+    int end = count;
+    while (end > 0 && steps.get(end - 1).isRead()) {
+      end--;
+    }
+    return Math.min(count, end + TRAILING_READS_MAX);
   }
 
   private static int ofOneGroup(List<Step> steps, int routed) {

@@ -1,5 +1,6 @@
 package io.pontoon.router.request;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.config.CommandOrder;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplyScan;
@@ -250,7 +251,7 @@ public final class ClientContext {
     }
     replies.add(pendingReply);
     pendingReply.ahead = replies.size();
-    state.commands++;
+    pendingReply.number = ++state.commands;
     return pendingReply;
   }
 
@@ -295,7 +296,8 @@ public final class ClientContext {
     }
     queued -= pendingReply.queued ? 1 : 0;
     if (queue != null) {
-      queue.answered(failed && took >= loop.clusterClient().deadline() / 2);
+      boolean late = failed && took >= loop.clusterClient().deadline() / 2;
+      queue.answered(late && CommandErrors.isOfTheMoment(from, offset, length));
     }
     if (pendingReply.rendering != null) {
       byte[] shown =

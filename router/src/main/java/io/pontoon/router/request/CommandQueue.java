@@ -8,7 +8,7 @@ public interface CommandQueue {
   /** Whether it holds so many bytes that the client's next command must wait. */
   boolean isFull();
 
-  /** A command of the client has got its reply. {@code timedOut}: an error, after a long time. */
+  /** A command has got its reply. {@code timedOut}: an error of the cluster, after a long time. */
   void answered(boolean timedOut);
 
   /** The client has been disconnected: its unsent commands are dropped. */

@@ -58,7 +58,7 @@ public final class Monitors {
     }
     if (!client.state().monitors) {
       client.state().monitors = true;
-      client.pushes().awaitReply();
+      client.pushes().awaitReply(reply);
       all.add(new Monitor(client));
     }
     client.answer(reply, OK, 0, OK.length);

@@ -23,6 +23,9 @@ public final class PendingReply implements ReplySink {
   public int length;
   boolean answered;
 
+  /** Its command's position among all of the client, from 1. */
+  long number;
+
   /** Whether its command went into the client's {@link CommandQueue}. */
   boolean queued;
 

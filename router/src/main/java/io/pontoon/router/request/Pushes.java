@@ -6,6 +6,7 @@ import io.pontoon.router.message.OutputLimit;
 import io.pontoon.router.message.Recipient;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.TrackingOptions;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 
@@ -26,13 +27,21 @@ public final class Pushes implements Recipient {
   /** The number of its last change of subscriptions among its commands; -1 for none. */
   public long lastChange = -1;
 
+  /** The same for its last PUBLISH, while the cluster version has no runs. */
+  public long lastPublish = -1;
+
   private final ClientContext client;
   private final RouterLoop loop;
   private final ArrayList<byte[]> queue = new ArrayList<>();
   private long bytes;
 
-  /** Nothing leaves before the reply to the command of this number. */
-  private long notBefore;
+  /** How many pushes have left the queue. */
+  private long taken;
+
+  private final ArrayDeque<Barrier> barriers = new ArrayDeque<>(0);
+
+  /** Only the first {@code pushes} may leave before the reply to this command. */
+  private record Barrier(long pushes, long command) {}
 
   private boolean aboveSoftLimit;
   private long aboveSince;
@@ -85,9 +94,9 @@ public final class Pushes implements Recipient {
     client.transport().flushSoon();
   }
 
-  /** What is pushed from now on waits for the reply to the client's current command. */
-  public void awaitReply() {
-    notBefore = client.state().commands;
+  /** What is pushed from now on waits for this reply. */
+  public void awaitReply(PendingReply reply) {
+    barriers.add(new Barrier(taken + queue.size(), reply.whole().number));
   }
 
   /** Takes what is queued, and returns it with a reply that must not overtake it. */
@@ -103,6 +112,7 @@ public final class Pushes implements Recipient {
 
   void clear() {
     boolean large = queue.size() > QUEUE_KEPT;
+    taken += queue.size();
     queue.clear();
     if (large) {
       queue.trimToSize();
@@ -166,11 +176,20 @@ public final class Pushes implements Recipient {
     if (tracking != null) {
       tracking.replied(client.replied());
     }
-    if (client.replied() >= notBefore) {
-      for (int i = 0; i < queue.size(); i++) {
-        out.accept(queue.get(i));
-      }
+    while (!barriers.isEmpty() && barriers.getFirst().command() <= client.replied()) {
+      barriers.removeFirst();
+    }
+    long free = barriers.isEmpty() ? queue.size() : barriers.getFirst().pushes() - taken;
+    int count = Math.clamp(free, 0, queue.size());
+    for (int i = 0; i < count; i++) {
+      out.accept(queue.get(i));
+      bytes -= queue.get(i).length;
+    }
+    if (count == queue.size()) {
       clear();
+    } else {
+      queue.subList(0, count).clear();
+      taken += count;
     }
   }
 }

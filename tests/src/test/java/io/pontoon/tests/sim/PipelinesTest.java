@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.topology.ClusterVersion;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -76,6 +78,61 @@ final class PipelinesTest extends Scenario {
       double entries = entriesPerOperation(operation);
       assertTrue(entries <= most, entries + " entries for " + operation.apply(0));
     }
+  }
+
+  @Test
+  void beforeTheUpgradeIsFinishedPipelinesStillShareEntries() {
+    start(1, 1, config -> config.with(NodeConfig.CLUSTER_VERSION, ClusterVersion.RUNS - 1));
+    double behindScript = entriesPerOperation(i -> i == 0 ? "EVAL " + LOCK + " 1 a" : "INCR k" + i);
+    assertTrue(behindScript < 0.5, behindScript + " entries for a write behind a script");
+    double published = entriesPerOperation(i -> "PUBLISH news " + i);
+    assertTrue(published < 0.5, published + " entries for a message");
+  }
+
+  @Test
+  void streamReadsThatDoNotBlockShareEntries() {
+    start(1, 1, config -> config);
+    check("XGROUP CREATE s g $ MKSTREAM", "+OK");
+    double entries = entriesPerOperation(i -> "XADD s * f v; XREADGROUP GROUP g c STREAMS s >");
+    assertTrue(entries < 0.5, entries + " entries");
+    check("XADD t 1 f v; XREAD STREAMS t 0", "[[$t, [[$1-0, [$f, $v]]]]]");
+  }
+
+  /** Returns the simulated time from the reply to {@code first} to that of 200 reads behind it. */
+  private long nanosOfReadsBehind(String first) {
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    Supplier<String> opened = ask(client, router(2), first, null, false);
+    await("a reply to " + first, () -> opened.get() != null);
+    assertEquals("+OK", opened.get());
+    long start = world.time();
+    Supplier<String> last = ask(client, router(2), "GET k; ".repeat(200), null, true);
+    while (last.get() == null && world.time() - start < 10 * SECOND) {
+      pass(MILLI / 10);
+    }
+    assertEquals("$null", last.get());
+    return world.time() - start;
+  }
+
+  @Test
+  void readsOfAClientWithNoloopTravelTogether() {
+    start(1);
+    long usual = nanosOfReadsBehind("CLIENT TRACKING ON");
+    long noloop = nanosOfReadsBehind("CLIENT TRACKING ON NOLOOP");
+    assertTrue(noloop < 5 * usual, noloop + " ns instead of " + usual);
+  }
+
+  @Test
+  void longRepliesBehindAWriteToAnotherGroupDoNotFail() {
+    start(1);
+    String big = key(2);
+    check("SETRANGE " + big + " 999999 x", ":1000000");
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    String line = "SET " + key(1) + " v; " + ("GET " + big + "; ").repeat(40);
+    Supplier<String> last = ask(client, router(2), line, null, true);
+    await("the last reply", () -> last.get() != null);
+    assertFalse(last.get().startsWith("-"), last::get);
   }
 
   @Test

@@ -200,7 +200,7 @@ public final class BlockingCommands {
   }
 
   /** Whether the command may have to wait for its keys. */
-  public boolean waits(CommandSpec spec, Args command) {
+  public static boolean waits(CommandSpec spec, Args command) {
     return spec.has(CommandSpec.Flag.BLOCKING)
         && (spec.across() != Across.STREAMS || StreamParts.block(command) >= 0);
   }

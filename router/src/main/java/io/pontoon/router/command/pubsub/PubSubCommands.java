@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
@@ -91,20 +92,26 @@ public final class PubSubCommands {
   /** A script or a transaction that publishes is in its place already. */
   private void publish(Request request, ChannelKind kind) {
     ClientContext client = request.client();
-    if (request.reply().parts() == null) {
+    PendingReply reply = request.reply();
+    if (reply.parts() != null) {
+      if (client.isSubscribed()) {
+        client.pushes().awaitReply(reply); // as in Redis 7.2, its own message follows the reply
+      }
+      send(request, kind, reply);
+    } else if (client.clusterClient().table().map().version() >= ClusterVersion.RUNS) {
       pipelines.add(new Publish(request, kind));
-      return;
+    } else { // without runs, steps would leave one at a time
+      Request own = request.keep();
+      Runnable send =
+          () -> send(own, kind, publishing > PUBLISHING_MAX ? own.holdUntilReply() : reply);
+      client.pushes().lastPublish = inTurn(client, client.pushes().lastPublish, reply, send);
     }
-    if (client.replied() + 1 == client.state().commands) {
-      client.pushes().awaitReply(); // as in Redis 7.2, its own message follows the reply to EXEC
-    }
-    send(request, kind);
   }
 
-  private void send(Request request, ChannelKind kind) {
+  private void send(Request request, ChannelKind kind, ReplySink sink) {
     List<String> words = words(request.args());
     int bytes = words.get(0).length() + words.get(1).length();
-    bus.send("publish", kind, words, new Publication(bytes, request.reply()));
+    bus.send("publish", kind, words, new Publication(bytes, sink));
   }
 
   /** PUBLISH or SPUBLISH as a step of a pipeline: a write to the group of the channels. */
@@ -127,7 +134,7 @@ public final class PubSubCommands {
 
     @Override
     protected void runAlone() {
-      PubSubCommands.this.send(request, kind);
+      PubSubCommands.this.send(request, kind, request.reply());
     }
 
     @Override
@@ -220,7 +227,7 @@ public final class PubSubCommands {
     Runnable command =
         () -> {
           if (pendingReply.parts() != null) {
-            pushes.awaitReply();
+            pushes.awaitReply(pendingReply);
           }
           ReplySink sink = new Confirmation(client, pendingReply);
           if (subscribes

@@ -83,7 +83,7 @@ public final class TrackingCommands {
           } else if (options.on()) {
             bus.whenGettingInvalidations(
                 () -> {
-                  begin(client, options, target, pendingReply.parts() != null);
+                  begin(client, options, target, pendingReply);
                   sink.onReply(OK, 0, OK.length);
                 },
                 error -> sink.onError(Failure.of(error)));
@@ -101,9 +101,8 @@ public final class TrackingCommands {
             () -> withTarget.accept(client));
   }
 
-  /** {@code inTransaction}: its reads were carried out before this, and were not tracked. */
   private void begin(
-      ClientContext client, TrackingOptions options, ClientContext target, boolean inTransaction) {
+      ClientContext client, TrackingOptions options, ClientContext target, PendingReply reply) {
     if (client.isClosed()) {
       return;
     }
@@ -115,8 +114,8 @@ public final class TrackingCommands {
     tracking.exception &= tracking.allowsException(true) || tracking.allowsException(false);
     client.pushes().tracking = tracking;
     bus.tracking().add(tracking, options.prefixes());
-    if (inTransaction) {
-      client.pushes().awaitReply();
+    if (reply.parts() != null) { // the reads of its transaction have run, and were not tracked
+      client.pushes().awaitReply(reply);
       tracking.invalidateAll();
     }
   }

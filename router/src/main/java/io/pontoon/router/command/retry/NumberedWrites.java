@@ -214,7 +214,7 @@ public final class NumberedWrites {
       request.fail(TOO_LARGE);
     } else if (across) {
       routing.runAcross(request.with(compound.once(), args));
-    } else if (blocking.waits(spec, command)) {
+    } else if (BlockingCommands.waits(spec, command)) {
       blocking.runNumbered(
           request,
           (some, to) -> {

@@ -67,7 +67,7 @@ abstract class ScriptStep extends Step {
     ClientContext client = request.client();
     client.loop().counters().scriptSent();
     if (client.isSubscribed()) {
-      client.pushes().awaitReply(); // its own messages come behind the reply
+      client.pushes().awaitReply(request.reply()); // its own messages come behind the reply
     }
     return request.with(its.row(), its.args());
   }

@@ -89,6 +89,7 @@ public final class Pipelines {
     List<Step> steps = pipeline.steps;
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain()) {
+      steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
       pipeline.takeFirst().runAlone();
       return;
     }

@@ -1,6 +1,7 @@
 package io.pontoon.router.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.PendingReply;
@@ -53,18 +54,30 @@ class PipelinedClientTest {
     assertEquals(0, context.pushes().bytes());
   }
 
-  @Test
-  void aLateErrorOfACommandDoesNotFailThoseBehindIt() {
+  /** The replies to a command that fails after twice the deadline, and to one behind it. */
+  private String repliesBehindLate(String error) {
     world.internal(
         (group, name, args) -> {
           world.creep(2 * world.loop().clusterClient().deadline());
           world.monotonicNanos();
           world.creep(0);
-          return line("-ERR slow and wrong");
+          return line(error);
         });
     world.answering(false);
     client.send("PUBLISH news 1\r\n").send("INCR n\r\n");
     world.answering(true);
-    assertEquals("-ERR slow and wrong|:1|", client.replies());
+    return client.replies();
+  }
+
+  @Test
+  void aLateErrorOfACommandDoesNotFailThoseBehindIt() {
+    assertEquals("-ERR slow and wrong|:1|", repliesBehindLate("-ERR slow and wrong"));
+  }
+
+  @Test
+  void overdueCommandsFailBehindASingleOneThatHasTimedOut() {
+    String replies = repliesBehindLate("-INDETERMINATE no reply");
+    assertTrue(replies.startsWith("-INDETERMINATE no reply|-CLUSTERDOWN "), replies);
+    assertEquals(1, world.carriedOut());
   }
 }

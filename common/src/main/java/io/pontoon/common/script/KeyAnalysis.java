@@ -2,7 +2,6 @@ package io.pontoon.common.script;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.Publications;
 import io.pontoon.common.lua.syntax.Expression;
 import io.pontoon.common.lua.syntax.Expression.Binary;
 import io.pontoon.common.lua.syntax.Expression.Call;
@@ -50,22 +49,16 @@ final class KeyAnalysis {
   private final Set<Variable> keyVariables = new LinkedHashSet<>();
 
   private boolean proved = true;
-  private boolean mayPublish;
-
-  /** See the methods of the same names in {@link Script}. */
-  record Result(boolean declaresAllKeys, boolean mayPublish) {
-    static final Result UNKNOWN = new Result(false, true);
-  }
 
   private KeyAnalysis() {}
 
-  static Result of(Lambda chunk) {
+  static boolean declaresAllKeys(Lambda chunk) {
     KeyAnalysis analysis = new KeyAnalysis();
     analysis.escaping.add(chunk);
-    while (!analysis.escaping.isEmpty()) {
+    while (analysis.proved && !analysis.escaping.isEmpty()) {
       analysis.expression(analysis.escaping.pop());
     }
-    return new Result(analysis.proved, analysis.mayPublish);
+    return analysis.proved;
   }
 
   private void block(List<Expression> values, List<Statement> body) {
@@ -132,10 +125,7 @@ final class KeyAnalysis {
   }
 
   private void expression(Expression value) {
-    if (isGuarded(value)) {
-      proved = false;
-      mayPublish |= !isGlobal(value, "KEYS");
-    }
+    proved &= !isGuarded(value);
     switch (value) {
       case Constant _, Varargs _, Local _, Upvalue _, Global _ -> {}
       case Index index -> index(index);
@@ -175,7 +165,6 @@ final class KeyAnalysis {
     if (isCommandCall(call.function())) {
       CommandSpec command = command(call.arguments());
       proved &= command != null && hasDeclaredKeys(command, call.arguments());
-      mayPublish |= command == null || Publications.takes(command);
     } else {
       escaping.add(call.function());
     }

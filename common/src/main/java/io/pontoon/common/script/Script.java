@@ -38,19 +38,15 @@ public final class Script {
   private final List<ScriptFunction> functions;
   private final Map<String, ScriptFunction> byName;
   private final Map<String, LuaFunction> sharedCallbacks;
-  private final KeyAnalysis.Result analysis;
+  private final boolean declaresAllKeys;
   private final long heapBytes;
 
   private Script(
-      byte[] source,
-      Chunk chunk,
-      Dialect dialect,
-      ScriptFunction body,
-      KeyAnalysis.Result analysis) {
+      byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, boolean declaresAllKeys) {
     this.dialect = dialect;
     this.source = source.clone();
     this.chunk = chunk;
-    this.analysis = analysis;
+    this.declaresAllKeys = declaresAllKeys;
     sha1 = sha1(source);
     libraryName = null;
     functions = List.of(body);
@@ -65,7 +61,7 @@ public final class Script {
     this.chunk = chunk;
     this.libraryName = libraryName;
     sha1 = sha1(source);
-    analysis = KeyAnalysis.Result.UNKNOWN;
+    declaresAllKeys = false;
     Meter meter = new Meter(LOAD_MEMORY_MAX);
     Registrations loaded = load(chunk, dialect, meter);
     functions = List.copyOf(loaded.functions);
@@ -96,7 +92,7 @@ public final class Script {
     try {
       Expression.Lambda tree = Parser.parse(Shebang.body(text));
       Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree, dialect), source.length);
-      return new Script(source, chunk, dialect, body, KeyAnalysis.of(tree));
+      return new Script(source, chunk, dialect, body, KeyAnalysis.declaresAllKeys(tree));
     } catch (SyntaxException e) {
       throw new ScriptException(
           "Error compiling script (new function): " + Chunk.describe(name, e));
@@ -202,12 +198,7 @@ public final class Script {
    * permissions. Never true of a library.
    */
   public boolean declaresAllKeys() {
-    return analysis.declaresAllKeys();
-  }
-
-  /** False if it is proved that no run calls PUBLISH or SPUBLISH. Always true of a library. */
-  public boolean mayPublish() {
-    return analysis.mayPublish();
+    return declaresAllKeys;
   }
 
   Dialect dialect() {

@@ -132,12 +132,4 @@ redis.register_function{
   void whatMayReachAnotherKeyIsNotProved(String source) {
     assertFalse(compile(source).declaresAllKeys());
   }
-
-  @Test
-  void aScriptMayPublishUnlessAllItsCommandsAreKnown() {
-    assertFalse(compile("local c = redis.call table.sort(KEYS) c('get', 'k')").mayPublish());
-    assertTrue(compile("redis.call('get', 'k') redis.pcall('PUBLISH', 'c', 'm')").mayPublish());
-    assertTrue(compile("redis.call(ARGV[1], 'c', 'm')").mayPublish());
-    assertTrue(compile("pcall(redis.call, 'publish', 'c', 'm')").mayPublish());
-  }
 }

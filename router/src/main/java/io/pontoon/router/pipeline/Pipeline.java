@@ -138,7 +138,7 @@ final class Pipeline implements CommandQueue {
   }
 
   private boolean isDoomed(Step step, ClusterClient cluster, long now) {
-    if (now - step.request.reply().since < cluster.deadline()) {
+    if (step.finishes || now - step.request.reply().since < cluster.deadline()) {
       return false;
     }
     step.group = step.route(cluster.table());
@@ -168,6 +168,12 @@ final class Pipeline implements CommandQueue {
     landed();
   }
 
+  /** A step of the run is not sent with it, but by {@link Step#finish}. */
+  void followsRun(Step step) {
+    step.finishes = true;
+    landed();
+  }
+
   /** A step is about to get an error. */
   void failing(Step step) {
     lastGroup = step.group;
@@ -178,8 +184,9 @@ final class Pipeline implements CommandQueue {
     if (--awaited > 0) {
       return;
     }
-    for (int i = 0; i < run; i++) {
+    for (int i = 0; i < run && (steps.get(i).done || steps.get(i).finishes); i++) {
       if (steps.get(i).finishes) {
+        steps.get(i).done = true;
         steps.get(i).finish();
       }
     }

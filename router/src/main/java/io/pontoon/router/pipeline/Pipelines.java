@@ -87,6 +87,10 @@ public final class Pipelines {
 
   private void begin(Pipeline pipeline, long now) {
     List<Step> steps = pipeline.steps;
+    if (steps.getFirst().finishes) {
+      pipeline.takeFirst().finish();
+      return;
+    }
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain()) {
       steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
@@ -151,7 +155,12 @@ public final class Pipelines {
     pipeline.begin(count, count + 1);
     for (int i = 0; i < count; i++) {
       int flags = i == 0 ? 0 : CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
-      pipeline.steps.get(i).send(link, flags, false);
+      Step step = pipeline.steps.get(i);
+      if (step.group == link.group()) {
+        step.send(link, flags, false);
+      } else {
+        pipeline.followsRun(step);
+      }
     }
     pipeline.landed();
   }

@@ -94,7 +94,7 @@ final class ReservedRuns {
    */
   boolean add(Pipeline pipeline, int count, long now) {
     int admitted = 0;
-    while (admitted < count && round.admits(pipeline.steps.get(admitted).group, now)) {
+    while (admitted < count && admits(pipeline.steps.get(admitted), now)) {
       admitted++;
     }
     if (admitted < 2) {
@@ -104,7 +104,7 @@ final class ReservedRuns {
     for (int i = 0; i < admitted; i++) {
       Step step = pipeline.steps.get(i);
       Request keys = step.keys();
-      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
+      for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
         round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()));
       }
       bytes += step.bytes();
@@ -112,6 +112,10 @@ final class ReservedRuns {
     pipeline.begin(admitted, 1);
     runs.add(new Run(pipeline, admitted));
     return true;
+  }
+
+  private boolean admits(Step step, long now) {
+    return step.mayFollowRun() || round.admits(step.group, now);
   }
 
   private int access(Step step, Args args) {
@@ -131,6 +135,9 @@ final class ReservedRuns {
     isSent = true;
     epoch = cluster.table().slotsEpoch();
     round.send(epoch, now);
+    if (round.isAnswered(now)) {
+      loop.wake(); // no leader was asked
+    }
   }
 
   /** Sends the runs if their round is answered. */
@@ -160,7 +167,7 @@ final class ReservedRuns {
         return i;
       }
       Request keys = step.keys();
-      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
+      for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
         if (!round.isReserved(step.group, access(step, keys.args()))) {
           return i;
         }
@@ -175,6 +182,10 @@ final class ReservedRuns {
     begun.clear();
     for (int i = 0; i < count; i++) {
       Step step = pipeline.steps.get(i);
+      if (step.mayFollowRun()) {
+        pipeline.followsRun(step);
+        continue;
+      }
       int flags = CommandCodec.NO_WAIT | (begun.get(step.group) ? CommandCodec.FOLLOWS : 0);
       begun.set(step.group);
       step.send(round.link(step.group), flags, true);

@@ -1,6 +1,5 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.message.ChannelKind;
 import io.pontoon.router.cluster.RouteTable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -79,29 +78,22 @@ final class RunPlan {
     }
   }
 
-  /**
-   * Returns how many steps could be in one run. Messages that a group leaves to the router are
-   * published after the run, so no step that publishes at once may follow them.
-   */
+  /** Returns how many steps could be in one run. */
   private static int route(List<Step> steps, int limit, RouteTable routes) {
-    int channels = routes.groupOf(ChannelKind.SLOT);
-    boolean publishesLater = false;
     long bytes = 0;
     for (int i = 0; i < Math.min(limit, steps.size()); i++) {
       Step step = steps.get(i);
-      step.group = step.goesAlone ? Step.ALONE : step.route(routes);
+      step.group = step.goesAlone || step.finishes ? Step.ALONE : step.route(routes);
       if (step.group == Step.ALONE) {
         return i;
       }
       bytes += step.bytes();
-      boolean publishes = step.publishes();
-      if (i > 0 && (bytes > BYTES_MAX || (publishesLater && publishes && step.group == channels))) {
+      if (i > 0 && bytes > BYTES_MAX) {
         return i;
       }
       if (step.request.reply().whole().delay != null) {
         return i + 1; // the next step must see the blocked moves that this one wakes
       }
-      publishesLater |= publishes && step.group != channels;
     }
     return Math.min(limit, steps.size());
   }
@@ -118,7 +110,7 @@ final class RunPlan {
   private static int ofOneGroup(List<Step> steps, int routed) {
     for (int i = 0; i < routed; i++) {
       Step step = steps.get(i);
-      if (step.group < 0 || step.group != steps.getFirst().group) {
+      if (step.group < 0 || (step.group != steps.getFirst().group && !step.mayFollowRun())) {
         return i;
       }
       if (step.endsRun()) {

@@ -35,7 +35,7 @@ public abstract class Step implements ReplySink {
   /** Whether it has left the pipeline. */
   boolean done;
 
-  /** Whether {@link #finish} is due when its run has ended. */
+  /** Whether {@link #finish} is due when the steps before it are done. */
   boolean finishes;
 
   /** Set when a run could not execute it, and the next attempt must be by {@link #runAlone}. */
@@ -105,8 +105,11 @@ public abstract class Step implements ReplySink {
     return false;
   }
 
-  /** Whether it may publish a message. */
-  protected boolean publishes() {
+  /**
+   * Whether it is a message that can follow a run for other groups instead of being part of it. It
+   * is then sent by {@link #finish}, so it is never delivered before the run's writes are done.
+   */
+  protected boolean mayFollowRun() {
     return false;
   }
 
@@ -121,7 +124,7 @@ public abstract class Step implements ReplySink {
     return Result.ANSWERED;
   }
 
-  /** Called in the pipeline's order, when the run in which it was {@link Result#EXECUTED} ends. */
+  /** Publishes its messages and answers. Called in the pipeline's order, after its run. */
   protected void finish() {
     throw new IllegalStateException("the step has been answered");
   }
@@ -190,7 +193,7 @@ public abstract class Step implements ReplySink {
       return;
     }
     Result result = take(from, offset, length);
-    done = result != Result.REFUSED;
+    done = result == Result.ANSWERED;
     finishes = result == Result.EXECUTED;
     if (finishes) {
       request.session().answered();

@@ -197,6 +197,29 @@ final class PipelinesTest extends Scenario {
     assertEquals("$1", call("GET " + there));
   }
 
+  @Test
+  void aMessageWaitsForAnEarlierWriteInAnotherGroup() {
+    String[] keys = keysAtDifferentLeaders();
+    String key = leader(groupOf(keys[0])) == leader(groupOf("")) ? keys[1] : keys[0];
+    delay(router(1), leader(groupOf(key)), 200 * MILLI);
+    long before = entries();
+    ask(router(1), "SET " + key + " 1; PUBLISH news 1", ":0");
+    pass(150 * MILLI);
+    assertEquals(before, entries());
+    judge();
+  }
+
+  @Test
+  void aRouterCommandThatWaitsIsNotMixedUpWithOtherClients() {
+    start(1);
+    String key = key(1);
+    delay(router(2), leader(1), 100 * MILLI);
+    ask(router(2), "SET " + key + " 1; CONSISTENCY SESSION", "+OK");
+    pass(20 * MILLI);
+    ask(router(2), "CONSISTENCY QUORUM GET " + key(2), "$null");
+    judge();
+  }
+
   /** Starts a cluster, and returns two keys whose groups are led by different nodes. */
   private String[] keysAtDifferentLeaders() {
     start(1, 3, config -> config);

@@ -149,11 +149,6 @@ public final class PubSubCommands {
     }
 
     @Override
-    protected Request keys() {
-      return command;
-    }
-
-    @Override
     protected int bytes() {
       return CommandCodec.sizeBound(command.args());
     }
@@ -164,8 +159,13 @@ public final class PubSubCommands {
     }
 
     @Override
-    protected boolean publishes() {
+    protected boolean mayFollowRun() {
       return true;
+    }
+
+    @Override
+    protected void finish() {
+      runAlone();
     }
   }
 

@@ -83,11 +83,6 @@ final class CallStep extends ScriptStep {
   }
 
   @Override
-  protected boolean publishes() {
-    return invocation().script().mayPublish();
-  }
-
-  @Override
   protected boolean endsRun() {
     return invocation().readOnly() && !isCertain;
   }

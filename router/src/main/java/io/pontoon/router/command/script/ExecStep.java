@@ -1,6 +1,7 @@
 package io.pontoon.router.command.script;
 
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.RouteTable;
@@ -17,8 +18,6 @@ final class ExecStep extends ScriptStep {
   /** What its EVALs and FCALLs run; null until the router has all their sources. */
   private @Nullable List<Invocation> invocations;
 
-  private boolean publishes;
-
   /** For the table {@link #routedBy}; null when no group can run it. */
   private @Nullable GroupRequest routed;
 
@@ -31,21 +30,13 @@ final class ExecStep extends ScriptStep {
   @Override
   int group(ScriptContext context) {
     if (invocations == null) {
-      found(scripts.catalog().cachedIn(request.args()));
+      invocations = scripts.catalog().cachedIn(request.args());
     }
     if (invocations != null && routedBy != context.routes()) {
       routedBy = context.routes();
       routed = scripts.execRouting().request(request.args(), invocations, context);
     }
     return routed == null ? ALONE : routed.group();
-  }
-
-  private void found(@Nullable List<Invocation> all) {
-    invocations = all;
-    publishes =
-        all != null
-            && (scripts.holdsPublish(request.args())
-                || all.stream().anyMatch(each -> each.script().mayPublish()));
   }
 
   private GroupRequest routed() {
@@ -72,7 +63,7 @@ final class ExecStep extends ScriptStep {
         .resolveIn(
             request.args(),
             all -> {
-              found(all);
+              invocations = all;
               requeue();
             },
             this::plan);
@@ -93,14 +84,13 @@ final class ExecStep extends ScriptStep {
     return CommandCodec.sizeBound(routed().args());
   }
 
+  /** The group of the channels would publish at once, perhaps before earlier writes are done. */
   @Override
   protected boolean isCertain() {
-    return invocations != null && invocations.isEmpty() && !request.args().is(1, "0");
-  }
-
-  @Override
-  protected boolean publishes() {
-    return publishes;
+    return invocations != null
+        && invocations.isEmpty()
+        && routedBy != null
+        && routed().group() != routedBy.groupOf(ChannelKind.SLOT);
   }
 
   @Override

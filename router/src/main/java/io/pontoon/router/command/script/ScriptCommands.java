@@ -35,7 +35,6 @@ import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * EVAL, FCALL, SCRIPT and FUNCTION, and transactions that hold scripts: keeps each in its place
@@ -113,12 +112,6 @@ public final class ScriptCommands {
 
   ExecRouting execRouting() {
     return execRouting;
-  }
-
-  /** Whether a transaction has queued PUBLISH. */
-  boolean holdsPublish(Args exec) {
-    return IntStream.range(compound.firstCommand(exec), exec.count())
-        .anyMatch(i -> Publications.takes(compound.command(exec, i)));
   }
 
   /** Creates the sink that publishes the messages of a script or a transaction, and replies. */

@@ -67,8 +67,9 @@ public final class ConsistencyCommand {
         + " writes, and each write is committed by a majority; not executed";
   }
 
-  /** Executes what {@link #bringsCommand} has parsed. */
+  /** Executes a form that brings no command. */
   private void run(ClientContext client, Args args, PendingReply pendingReply) {
+    bringsCommand(args); // other clients' commands may have been parsed while it waited
     boolean needsMap =
         kind == ConsistencySyntax.Kind.TOKEN || kind == ConsistencySyntax.Kind.TAKE_UP;
     if (needsMap && !knowsCluster()) {

@@ -28,6 +28,15 @@ final class PipelinesTest extends Scenario {
   /** As BullMQ's scripts, it builds a key's name. */
   private static final String JOB = "return(redis.call('incr',KEYS[1]..':'..ARGV[1]))";
 
+  private long entries(int group) {
+    for (GroupTruth each : world.watch().groups()) {
+      if (each.group() == group) {
+        return each.lastCommitted();
+      }
+    }
+    throw new AssertionError("no group " + group);
+  }
+
   private long entries() {
     long entries = 0;
     for (GroupTruth group : world.watch().groups()) {
@@ -201,11 +210,13 @@ final class PipelinesTest extends Scenario {
   void aMessageWaitsForAnEarlierWriteInAnotherGroup() {
     String[] keys = keysAtDifferentLeaders();
     String key = leader(groupOf(keys[0])) == leader(groupOf("")) ? keys[1] : keys[0];
+    ask(router(1), "PUBLISH news 0", ":0");
+    judge();
     delay(router(1), leader(groupOf(key)), 200 * MILLI);
-    long before = entries();
+    long before = entries(groupOf(""));
     ask(router(1), "SET " + key + " 1; PUBLISH news 1", ":0");
     pass(150 * MILLI);
-    assertEquals(before, entries());
+    assertEquals(before, entries(groupOf("")));
     judge();
   }
 

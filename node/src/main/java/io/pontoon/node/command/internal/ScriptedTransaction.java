@@ -51,7 +51,7 @@ final class ScriptedTransaction {
     ScriptScope scope = new ScriptScope(x, ScriptScope.STEPS_LONG);
     if (!scope.end(runAll(x, scope)) && isWatched) {
       x.watches.begin(watch);
-      watched.forEach(key -> x.watches.add(watch, key.array(), 0, key.limit()));
+      watched.forEach(key -> x.watches.add(watch, key.array(), key.arrayOffset(), key.limit()));
     }
   }
 
@@ -99,8 +99,11 @@ final class ScriptedTransaction {
       each.reply.integer(0);
     } else if (scope.budget() <= 0) {
       return ScriptRefusal.OVER_BUDGET;
-    } else if (scope.publish(spec, each.args) instanceof String error) {
-      each.reply.error(error);
+    } else {
+      String error = scope.publish(spec, each.args);
+      if (error != null) {
+        each.reply.error(error);
+      }
     }
     return null;
   }

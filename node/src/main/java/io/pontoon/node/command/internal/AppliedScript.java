@@ -89,7 +89,7 @@ final class AppliedScript {
     boolean resp3 = x.reply.resp3();
     ScriptRun run = invocation.start(MEMORY, random.nextLong());
     run.permit(permissions);
-    ScriptRefusal refusal = finish(run);
+    ScriptRefusal refusal = finish(run, permissions);
     if (refusal == ScriptRefusal.OVER_BUDGET) {
       scope.group().overrun();
     }
@@ -110,7 +110,7 @@ final class AppliedScript {
   }
 
   /** Runs the script to its end; returns null, or why that cannot be here. */
-  private ScriptRefusal finish(ScriptRun run) {
+  private ScriptRefusal finish(ScriptRun run, Permissions permissions) {
     int begin = x.reply.length();
     while (true) {
       long left = scope.budget() - steps(run);
@@ -121,7 +121,7 @@ final class AppliedScript {
       if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP) {
         return ScriptRefusal.OVER_BUDGET;
       }
-      if (!run.isPermitted()) {
+      if (!run.isPermitted() || isDeniedSort(run, permissions)) {
         return ScriptRefusal.DENIED;
       }
       calls++;
@@ -218,6 +218,13 @@ final class AppliedScript {
     touched += its;
     touchedMost = Math.max(touchedMost, its);
     return refusal;
+  }
+
+  /** The patterns of SORT may lead to keys that its user must not read. */
+  private boolean isDeniedSort(ScriptRun run, Permissions permissions) {
+    return hasWholeGroup
+        && !permissions.isUnrestricted()
+        && permissions.sortError(run.command(), run.args()) != null;
   }
 
   /** Returns null if all keys of the command are here and free. Declared keys are. */

@@ -449,7 +449,7 @@ public final class ClusterClient implements NodeSender {
       }
       reads.onReply(node, batch.group(), batch.load(), reply, now);
     } else if (ReserveRound.isOwn(batch.requestId())) {
-      reserveRound.onReply(node, batch.group(), reply, now);
+      reserveRound.onReply(node, batch.group(), reply);
     } else if (link != null) {
       link.onReply(node, reply, now);
     }

@@ -118,12 +118,12 @@ public final class GroupLink {
   }
 
   /** {@code node} has reserved keys for the next batch, at this applied index. */
-  void reserved(int node, long index, long now) {
+  void reserved(int node, long index) {
     groupSession.beforeNext(index);
     if (ordered.size() == 0) {
       leaderCache.lost();
-      ledBy(node, now);
-      notBefore = now;
+      leaderCache.proved(node);
+      notBefore = Long.MIN_VALUE; // the tick's time is earlier than that of this reply
     }
   }
 

@@ -124,7 +124,7 @@ public final class ReserveRound {
     return node != null && node.add(part.group, requestId, epoch, part.request);
   }
 
-  void onReply(int node, int group, GroupReply reply, long now) {
+  void onReply(int node, int group, GroupReply reply) {
     Part part = group >= 0 && group < byGroup.length ? byGroup[group] : null;
     if (part == null
         || part.state != State.AWAITED
@@ -137,7 +137,7 @@ public final class ReserveRound {
     if (reply.status() == Status.NO_SESSION) {
       part.link.sessionExpired();
     } else if (reply.status() == Status.OK) {
-      part.link.reserved(node, reply.index(), now);
+      part.link.reserved(node, reply.index());
       ByteBuffer refused = ByteBuffer.wrap(reply.bytes(), reply.offset(), reply.length());
       while (refused.remaining() >= Integer.BYTES) {
         part.refused.add(refused.getInt() | KeyHashes.WRITE);

@@ -31,6 +31,14 @@ final class FairShare {
 
   private static final long DOUBLING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /** A command is very late if it takes so many times the limit. */
+  private static final int VERY_LATE = 4;
+
+  /** The limit divided by this, up to {@link #FLOOR_MAX}, is a share that late commands leave. */
+  private static final long LIMIT_NANOS_PER_COMMAND = 4_000;
+
+  private static final int FLOOR_MAX = 1024;
+
   /** Light commands are sampled so often at most. */
   private static final long SAMPLE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
@@ -133,13 +141,29 @@ final class FairShare {
       usual.add(took);
     } else if (now - before >= PRESENCE_NANOS) {
       return; // it has met a pipeline that nothing held back
-    } else if (took <= usual.limit()) {
-      share += now - stoppedAt < LOADED_NANOS ? Math.max(1, share / 256) : 0;
-    } else if (share > MIN) {
-      share = Math.max(MIN, isDoubling ? share / 2 : share * 3 / 4);
-      isDoubling = false;
     } else {
+      adapt(usual, took, now);
+    }
+  }
+
+  /**
+   * On a busy machine some commands are late whatever the share is. So only a very late one brings
+   * it below what the cluster executes in the usual p99, at its best rate.
+   */
+  private void adapt(Latencies usual, long took, long now) {
+    long limit = usual.limit();
+    int least = Math.clamp(limit / LIMIT_NANOS_PER_COMMAND, MIN, FLOOR_MAX);
+    int before = share;
+    if (took > VERY_LATE * limit && before == MIN) {
       usual.add(took); // the pipeline is not to blame: the cluster may have become slower
+    } else if (took > VERY_LATE * limit) {
+      share = Math.max(MIN, before / 2);
+      isDoubling = false;
+    } else if (took > limit && before > least) {
+      share = Math.max(least, isDoubling ? before / 2 : before * 3 / 4);
+      isDoubling = false;
+    } else if (took <= limit && now - stoppedAt < LOADED_NANOS) {
+      share = before + Math.max(1, before / (before < least ? 8 : 256));
     }
   }
 }

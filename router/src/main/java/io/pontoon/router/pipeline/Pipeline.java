@@ -29,6 +29,7 @@ final class Pipeline implements CommandQueue {
   /** The first {@link #run} of them are in flight. */
   final ArrayList<Step> steps = new ArrayList<>(0);
 
+  final Linger linger;
   private final Pipelines pipelines;
   private long bytes;
   private int run;
@@ -57,6 +58,7 @@ final class Pipeline implements CommandQueue {
   Pipeline(Pipelines pipelines, ClientContext client) {
     this.pipelines = pipelines;
     this.client = client;
+    this.linger = new Linger(client.loop(), () -> pipelines.schedule(this));
   }
 
   void add(Step step) {
@@ -194,6 +196,7 @@ final class Pipeline implements CommandQueue {
       round.runs--;
       round = null;
     }
+    linger.landed(run, steps.size());
     remove(run);
     run = 0;
     if (!steps.isEmpty()) {

@@ -77,7 +77,9 @@ public final class Pipelines {
     }
     for (Pipeline next = scheduled.poll(); next != null; next = scheduled.poll()) {
       next.scheduled = false;
-      if (next.isReady() && !next.failOverdue(cluster, now)) {
+      if (next.isReady()
+          && !next.linger.waits(next.steps.size())
+          && !next.failOverdue(cluster, now)) {
         coordinator.endings().sendCommits();
         begin(next, now);
       }
@@ -180,6 +182,7 @@ public final class Pipelines {
               request.session(), request.spec(), request.args(), sink));
     }
     pipeline.begin(count, count);
+    pipeline.linger.sent(pipeline.steps.size());
     coordinator.runAsOne(commands, now);
   }
 

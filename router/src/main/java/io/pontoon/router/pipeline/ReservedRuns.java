@@ -110,6 +110,7 @@ final class ReservedRuns {
       bytes += step.bytes();
     }
     pipeline.begin(admitted, 1);
+    pipeline.linger.sent(pipeline.steps.size());
     runs.add(new Run(pipeline, admitted));
     return true;
   }

@@ -1,0 +1,78 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.router.request.RouterLoop;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lets the next run of a shared connection wait a moment for the callers that have just got their
+ * replies. They would otherwise form two halves that take turns, and a run over several groups
+ * costs a log entry in each, however short it is.
+ */
+@NullMarked
+final class Linger {
+  private static final long NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+
+  /** With fewer steps in a run there is little to gain, and with more queued, little to lose. */
+  private static final int RUN_MIN = 8;
+
+  private static final int QUEUED_MAX = 128;
+
+  /** After a wait in vain, so many runs do not wait. */
+  private static final int PAUSED_RUNS = 4;
+
+  private final RouterLoop loop;
+  private final Runnable timedOut;
+
+  /** The steps that were queued when the run in flight began; 0 unless it spans groups. */
+  private int queuedAtStart;
+
+  /** Whether commands have arrived while a run was in flight, as they do from several callers. */
+  private boolean isShared;
+
+  private int expected;
+  private boolean isWaiting;
+  private long waits;
+  private int paused;
+
+  Linger(RouterLoop loop, Runnable timedOut) {
+    this.loop = loop;
+    this.timedOut = timedOut;
+  }
+
+  /** A run that writes to several groups begins, with so many steps queued, its own included. */
+  void sent(int queued) {
+    queuedAtStart = queued;
+  }
+
+  /** A run of so many steps has ended; {@code queued} still includes them. */
+  void landed(int run, int queued) {
+    isShared |= queuedAtStart > 0 && queued > queuedAtStart;
+    paused = Math.max(0, paused - 1);
+    boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
+    expected = isShared && pays && paused == 0 ? queued - run / 8 : 0;
+    queuedAtStart = 0;
+  }
+
+  /** Whether the next run should wait for more than so many steps. If so, a timer ends that. */
+  boolean waits(int queued) {
+    if (queued >= expected) {
+      expected = 0;
+      isWaiting = false;
+    } else if (!isWaiting) {
+      isWaiting = true;
+      long wait = ++waits;
+      loop.later(NANOS, () -> expire(wait));
+    }
+    return isWaiting;
+  }
+
+  private void expire(long wait) {
+    if (isWaiting && wait == waits) {
+      expected = 0;
+      isShared = false;
+      paused = PAUSED_RUNS;
+      timedOut.run();
+    }
+  }
+}

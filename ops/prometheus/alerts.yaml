@@ -1,4 +1,4 @@
-# Made from the code: see common/docs/metrics.md.
+# Made from the code: see ops/docs/metrics.md.
 groups:
 - name: pontoon
   rules:

@@ -40,7 +40,7 @@ public final class AlertRules {
     group.put("rules", rules);
     DumpSettings block =
         DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setWidth(LINE).build();
-    return "# Made from the code: see common/docs/metrics.md.\n"
+    return "# Made from the code: see ops/docs/metrics.md.\n"
         + new Dump(block).dumpToString(Map.of("groups", List.of(group)));
   }
 

@@ -86,9 +86,9 @@ class DocsTest {
   @Test
   void settingsAndMetricsAreThoseOfTheTables() {
     assertSection(
-        "common/docs/settings.md",
+        "ops/docs/settings.md",
         NodeConfig.SCHEMA.markdown() + "\n" + RouterConfig.SCHEMA.markdown());
-    assertSection("common/docs/metrics.md", MetricTable.markdown());
+    assertSection("ops/docs/metrics.md", MetricTable.markdown());
   }
 
   @Test
@@ -189,7 +189,7 @@ class DocsTest {
         wanted,
         Sources.read(path),
         file
-            + " is no longer what the code says; the head of common/docs/metrics.md tells how to"
+            + " is no longer what the code says; the head of ops/docs/metrics.md tells how to"
             + " write it anew");
   }
 

@@ -75,6 +75,9 @@ public final class ClusterVersion {
   /** From here on the settings may hold {@code seed-compat}. */
   public static final int POSITIONAL_EXPIRY = 6;
 
+  /** From here on log entries are marked, and commands accept what Redis 8 and Valkey 9 added. */
+  public static final int EXTENDED_COMMANDS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

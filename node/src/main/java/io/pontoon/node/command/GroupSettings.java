@@ -28,6 +28,7 @@ public final class GroupSettings {
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
+  private boolean extendedCommands = true;
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -45,6 +46,19 @@ public final class GroupSettings {
   /** When a string expires that is set at {@code now} without an expiry of its own. */
   public long defaultExpireAt(long now) {
     return defaultExpiryMillis == 0 ? Keyspace.NO_EXPIRY : now + defaultExpiryMillis;
+  }
+
+  /**
+   * Whether an existing write command may accept options and payloads that cluster version 5
+   * rejects. Each log entry says so itself, so old entries replay as they did and replicas of two
+   * builds agree. A read sees the value of the last applied entry and should not depend on it.
+   */
+  public boolean extendedCommands() {
+    return extendedCommands;
+  }
+
+  public void extendedCommands(boolean allowed) {
+    extendedCommands = allowed;
   }
 
   /** Of the newest settings in the log. */

@@ -279,6 +279,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   public boolean apply(long index, byte[] payload, BatchOrigin[] origins) {
     reader.reset(payload);
     stamp = Math.max(stamp, reader.stamp());
+    settings.extendedCommands(reader.extendedCommands());
     transactions.at(index);
     transactions.rest().recent().entry(index);
     since = -1;

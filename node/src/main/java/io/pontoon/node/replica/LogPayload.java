@@ -59,6 +59,9 @@ final class LogPayload {
   /** The sections are followed by how far Unix time is ahead of the timestamp. */
   private static final byte UNIX_AHEAD = 2;
 
+  /** The entry was proposed at cluster version 6 or later, so every replica knows that syntax. */
+  private static final byte EXTENDED_COMMANDS = 4;
+
   private static final byte VERSION = 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -79,6 +82,7 @@ final class LogPayload {
     private int length = HEADER;
     private int sections;
     private long unixAhead;
+    private boolean extendedCommands;
 
     boolean isEmpty() {
       return sections == 0;
@@ -199,6 +203,9 @@ final class LogPayload {
     byte[] take(boolean overMemory, long stamp, long seed) {
       buffer[0] = VERSION;
       buffer[1] = overMemory ? OVER_MEMORY : 0;
+      if (extendedCommands) {
+        buffer[1] |= EXTENDED_COMMANDS;
+      }
       if (unixAhead != 0) {
         reserve(8);
         buffer[1] |= UNIX_AHEAD;
@@ -230,6 +237,10 @@ final class LogPayload {
     /** Sets how far Unix time is ahead of the timestamp, ms. */
     void unixAhead(long millis) {
       unixAhead = millis;
+    }
+
+    void extendedCommands(boolean allowed) {
+      extendedCommands = allowed;
     }
 
     /** Removes the section just added, which began at {@code begin}. */
@@ -292,6 +303,10 @@ final class LogPayload {
       payload = gathered.buffer;
       at = HEADER;
       last = gathered.length;
+    }
+
+    boolean extendedCommands() {
+      return (payload[1] & EXTENDED_COMMANDS) != 0;
     }
 
     boolean overMemory() {

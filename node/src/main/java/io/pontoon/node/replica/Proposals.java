@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
@@ -270,6 +271,7 @@ final class Proposals {
     }
     LogPayload.Builder all = reads.isEmpty() ? builder : reads.followedBy(builder);
     all.unixAhead(replica.unixAhead());
+    all.extendedCommands(replica.clusterVersion() >= ClusterVersion.EXTENDED_COMMANDS);
     byte[] payload = all.take(host.overMemory(), replica.stampNow(), seeds.getAsLong());
     long last = raft.lastIndex();
     raft.step(replica.now(), new Input.Propose(0, payload));

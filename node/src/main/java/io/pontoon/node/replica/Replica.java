@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
@@ -103,6 +104,11 @@ public final class Replica {
   /** Whether it has been stopped and must not run any more. */
   public boolean isClosed() {
     return closed;
+  }
+
+  /** The version of the newest cluster map that this replica has seen. */
+  int clusterVersion() {
+    return slots.map() == null ? ClusterVersion.FIRST : slots.map().version();
   }
 
   public GroupInfo info() {

@@ -19,6 +19,7 @@ final class PackedElements {
   private int seen;
   private int before;
   private int lastAt;
+  private boolean acceptsShortest;
 
   private PackedElements(byte[] bytes, boolean isListpack) {
     this.bytes = bytes;
@@ -36,8 +37,11 @@ final class PackedElements {
     return new PackedElements(bytes, false);
   }
 
-  static PackedElements listpack(byte[] bytes) {
-    return new PackedElements(bytes, true);
+  /** Reads the next string of {@code in} as a listpack. */
+  static PackedElements listpack(RdbInput in) {
+    PackedElements elements = new PackedElements(in.readString(), true);
+    elements.acceptsShortest = !in.isRestricted();
+    return elements;
   }
 
   /** The next element; null at the end. */
@@ -96,9 +100,17 @@ final class PackedElements {
         : length < 16383 ? 2 : length < 2097151 ? 3 : length < 268435455 ? 4 : 5;
   }
 
+  /** Whether Redis 8.8 and Valkey 9.1 use one byte less than {@link #lengthBehind} for it. */
+  static boolean isBoundary(int length) {
+    return length == 16383 || length == 2097151 || length == 268435455;
+  }
+
   /** Seven bits in each byte, the lowest last; all but the first byte are marked. */
   private void takeLengthBehind(int length) {
     int size = lengthBehind(length);
+    if (acceptsShortest && isBoundary(length) && bytes[at] != 0) { // the longer form begins with 0
+      size--;
+    }
     for (int i = size - 1; i >= 0; i--) {
       int marked = i == size - 1 ? 0 : 0x80;
       check(take(1) == (length >>> 7 * i & 0x7f | marked));

@@ -38,6 +38,8 @@ public final class RdbInput {
   private int crcFrom;
   private long tooLong;
   private long unpackedLeft;
+  private int version = RdbVersion.REDIS_8_8;
+  private boolean isRestricted;
 
   /**
    * Reads from an array. Longer strings than {@code stringMax} are passed over, and packed ones
@@ -58,6 +60,24 @@ public final class RdbInput {
     this.stringMax = stringMax;
     this.unpackedLeft = Long.MAX_VALUE;
     this.buffer = new byte[BUFFER];
+  }
+
+  /** The format version, which decides what the type numbers mean. */
+  int version() {
+    return version;
+  }
+
+  void version(int ofDump) {
+    version = ofDump;
+  }
+
+  /** Accepts only what RESTORE accepts at cluster version 5, so that replicas agree. */
+  public void restrict() {
+    isRestricted = true;
+  }
+
+  boolean isRestricted() {
+    return isRestricted;
   }
 
   /** Strings that were too long: they were read as empty ones. */
@@ -215,6 +235,22 @@ public final class RdbInput {
       case LZF -> readPacked();
       default -> throw new RdbException("a string in a form that is not known");
     };
+  }
+
+  /** Skips a string of any length without keeping it in memory. */
+  void skipString() {
+    int first = readByte();
+    if (first < 0xc0) {
+      skip(readLength(first));
+    } else if ((first & 0x3f) == LZF) {
+      long packed = readLength();
+      readLength();
+      skip(packed);
+    } else if ((first & 0x3f) <= INT32) {
+      skip(1L << (first & 0x3f));
+    } else {
+      throw new RdbException("a string in a form that is not known");
+    }
   }
 
   private byte[] readPacked() {

@@ -3,8 +3,8 @@ package io.pontoon.common.rdb;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads a whole dump, as it lies in a file or comes to a replica: from the word REDIS to the
- * checksum, one key after another.
+ * Reads a whole dump, as it lies in a file or comes to a replica: from the header to the checksum,
+ * one key after another.
  */
 public final class RdbReader {
   /** Is told what a dump holds. */
@@ -26,10 +26,33 @@ public final class RdbReader {
       // most need not know
     }
 
+    /** A module has attached metadata to the next key. The key is read without it. */
+    default void keyMetadataSkipped() {
+      // the value is complete without it
+    }
+
+    /**
+     * The Valkey node that wrote the dump was importing these slots, both inclusive. Its keys in
+     * them are an incomplete copy, and another node still owns them.
+     */
+    default void importingSlots(int first, int last) {
+      throw new RdbException(
+          "it was saved while slots "
+              + first
+              + "-"
+              + last
+              + " were migrating to this Valkey node, so their keys are incomplete; try again"
+              + " when the migration has ended");
+    }
+
     /** A library of functions. */
     void function(byte[] code);
   }
 
+  /** In Redis's dumps; Valkey uses the number for {@link #SLOT_IMPORT}. */
+  static final int KEY_METADATA = 243;
+
+  private static final int SLOT_IMPORT = 243;
   private static final int SLOT_INFO = 244;
   private static final int FUNCTION = 245;
   private static final int MODULE_AUX = 247;
@@ -42,11 +65,11 @@ public final class RdbReader {
   private static final int DATABASE = 254;
   private static final int END = 255;
 
+  /** Types count up from 0 and opcodes down from 255; no key follows an opcode. */
+  private static final int LAST_TYPE = 127;
+
   /** Since this version there is a checksum behind the end. */
   private static final int WITH_CHECKSUM = 5;
-
-  private static final String MODULE_LETTERS =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
   private final RdbInput in;
   private final Content to;
@@ -67,16 +90,18 @@ public final class RdbReader {
     in.beginChecksum();
     byte[] head = in.readBytes(9);
     String text = new String(head, StandardCharsets.ISO_8859_1);
-    if (!text.matches("REDIS[0-9]{4}")) {
-      throw new RdbException("this is no RDB file: it does not begin with REDIS and a version");
+    if (!text.matches("REDIS[0-9]{4}|VALKEY[0-9]{3}")) {
+      throw new RdbException(
+          "this is no RDB file: it does not begin with REDIS or VALKEY and a version");
     }
+    in.version(Integer.parseInt(text.replaceAll("[A-Z]", "")));
     RdbReader reader = new RdbReader(in, to);
     int code = in.readByte();
     while (code != END) {
       reader.take(code);
       code = in.readByte();
     }
-    if (Integer.parseInt(text.substring(5)) >= WITH_CHECKSUM) {
+    if (in.version() >= WITH_CHECKSUM) {
       long sum = in.checksum();
       long written = in.readLittleEndian(8);
       if (written != 0 && written != sum) { // 0: Redis was told to write none
@@ -106,44 +131,43 @@ public final class RdbReader {
         in.readLength();
       }
       case FUNCTION -> to.function(in.readString());
-      case MODULE_AUX -> skipModule();
-      default -> readKey(code);
+      case MODULE_AUX -> UnsupportedValues.skipModule(in);
+      default -> {
+        if (code == SLOT_IMPORT && RdbVersion.isValkey(in.version())) {
+          readSlotImport();
+        } else if (code == KEY_METADATA) {
+          UnsupportedValues.skipKeyMetadata(in);
+          to.keyMetadataSkipped();
+        } else if (code > LAST_TYPE) {
+          throw ValueReader.unknown(code, in);
+        } else {
+          readKey(code);
+        }
+      }
+    }
+  }
+
+  private void readSlotImport() {
+    in.skipString(); // the name of the job
+    for (long ranges = in.readLength(); ranges > 0; ranges--) {
+      to.importingSlots((int) in.readLength(), (int) in.readLength());
     }
   }
 
   private void readKey(int form) {
     byte[] key = in.readString();
     ValueVisitor value = to.keyBegins(database, key, expireAt);
-    if (form == ValueForm.MODULE_2) {
-      to.untold("a value of module " + skipModule());
-    } else {
-      try {
-        ValueReader.read(form, in, value);
-      } catch (RdbException damaged) {
-        String name = new String(key, 0, Math.min(key.length, 100), StandardCharsets.UTF_8);
-        throw new RdbException("key '" + name + "': " + damaged.getMessage());
-      }
+    String skipped;
+    try {
+      skipped = ValueReader.readOrSkip(form, in, value);
+    } catch (RdbException damaged) {
+      String name = new String(key, 0, Math.min(key.length, 100), StandardCharsets.UTF_8);
+      throw new RdbException("key '" + name + "': " + damaged.getMessage());
+    }
+    if (skipped != null) {
+      to.untold(skipped);
     }
     to.keyEnds();
     expireAt = -1;
-  }
-
-  /** Passes over what a module has written; returns the module's name. */
-  private String skipModule() {
-    long id = in.readNumber();
-    for (long part = in.readLength(); part != 0; part = in.readLength()) {
-      switch ((int) part) {
-        case 1, 2 -> in.readNumber();
-        case 3 -> in.skip(4);
-        case 4 -> in.skip(8);
-        case 5 -> in.readString();
-        default -> throw new RdbException("what a module has written is damaged");
-      }
-    }
-    char[] name = new char[9];
-    for (int i = 0; i < name.length; i++) {
-      name[i] = MODULE_LETTERS.charAt((int) (id >>> 58 - 6 * i) & 63);
-    }
-    return new String(name);
   }
 }

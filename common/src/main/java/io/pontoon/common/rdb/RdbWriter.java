@@ -1,6 +1,9 @@
 package io.pontoon.common.rdb;
 
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Writes a dump that {@link RdbReader} and Redis read: from the word REDIS to the checksum. Values
@@ -25,11 +28,28 @@ public final class RdbWriter {
   private long crc;
   private long position;
 
+  private final RdbTarget server;
+  private final Set<TargetSpecific> targetSpecific = EnumSet.noneOf(TargetSpecific.class);
+
   public RdbWriter(Target to) {
+    this(to, RdbTarget.DEFAULT);
+  }
+
+  public RdbWriter(Target to, RdbTarget server) {
     this.to = to;
-    byte[] head =
-        String.format("REDIS%04d", ValueWriter.VERSION).getBytes(StandardCharsets.US_ASCII);
+    this.server = server;
+    byte[] head = server.header().getBytes(StandardCharsets.US_ASCII);
     write(head, 0, head.length);
+  }
+
+  /** A writer for the values of this dump. */
+  public ValueWriter valueWriter(int capacity) {
+    return new ValueWriter(capacity, server, targetSpecific);
+  }
+
+  /** Which servers cannot load what was written, or what was left out for the target. */
+  public List<String> warnings() {
+    return targetSpecific.stream().flatMap(content -> content.warning(server).stream()).toList();
   }
 
   /** Something about the dump that Redis passes over. */

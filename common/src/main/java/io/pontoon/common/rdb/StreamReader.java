@@ -30,9 +30,10 @@ final class StreamReader {
     for (long left = in.readLength(); left > 0; left--) {
       byte[] id = in.readString();
       check(id.length == 16);
-      readEntries(bigEndian(id, 0), bigEndian(id, 8), in.readString());
+      readEntries(bigEndian(id, 0), bigEndian(id, 8));
     }
-    check(in.readLength() == entries);
+    // Servers load a stream whose stated length is wrong, and save it again that way.
+    check(in.readLength() == entries || !in.isRestricted());
     long lastMillis = in.readNumber();
     long lastSequence = in.readNumber();
     if (form == ValueForm.STREAM_LISTPACKS) {
@@ -40,19 +41,38 @@ final class StreamReader {
     } else {
       in.readNumber(); // the first id, which the entries tell
       in.readNumber();
-      to.head(lastMillis, lastSequence, in.readNumber(), in.readNumber(), in.readNumber());
+      long deletedMillis = in.readNumber();
+      long deletedSequence = in.readNumber();
+      long added = in.readNumber();
+      // A server that upgrades a stream takes its stated length as the number of added entries.
+      boolean isTooLow = added >= 0 && added < entries && !in.isRestricted();
+      to.head(lastMillis, lastSequence, deletedMillis, deletedSequence, isTooLow ? entries : added);
     }
     for (long left = in.readLength(); left > 0; left--) {
       readGroup();
     }
+    if (form >= ValueForm.STREAM_LISTPACKS_4) {
+      readProducers();
+    }
+  }
+
+  private void readProducers() {
+    to.idempotence(in.readLength(), in.readLength());
+    for (long producers = in.readLength(); producers > 0; producers--) {
+      byte[] producer = in.readString();
+      for (long left = in.readLength(); left > 0; left--) {
+        to.idempotentId(producer, in.readString(), in.readNumber(), in.readNumber());
+      }
+    }
+    to.idempotenceCounts(in.readNumber(), in.readNumber());
   }
 
   private static long bigEndian(byte[] bytes, int at) {
     return Long.reverseBytes(Crc64.littleEndian(bytes, at, 8));
   }
 
-  private void readEntries(long millis, long sequence, byte[] packed) {
-    PackedElements elements = PackedElements.listpack(packed);
+  private void readEntries(long millis, long sequence) {
+    PackedElements elements = PackedElements.listpack(in);
     long valid = number(elements);
     long deleted = number(elements);
     List<byte[]> names = take(elements, number(elements));
@@ -114,11 +134,17 @@ final class StreamReader {
     for (long left = in.readLength(); left > 0; left--) {
       byte[] name = in.readString();
       long seenAt = in.readLittleEndian(8);
-      boolean tells = form == ValueForm.STREAM_LISTPACKS_3;
+      boolean tells = form >= ValueForm.STREAM_LISTPACKS_3;
       to.consumer(name, seenAt, tells ? in.readLittleEndian(8) : seenAt);
       for (long owned = in.readLength(); owned > 0; owned--) {
         byte[] id = in.readBytes(16);
         to.owned(bigEndian(id, 0), bigEndian(id, 8));
+      }
+    }
+    if (form >= ValueForm.STREAM_LISTPACKS_5) {
+      for (long left = in.readLength(); left > 0; left--) {
+        byte[] id = in.readBytes(16);
+        to.released(bigEndian(id, 0), bigEndian(id, 8));
       }
     }
   }

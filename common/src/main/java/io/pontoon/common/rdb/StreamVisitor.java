@@ -34,4 +34,16 @@ public interface StreamVisitor {
 
   /** An entry that this consumer has: one of the group's pending ones. */
   void owned(long millis, long sequence);
+
+  /** A pending entry of the group that XNACK has released, in the order of redelivery. */
+  default void released(long millis, long sequence) {}
+
+  /** How long, and how many, ids of each idempotent producer are kept. Follows the last group. */
+  default void idempotence(long durationSeconds, long maxSize) {}
+
+  /** An id that a producer has used and the entry that it added, oldest first. */
+  default void idempotentId(byte[] producer, byte[] id, long millis, long sequence) {}
+
+  /** How many entries idempotent producers have added, and how many duplicates they sent. */
+  default void idempotenceCounts(long added, long duplicates) {}
 }

@@ -34,8 +34,13 @@ public final class StreamWriter {
   private long packs;
 
   public StreamWriter(ValueWriter to) {
+    this(to, false);
+  }
+
+  /** With {@code extended}, the caller writes the additional fields that Redis 8.8 expects. */
+  public StreamWriter(ValueWriter to, boolean extended) {
     this.to = to;
-    to.begin(ValueForm.STREAM_LISTPACKS_2);
+    to.begin(extended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_2);
   }
 
   /** Begins an entry of so many strings, names and values by turns, which {@link #add} adds. */
@@ -116,6 +121,10 @@ public final class StreamWriter {
   private void end(int begin) {
     int length = packed - begin;
     int size = PackedElements.lengthBehind(length);
+    if (PackedElements.isBoundary(length)) {
+      to.note(TargetSpecific.BOUNDARY_STRING);
+      size -= to.target().hasShortestBackLengths() ? 1 : 0;
+    }
     for (int i = size - 1; i >= 0; i--) {
       int marked = i == size - 1 ? 0 : 0x80;
       pack[packed++] = (byte) (length >>> 7 * i & 0x7f | marked);

@@ -3,8 +3,8 @@ package io.pontoon.common.rdb;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads values of all forms that Redis 5.0 to 7.2 write, and hashes with fields that expire. Of a
- * large collection no more than one string is in memory at a time.
+ * Reads values in all encodings that Redis up to 8.8 and Valkey up to 9.1 load. Of a large
+ * collection no more than one string is in memory at a time.
  */
 public final class ValueReader {
   private static final int PLAIN = 1;
@@ -13,11 +13,54 @@ public final class ValueReader {
   private ValueReader() {}
 
   /**
+   * Reads the reply of DUMP, whose footer {@link ValueWriter#isSound} has checked.
+   *
+   * @return null, or what kind of value was skipped because Pontoon has no such type
+   * @throws RdbException when it is damaged, or its type is not known
+   */
+  public static String readPayload(byte[] payload, ValueVisitor to) {
+    int count = payload.length - ValueWriter.FOOTER;
+    RdbInput in = new RdbInput(payload, 0, count, Integer.MAX_VALUE);
+    return readPayload(in, ValueWriter.version(payload, 0, payload.length), to);
+  }
+
+  /** The same for the bytes before the footer, given the {@link ValueWriter#version} in it. */
+  public static String readPayload(RdbInput in, int version, ValueVisitor to) {
+    in.version(version);
+    int type = in.readByte();
+    if (in.isRestricted()) {
+      read(type, in, to);
+      return null;
+    }
+    if (type == RdbReader.KEY_METADATA && !RdbVersion.isValkey(version)) {
+      UnsupportedValues.skipKeyMetadata(in);
+      type = in.readByte();
+    }
+    return readOrSkip(type, in, to);
+  }
+
+  /** Returns null, or what kind of value was skipped because Pontoon has no such type. */
+  static String readOrSkip(int type, RdbInput in, ValueVisitor to) {
+    if (type == ValueForm.MODULE_2) {
+      return UnsupportedValues.skipModule(in);
+    }
+    if (type == ValueForm.ARRAY && !RdbVersion.isValkey(in.version())) {
+      return UnsupportedValues.skipArray(in);
+    }
+    read(type, in, to);
+    return null;
+  }
+
+  /**
    * Reads a value whose type stands in front of it.
    *
    * @throws RdbException when it is damaged, or its type is not known
    */
   public static void read(int type, RdbInput in, ValueVisitor to) {
+    if (RdbVersion.isValkey(in.version()) && type > ValueForm.STREAM_LISTPACKS_3) {
+      readValkey(type, in, to);
+      return;
+    }
     switch (type) {
       case ValueForm.STRING -> to.string(in.readString());
       case ValueForm.LIST -> times(in, () -> to.element(in.readString()));
@@ -30,20 +73,76 @@ public final class ValueReader {
           times(in, () -> list(PackedElements.ziplist(in.readString()), to));
       case ValueForm.LIST_QUICKLIST_2 -> times(in, () -> readNode(in, to));
       case ValueForm.SET_INTSET -> intset(in.readString(), to);
-      case ValueForm.SET_LISTPACK -> set(PackedElements.listpack(in.readString()), to);
+      case ValueForm.SET_LISTPACK -> set(PackedElements.listpack(in), to);
       case ValueForm.HASH_ZIPLIST -> hash(PackedElements.ziplist(in.readString()), to);
-      case ValueForm.HASH_LISTPACK -> hash(PackedElements.listpack(in.readString()), to);
+      case ValueForm.HASH_LISTPACK -> hash(PackedElements.listpack(in), to);
       case ValueForm.HASH_EXPIRING -> expiringHash(in, to);
       case ValueForm.HASH_EXPIRING_LISTPACK -> {
         in.skip(8);
-        expiringHash(PackedElements.listpack(in.readString()), to);
+        expiringHash(PackedElements.listpack(in), to);
       }
       case ValueForm.ZSET_ZIPLIST -> sortedSet(PackedElements.ziplist(in.readString()), to);
-      case ValueForm.ZSET_LISTPACK -> sortedSet(PackedElements.listpack(in.readString()), to);
+      case ValueForm.ZSET_LISTPACK -> sortedSet(PackedElements.listpack(in), to);
       case ValueForm.STREAM_LISTPACKS, ValueForm.STREAM_LISTPACKS_2, ValueForm.STREAM_LISTPACKS_3 ->
           StreamReader.read(type, in, to.stream());
-      default -> throw new RdbException("a value of type " + type + " is not known");
+      default -> readExtended(type, in, to);
     }
+  }
+
+  /** The types that RESTORE rejects at cluster version 5. */
+  private static void readExtended(int type, RdbInput in, ValueVisitor to) {
+    if (in.isRestricted()) {
+      throw unknown(type, in);
+    }
+    switch (type) {
+      case ValueForm.HASH_ZIPMAP -> Zipmap.read(in.readString(), to);
+      case ValueForm.HASH_EXPIRING_CANDIDATE ->
+          times(
+              in,
+              () -> {
+                long expireAt = in.readLength();
+                field(in.readString(), in.readString(), expireAt, to);
+              });
+      case ValueForm.HASH_EXPIRING_LISTPACK_CANDIDATE ->
+          expiringHash(PackedElements.listpack(in), to);
+      case ValueForm.STREAM_LISTPACKS_4, ValueForm.STREAM_LISTPACKS_5 ->
+          StreamReader.read(type, in, to.stream());
+      case ValueForm.MODULE ->
+          throw new RdbException(
+              "a value of module "
+                  + UnsupportedValues.moduleName(in.readNumber())
+                  + " is in a format that cannot be skipped; delete the key on the source");
+      default -> throw unknown(type, in);
+    }
+  }
+
+  /** Each field of Valkey's hash is followed by its expiry, or by -1. */
+  private static void readValkey(int type, RdbInput in, ValueVisitor to) {
+    if (type != ValueForm.VALKEY_HASH_EXPIRING) {
+      throw unknown(type, in);
+    }
+    for (long left = in.readLength(); left > 0; left--) {
+      byte[] name = in.readString();
+      byte[] value = in.readString();
+      long expireAt = in.readLittleEndian(8);
+      if (expireAt == -1) {
+        to.field(name, value);
+      } else {
+        to.field(name, value, expireAt);
+      }
+    }
+  }
+
+  static RdbException unknown(int type, RdbInput in) {
+    return new RdbException(
+        "a value of type "
+            + type
+            + " is not known"
+            + (RdbVersion.isKnown(in.version())
+                ? ""
+                : ": format version "
+                    + in.version()
+                    + " is newer than those of Redis 8.8 and Valkey 9.1"));
   }
 
   private static void times(RdbInput in, Runnable step) {
@@ -57,7 +156,7 @@ public final class ValueReader {
     if (form == PLAIN) {
       to.element(in.readString());
     } else if (form == PACKED) {
-      list(PackedElements.listpack(in.readString()), to);
+      list(PackedElements.listpack(in), to);
     } else {
       throw new RdbException("a part of a list in a form that is not known");
     }

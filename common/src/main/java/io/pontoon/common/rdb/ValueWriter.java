@@ -1,6 +1,8 @@
 package io.pontoon.common.rdb;
 
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * Writes one value in the forms that every Redis since 4.0 reads (a hash with fields that expire:
@@ -13,11 +15,6 @@ public final class ValueWriter {
   /** Redis 7.0's, which takes no later one; 7.2 takes both. */
   public static final int VERSION = 10;
 
-  /** Redis 7.4's: the first that knows fields that expire. */
-  private static final int WITH_EXPIRING_FIELDS = 12;
-
-  private static final int NEWEST_READ = WITH_EXPIRING_FIELDS;
-
   /** Version and checksum. */
   public static final int FOOTER = 10;
 
@@ -29,8 +26,39 @@ public final class ValueWriter {
   /** Where the number of elements stands, which comes last: there is room for its longest form. */
   private int countAt;
 
+  private final RdbTarget target;
+  private final Set<TargetSpecific> targetSpecific;
+
   public ValueWriter(int capacity) {
-    bytes = new byte[capacity];
+    this(capacity, RdbTarget.DEFAULT, EnumSet.noneOf(TargetSpecific.class));
+  }
+
+  ValueWriter(int capacity, RdbTarget target, Set<TargetSpecific> targetSpecific) {
+    this.bytes = new byte[capacity];
+    this.target = target;
+    this.targetSpecific = targetSpecific;
+  }
+
+  public RdbTarget target() {
+    return target;
+  }
+
+  /** Records that the value holds something whose encoding depends on the target. */
+  public void note(TargetSpecific content) {
+    targetSpecific.add(content);
+  }
+
+  /**
+   * Begins a hash that has fields with an expiry. Each field is written between {@link #expireAt}
+   * and {@link #endField}, and loses its expiry if the target has none.
+   */
+  public void beginExpiringHash() {
+    note(TargetSpecific.FIELD_EXPIRY);
+    if (!target.hasFieldExpiry()) {
+      begin(ValueForm.HASH);
+    } else {
+      begin(target.isValkey() ? ValueForm.VALKEY_HASH_EXPIRING : ValueForm.HASH_EXPIRING);
+    }
   }
 
   /** Begins a value whose elements are counted at the end, or a string. */
@@ -74,17 +102,33 @@ public final class ValueWriter {
   /** Writes version and checksum. */
   public void end() {
     reserve(FOOTER);
-    boolean expiring = bytes[0] == ValueForm.HASH_EXPIRING;
-    bytes[length++] = (byte) (expiring ? WITH_EXPIRING_FIELDS : VERSION);
+    int version =
+        switch (bytes[0]) {
+          case ValueForm.HASH_EXPIRING -> RdbVersion.REDIS_7_4;
+          case ValueForm.STREAM_LISTPACKS_5 -> RdbVersion.REDIS_8_8;
+          case ValueForm.VALKEY_HASH_EXPIRING -> RdbVersion.VALKEY_9;
+          default -> VERSION;
+        };
+    bytes[length++] = (byte) version;
     bytes[length++] = 0;
     putLittleEndian(Crc64.update(0, bytes, 0, length));
+  }
+
+  /** The format version in the footer of a payload. */
+  public static int version(byte[] from, int offset, int count) {
+    return (int) Crc64.littleEndian(from, offset + count - FOOTER, 2);
+  }
+
+  /** Whether RESTORE rejects a payload of this version at cluster version 5. */
+  public static boolean isExtended(int version) {
+    return version > RdbVersion.REDIS_7_4;
   }
 
   /** Whether version and checksum behind a value are right. */
   public static boolean isSound(byte[] from, int offset, int count) {
     int at = offset + count - FOOTER;
     return count >= FOOTER
-        && Crc64.littleEndian(from, at, 2) <= NEWEST_READ
+        && RdbVersion.isKnown(version(from, offset, count))
         && Crc64.littleEndian(from, at + 2, 8) == Crc64.update(0, from, offset, count - 8);
   }
 
@@ -153,7 +197,16 @@ public final class ValueWriter {
 
   /** Writes when the field that follows expires, ms since 1970; -1: never. */
   public void expireAt(long time) {
-    number(time + 1);
+    if (target.hasFieldExpiry() && !target.isValkey()) {
+      number(time + 1);
+    }
+  }
+
+  /** Ends the field that {@link #expireAt} began; Valkey expects the time here. */
+  public void endField(long time) {
+    if (target.hasFieldExpiry() && target.isValkey()) {
+      littleEndian(time);
+    }
   }
 
   public void score(double score) {

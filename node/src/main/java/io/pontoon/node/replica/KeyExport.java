@@ -19,7 +19,7 @@ final class KeyExport {
   private final RdbWriter to;
   private final long stamp;
   private final long unixAhead;
-  private final ValueWriter value = new ValueWriter(64 << 10);
+  private final ValueWriter value;
   private byte[] name = new byte[256];
   private boolean keyWritten;
   private int database;
@@ -31,6 +31,7 @@ final class KeyExport {
    */
   KeyExport(RdbWriter to, long stamp, long unixAhead) {
     this.to = to;
+    this.value = to.valueWriter(64 << 10);
     this.stamp = stamp;
     this.unixAhead = unixAhead;
     to.database(0);

@@ -1,11 +1,11 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.topology.ClusterVersion;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;

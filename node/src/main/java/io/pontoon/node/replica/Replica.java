@@ -1,11 +1,11 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.topology.ClusterVersion;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;

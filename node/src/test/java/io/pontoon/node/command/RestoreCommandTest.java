@@ -191,6 +191,38 @@ class RestoreCommandTest {
         store.run("HPEXPIRETIME", "k", "FIELDS", "3", "a", "b", "c"));
   }
 
+  /** Old log entries must replay as they did, so cluster version 5 still rejects these. */
+  @ParameterizedTest
+  @CsvSource({
+    "14, 000176, GET k, $1 v",
+    "80, 16010161016200d8c32cbb030000, HPEXPIRETIME k FIELDS 1 a, *1 :4102444800000",
+    "12, 160181000003bb2cc3d80001610162, HPEXPIRETIME k FIELDS 1 a, *1 :4102444800000",
+    "6, 0907010161010062ff, HGET k a, $1 b",
+    "9, 0f0003050000, XLEN k, :0",
+    "14, 1b0000010100000000010101670101010100000000000000010000000000000001"
+        + "0000000000000000010001000000000000000100000000000000014064406400"
+        + "0000, XACK k g 1-1, :1",
+  })
+  void newerAndRarePayloadsNeedClusterVersion6(
+      int version, String value, String question, String answer) {
+    byte[] payload = sealed(HexFormat.of().parseHex(value), version);
+
+    assertEquals(OK, restore(payload));
+    assertEquals(answer, store.run(question.split(" ")));
+
+    store.atClusterVersion5();
+    assertEquals(
+        version > 12 ? "-ERR DUMP payload version or checksum are wrong" : BAD,
+        restore(payload, "REPLACE"));
+  }
+
+  @Test
+  void anArrayIsRefusedByName() {
+    assertEquals(
+        BAD + ": the payload holds an array, which Pontoon cannot store",
+        restore(sealed(HexFormat.of().parseHex("1c01010000030178"), 14)));
+  }
+
   @Test
   void aHashWhoseFieldsHaveAllExpiredIsNotThere() {
     assertEquals(

@@ -53,6 +53,11 @@ final class Store implements AutoCloseable {
     return execution.events;
   }
 
+  /** Commands execute as in a log entry of cluster version 5. */
+  void atClusterVersion5() {
+    execution.settings().extendedCommands(false);
+  }
+
   /** What a sweep does that names the key. */
   void sweep(String key) {
     execution.at(now, seed);

@@ -3,6 +3,7 @@ package io.pontoon.ops.cli;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.process.Logging;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -31,7 +33,7 @@ import picocli.CommandLine.Spec;
     name = "backup",
     description = {
       "Save all keys of a cluster, as they are at one moment, in one dump file on this machine.",
-      "The cluster goes on meanwhile. 'pontoon restore' and every Redis read the file."
+      "The cluster goes on meanwhile. 'pontoon restore', Redis and Valkey read the file."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -66,6 +68,14 @@ final class BackupCommand implements Callable<Integer> {
           "Name the backup by its time, and when it is saved delete all but the newest N.")
   private Integer keep;
 
+  @Option(
+      names = "--for",
+      paramLabel = "SERVER-VERSION",
+      description =
+          "Write the file for this server, such as redis-8.8 or valkey-9.1. Needed only for data"
+              + " that servers encode differently; the output says when there is some.")
+  private String server;
+
   @Mixin private AccessOptions access;
 
   @Override
@@ -91,14 +101,23 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
+  private RdbTarget target() {
+    try {
+      return server == null ? RdbTarget.DEFAULT : RdbTarget.parse(server);
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), "--for: " + invalid.getMessage(), invalid);
+    }
+  }
+
   private void save(Path to, PrintWriter messages) throws IOException, StartupException {
-    BackupFile backup = new BackupFile(access.endpoint("--server", from), to);
+    BackupFile backup = new BackupFile(access.endpoint("--server", from), to, target());
     Thread discard = new Thread(backup::discard);
     Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
     CountDownLatch done = new CountDownLatch(1);
     Thread.ofVirtual().start(() -> Progress.showUntil(done, backup::progress, messages));
     try {
       messages.println("saved: " + backup.save());
+      backup.warnings().forEach(warning -> messages.println("note: " + warning));
       messages.flush();
     } finally {
       done.countDown();

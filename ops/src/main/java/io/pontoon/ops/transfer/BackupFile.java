@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.BackupPart;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.node.replica.SnapshotExport;
 import io.pontoon.node.server.NodeFiles;
@@ -65,11 +66,24 @@ public final class BackupFile {
 
   private volatile String progress = "asking all groups";
 
+  private final RdbTarget server;
+  private List<String> warnings = List.of();
+
   public BackupFile(Endpoint from, Path file) {
+    this(from, file, RdbTarget.DEFAULT);
+  }
+
+  public BackupFile(Endpoint from, Path file, RdbTarget server) {
+    this.server = server;
     this.from = from;
     this.file = file.toAbsolutePath();
     this.unfinished = DumpFile.unfinished(this.file);
     this.directory = this.file.resolveSibling(this.file.getFileName() + SNAPSHOT);
+  }
+
+  /** After {@link #save}: which servers cannot load the file, or what was left out of it. */
+  public List<String> warnings() {
+    return warnings;
   }
 
   /** How far it is, for people. Any thread. */
@@ -118,7 +132,7 @@ public final class BackupFile {
       long time = parts.stream().mapToLong(part -> part.stamp() + part.unixAhead()).max().orElse(0);
       SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
       long keys =
-          new DumpFile(file, clusterName, time, parts.size())
+          new DumpFile(file, clusterName, time, parts.size(), server)
               .save(to -> write(cluster, name, parts, store, to));
       saved = true;
       return new Saved(keys, Files.size(file), parts.size(), begun.parts().get(2).number());
@@ -171,6 +185,7 @@ public final class BackupFile {
       }
       store.deleteBefore(part.group(), Long.MAX_VALUE);
     }
+    warnings = to.warnings();
     progress = "reading it again";
     return keys;
   }

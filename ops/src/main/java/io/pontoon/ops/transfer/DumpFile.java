@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.ops.client.ServerException;
 import java.io.BufferedOutputStream;
@@ -19,7 +20,7 @@ import java.nio.file.StandardOpenOption;
  *
  * @param time of which its keys are, ms since 1970
  */
-public record DumpFile(Path file, String cluster, long time, int groups) {
+public record DumpFile(Path file, String cluster, long time, int groups, RdbTarget server) {
   private static final int BUFFER = 1 << 20;
 
   /** Where the keys come from. */
@@ -27,6 +28,10 @@ public record DumpFile(Path file, String cluster, long time, int groups) {
   public interface Keys {
     /** Returns how many were written. */
     long write(RdbWriter to) throws IOException;
+  }
+
+  public DumpFile(Path file, String cluster, long time, int groups) {
+    this(file, cluster, time, groups, RdbTarget.DEFAULT);
   }
 
   static Path unfinished(Path file) {
@@ -62,7 +67,8 @@ public record DumpFile(Path file, String cluster, long time, int groups) {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE);
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
-      RdbWriter to = new RdbWriter((bytes, offset, count) -> write(out, bytes, offset, count));
+      RdbWriter to =
+          new RdbWriter((bytes, offset, count) -> write(out, bytes, offset, count), server);
       to.about(BackupSummary.CLUSTER, cluster);
       to.about(BackupSummary.TIME, Long.toString(time));
       to.about(BackupSummary.GROUPS, Integer.toString(groups));

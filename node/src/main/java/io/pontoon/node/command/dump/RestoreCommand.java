@@ -83,11 +83,16 @@ public final class RestoreCommand {
       return false;
     }
     ttl = x.parser.number;
-    if (!ValueWriter.isSound(x.args.array(), x.args.offset(2), x.args.length(2))) {
+    if (!ValueWriter.isSound(x.args.array(), x.args.offset(2), x.args.length(2))
+        || (ValueWriter.isExtended(version()) && !x.settings().extendedCommands())) {
       x.reply.error("ERR DUMP payload version or checksum are wrong");
       return false;
     }
     return true;
+  }
+
+  private int version() {
+    return ValueWriter.version(x.args.array(), x.args.offset(2), x.args.length(2));
   }
 
   private void restore() {
@@ -139,8 +144,14 @@ public final class RestoreCommand {
     int count = args.length(2) - ValueWriter.FOOTER;
     RdbInput in = new RdbInput(args.array(), args.offset(2), count, x.limits.stringMax());
     String tooLong = "ERR value exceeds maximum allowed size (" + x.limits.stringMax() + " bytes)";
+    if (!x.settings().extendedCommands()) {
+      in.restrict();
+    }
     try {
-      ValueReader.read(in.readByte(), in, builder);
+      String skipped = ValueReader.readPayload(in, version(), builder);
+      if (skipped != null) {
+        return "ERR Bad data format: the payload holds " + skipped + ", which Pontoon cannot store";
+      }
       boolean any = builder.end();
       return in.tooLong() > 0 ? tooLong : any ? null : "ERR Bad data format";
     } catch (ValueBuilder.TooLongException e) {

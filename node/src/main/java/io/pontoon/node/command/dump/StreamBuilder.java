@@ -101,6 +101,17 @@ final class StreamBuilder implements StreamVisitor {
     stream.groups().deliver(consumer, id, delivery.at, delivery.count, x.seed);
   }
 
+  /** An entry without an owner goes to the consumer with the empty name. */
+  @Override
+  public void released(long millis, long sequence) {
+    byte[] name = {};
+    consumer = stream.groups().find(group, name, 0, 0);
+    if (consumer == null) {
+      consumer = stream.groups().create(group, name, x.now, StreamConsumer.NEVER, x.seed);
+    }
+    owned(millis, sequence);
+  }
+
   /** Nothing may be pending for nobody. */
   void end() {
     check(pending.isEmpty());

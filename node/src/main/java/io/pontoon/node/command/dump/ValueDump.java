@@ -61,7 +61,11 @@ public final class ValueDump {
   private boolean hash(long entry) {
     Hashes hashes = keyspace.hashes();
     boolean expiring = hashes.hasExpiry(entry);
-    writer.begin(expiring ? ValueForm.HASH_EXPIRING : ValueForm.HASH);
+    if (expiring) {
+      writer.beginExpiringHash();
+    } else {
+      writer.begin(ValueForm.HASH);
+    }
     writer.count(hashes.size(entry));
     boolean[] whole = {true};
     hashes.visit(entry, field -> whole[0] = field(field, expiring));
@@ -72,8 +76,9 @@ public final class ValueDump {
     if (!fits.test(field.nameLength() + field.valueLength())) {
       return false;
     }
+    long expireAt = !expiring || field.expireAt() == NO_EXPIRY ? -1 : field.expireAt() + unixAhead;
     if (expiring) {
-      writer.expireAt(field.expireAt() == NO_EXPIRY ? -1 : field.expireAt() + unixAhead);
+      writer.expireAt(expireAt);
     }
     int name = writer.space(field.nameLength());
     field.readName(writer.array(), name);
@@ -81,6 +86,9 @@ public final class ValueDump {
     int value = writer.space(field.valueLength());
     field.readValue(writer.array(), value);
     writer.shorten(value, field.valueLength());
+    if (expiring) {
+      writer.endField(expireAt);
+    }
     return true;
   }
 

@@ -1,0 +1,43 @@
+package io.pontoon.common.rdb;
+
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Content of a dump that has no encoding which all servers load. See {@link RdbTarget}. */
+@NullMarked
+public enum TargetSpecific {
+  FIELD_EXPIRY,
+  BOUNDARY_STRING,
+  STREAM_EXTENSIONS;
+
+  /** What the user must know about a dump with this content that was written for a target. */
+  Optional<String> warning(RdbTarget target) {
+    if (target.equals(RdbTarget.DEFAULT)) {
+      return Optional.of(limit() + "; for another server, name it with --for");
+    }
+    if (this == FIELD_EXPIRY && !target.hasFieldExpiry()) {
+      return Optional.of(target + " has no expiry for hash fields: they were saved without it");
+    }
+    if (this == STREAM_EXTENSIONS && !target.hasStreamExtensions()) {
+      return Optional.of(
+          "for "
+              + target
+              + ", streams were saved without their idempotent producers, and entries released"
+              + " by XNACK belong to the consumer with the empty name");
+    }
+    return Optional.empty();
+  }
+
+  private String limit() {
+    return switch (this) {
+      case FIELD_EXPIRY ->
+          "some hash fields expire, so only Pontoon and Redis from 7.4 on load this file";
+      case BOUNDARY_STRING ->
+          "a stream holds a string of a length that Redis from 8.8 on and Valkey from 9.1 on"
+              + " encode differently, so only Pontoon and older servers load this file";
+      case STREAM_EXTENSIONS ->
+          "a stream uses XNACK or idempotent producers, so only Pontoon and Redis from 8.8 on load"
+              + " this file";
+    };
+  }
+}

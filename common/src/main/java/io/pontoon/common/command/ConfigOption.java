@@ -62,6 +62,7 @@ public record ConfigOption(
   public int clusterVersion() {
     return switch (name()) {
       case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
+      case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
       default -> ClusterVersion.SETTINGS;
     };

@@ -72,6 +72,9 @@ public final class ClusterVersion {
   /** From here on the settings may hold {@code default-expiry}. */
   public static final int DEFAULT_EXPIRY = 6;
 
+  /** From here on the settings may hold {@code expiry-paused-until}. */
+  public static final int EXPIRY_PAUSE = 6;
+
   /** From here on the settings may hold {@code seed-compat}. */
   public static final int POSITIONAL_EXPIRY = 6;
 

@@ -216,6 +216,7 @@ public final class Execution {
    */
   public void unixAhead(long millis) {
     unixAhead = millis;
+    keyspace.unixAhead(millis);
   }
 
   /** The log's time at a Unix time that is not negative. */
@@ -278,7 +279,7 @@ public final class Execution {
   public void asTried(long time, long chance, long ahead, int room) {
     now = time;
     seed = chance;
-    unixAhead = ahead;
+    unixAhead(ahead);
     result.restoreRoom(room);
     keyspace.clock(time);
   }

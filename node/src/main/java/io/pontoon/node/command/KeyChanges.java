@@ -195,7 +195,7 @@ public final class KeyChanges {
         keyspace.find(key, offset, length, Long.MIN_VALUE); // sees a key whose time is up too
     if (entry == Keyspace.ABSENT
         || keyspace.expireAt(entry) == Keyspace.NO_EXPIRY
-        || keyspace.expireAt(entry) >= now) {
+        || keyspace.expireAt(entry) >= keyspace.expiryTime(now)) {
       return false;
     }
     keyspace.remove(entry);
@@ -274,7 +274,7 @@ public final class KeyChanges {
 
   /** A key whose time is up already is removed instead: nobody could see it any more. */
   public void put(int key, byte[] value, int offset, int length, long expireAt) {
-    if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
+    if (keyspace.hasPassed(expireAt, x.now)) {
       remove(key);
     } else {
       keyspace.putString(
@@ -298,7 +298,7 @@ public final class KeyChanges {
 
   /** Changes the expiry of the key's live entry; a time that has passed removes it. */
   public void expire(int key, long entry, long expireAt) {
-    if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
+    if (keyspace.hasPassed(expireAt, x.now)) {
       keyspace.remove(entry);
     } else {
       keyspace.setExpireAt(entry, expireAt);

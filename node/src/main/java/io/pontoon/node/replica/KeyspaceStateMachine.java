@@ -753,7 +753,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public boolean isDue(long now) {
-    return keyspace.nextExpiryHint() < now
+    return keyspace.nextExpiryHint() < keyspace.expiryTime(now)
         || keyspace.nextHidden(0) >= 0
         || slots.hasPagesToFree()
         || evictor.isDue()

@@ -88,6 +88,8 @@ public final class Keyspace implements AutoCloseable {
   private ExpiryScan evictionScan;
   private final KeyUse use;
   private boolean expiresActively = true;
+  private ExpiryPause pause = new ExpiryPause();
+  private long time = Long.MIN_VALUE;
   private EncodingLimits encodings = EncodingLimits.DEFAULTS;
   private long expirySeen = Long.MIN_VALUE;
   private final HiddenSlots hidden = new HiddenSlots();
@@ -124,6 +126,23 @@ public final class Keyspace implements AutoCloseable {
     encodings = EncodingLimits.of(settings);
     use.configure(settings);
     expiresActively = settings.text("active-expire").equals("yes");
+    pause.until(settings.number("expiry-paused-until"));
+    hashes.clock(pause.expiryTime(time));
+  }
+
+  /** Sets how far Unix time is ahead of the log's time, in ms; before {@link #clock}. */
+  public void unixAhead(long millis) {
+    pause.unixAhead(millis);
+  }
+
+  /** The time that deadlines are compared with: {@code now}, unless expiry is paused. */
+  public long expiryTime(long now) {
+    return pause.expiryTime(now);
+  }
+
+  /** Whether a key or field that is given this deadline at {@code now} is removed instead. */
+  public boolean hasPassed(long expireAt, long now) {
+    return expireAt != NO_EXPIRY && expireAt <= (pause.covers(now) ? 0 : now);
   }
 
   /** The prefix rules by which keys are stored in slots. */
@@ -141,6 +160,7 @@ public final class Keyspace implements AutoCloseable {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
     scratch.rules = rules;
+    scratch.pause = pause.copy();
     return scratch;
   }
 
@@ -186,6 +206,10 @@ public final class Keyspace implements AutoCloseable {
 
   /** Whether an entry is alive that is {@link #dueAt due}: a hash is while it has fields. */
   private boolean isAliveWhenDue(long entry, long now) {
+    if (pause.covers(now)) {
+      return true;
+    }
+    expirySeen = Math.max(expirySeen, pause.lastMillisecond());
     if (!hasFieldsThatExpire(entry)) {
       expirySeen = Math.max(expirySeen, Cell.expireAt(cell(entry)));
       return false;
@@ -622,7 +646,7 @@ public final class Keyspace implements AutoCloseable {
    */
   public int removeExpiredFields(long entry, long now, int most) {
     long due = dueAt(entry);
-    return due == NO_EXPIRY || due >= now || !hasFieldsThatExpire(entry)
+    return due == NO_EXPIRY || due >= expiryTime(now) || !hasFieldsThatExpire(entry)
         ? 0
         : hashes.removeOver(entry, now, most);
   }
@@ -783,7 +807,7 @@ public final class Keyspace implements AutoCloseable {
    * Returns how many it visited.
    */
   public int expired(long now, int max, EntryVisitor visitor) {
-    return expiresActively ? expiryScan.expired(now, max, visitor) : 0;
+    return expiresActively && !pause.covers(now) ? expiryScan.expired(now, max, visitor) : 0;
   }
 
   /** A time before which no key and no field expires, {@link Long#MAX_VALUE} when none does. */
@@ -796,7 +820,8 @@ public final class Keyspace implements AutoCloseable {
    * of hashes that have expired are not there.
    */
   public void clock(long now) {
-    hashes.clock(now);
+    time = now;
+    hashes.clock(pause.expiryTime(now));
     use.clock(now);
   }
 

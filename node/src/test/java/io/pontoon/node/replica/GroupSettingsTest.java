@@ -1,6 +1,8 @@
 package io.pontoon.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.ClusterSettings;
@@ -118,6 +120,37 @@ class GroupSettingsTest {
     assertEquals("-ERR value is not an integer or out of range", group.write("set k v soon"));
     assertEquals("-ERR syntax error", group.write("set k v 60 nx"));
     assertEquals(":60", group.read("ttl k"));
+  }
+
+  @Test
+  void nothingExpiresWhileExpiryIsPaused() {
+    set("expiry-paused-until", "1030000");
+    group.write("set renewed 1 px 100");
+    group.write("set old 1 pxat 5");
+    group.write("hsetex hash pxat 5 fields 2 a 1 b 2");
+    group.now += 10_000;
+    assertEquals(":0", group.read("pttl old"));
+    assertEquals(":2", group.write("incr renewed"));
+    assertEquals(":1", group.write("pexpireat renewed 1050000"));
+    assertEquals("*1 :1", group.write("hpersist hash fields 1 a"));
+    assertEquals(":2", group.read("hlen hash"));
+    assertFalse(group.machine.isDue(group.now), "no sweep is proposed");
+
+    set("expiry-paused-until", "0");
+    assertEquals(":40000", group.read("pttl renewed"));
+    assertEquals(":0", group.read("exists old"));
+    assertEquals(":1", group.read("hlen hash"));
+  }
+
+  @Test
+  void expiryResumesWhenThePauseIsNotRenewed() {
+    set("expiry-paused-until", "1030000");
+    group.write("set k v px 100");
+    group.now = 1_029_999;
+    assertEquals(":2", group.write("append k w"));
+    group.now++;
+    assertTrue(group.machine.isDue(group.now));
+    assertEquals(":0", group.write("persist k"));
   }
 
   @Test

@@ -104,7 +104,7 @@ public final class RestoreCommand {
       return;
     }
     long expireAt = expireAt();
-    if (expireAt != NO_EXPIRY && expireAt <= x.now) {
+    if (x.keyspace.hasPassed(expireAt, x.now)) {
       builder.discard();
       x.changes.remove(0);
     } else {

@@ -71,7 +71,7 @@ public final class FieldExpiryCommands {
   }
 
   private static boolean isOver(Execution x, long expireAt) {
-    return expireAt != NO_EXPIRY && expireAt <= x.now;
+    return x.keyspace.hasPassed(expireAt, x.now);
   }
 
   private static void expire(Execution x, int unit, boolean span) {
@@ -108,7 +108,8 @@ public final class FieldExpiryCommands {
       }
       long expireAt = x.keyspace.hashes().expireAt();
       // Rounded up, as Redis does here; TTL goes to the nearest.
-      x.reply.integer(expireAt == NO_EXPIRY ? NEVER : (expireAt - from + unit - 1) / unit);
+      long span = Math.max(0, expireAt - from); // overdue while expiry is paused
+      x.reply.integer(expireAt == NO_EXPIRY ? NEVER : (span + unit - 1) / unit);
     }
   }
 

@@ -113,7 +113,7 @@ public final class ExpiryCommands {
       x.reply.integer(-1);
       return;
     }
-    long span = expireAt - from;
+    long span = Math.max(0, expireAt - from); // overdue while expiry is paused
     x.reply.integer(
         span / unit + (span % unit * 2 >= unit ? 1 : 0)); // to the nearest, as Redis does
   }

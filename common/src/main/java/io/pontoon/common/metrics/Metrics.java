@@ -4,8 +4,10 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.pontoon.common.metrics.MetricName.Kind;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -45,7 +47,7 @@ public final class Metrics {
   private final Supplier<String> id;
   private final MetricRegistry registry = new MetricRegistry();
   private final Map<String, Series> series = new ConcurrentSkipListMap<>();
-  private volatile Table table = sink -> {};
+  private final List<Table> tables = new CopyOnWriteArrayList<>();
   private volatile String cluster = "";
 
   /**
@@ -130,11 +132,11 @@ public final class Metrics {
 
   /** From now on these gauges are shown too. */
   public void table(Table shown) {
-    table = shown;
+    tables.add(shown);
   }
 
   Table table() {
-    return table;
+    return sink -> tables.forEach(table -> table.each(sink));
   }
 
   private String declare(MetricName name, String label, Kind kind) {

@@ -3,6 +3,7 @@ package io.pontoon.node.server;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.Lanes;
 import java.util.List;
@@ -37,6 +38,17 @@ final class GroupMeters {
           long groups = meters.replicas().count();
           return groups > most ? groups : 0;
         });
+    metrics.gauge(
+        MetricName.KEYS_LED,
+        () ->
+            meters
+                .replicas()
+                .filter(
+                    replica ->
+                        replica.role() == ReplicaStatus.Role.LEADER
+                            && replica.group() != GroupInfo.META)
+                .mapToLong(ReplicaStatus::keys)
+                .sum());
     metrics.table(meters::each);
   }
 
@@ -69,6 +81,7 @@ final class GroupMeters {
       sink.gauge(MetricName.GROUP_SNAPSHOT_INDEX, group, replica.snapshotIndex());
       sink.gauge(MetricName.GROUP_SNAPSHOT_BYTES, group, Math.max(0, replica.snapshotBytes()));
       sink.gauge(MetricName.GROUP_LOG_BYTES, group, replica.logBytes());
+      sink.gauge(MetricName.GROUP_DATA_BYTES, group, replica.dataBytes());
       sink.gauge(MetricName.GROUP_WAL_BYTES, group, replica.walBytes());
       ReplicaStatus.Checksum checksum =
           replica.checksums().isEmpty() ? null : replica.checksums().getLast();

@@ -100,6 +100,14 @@ final class NodeMeters {
         MetricName.PLACEMENT_PENDING,
         "slot",
         () -> map.get().slots().differentFrom(map.get().ring().targets()).length);
+    metrics.gauge(MetricName.MAP_GROUPS, () -> map.get().groups().size());
+    metrics.table(
+        sink -> {
+          for (NodeInfo node : map.get().nodes()) {
+            sink.gauge(
+                MetricName.MAP_NODE_ACTIVE, Integer.toString(node.id()), node.isActive() ? 1 : 0);
+          }
+        });
     metrics.gauge(MetricName.PINNED_SLOTS, () -> map.get().ring().pins().entries().size());
   }
 

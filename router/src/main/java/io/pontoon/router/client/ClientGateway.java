@@ -78,6 +78,9 @@ public final class ClientGateway {
         new Clients(
             maxClients, loopList, new BackupMeters(metrics, clock), new MessageMeters(metrics));
     metrics.gauge(MetricName.CLIENTS, clients::count);
+    metrics.gauge(
+        MetricName.CLIENTS_BLOCKED,
+        () -> counters().stream().mapToLong(CommandCounters::blockedClients).sum());
     RouteMeters.inFlight(metrics);
     for (Scheduler loop : loops) {
       ReadMeters meters = new ReadMeters(metrics);

@@ -17,6 +17,7 @@ import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.status.CommandCounters;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.transaction.TransactionLoop;
+import io.pontoon.router.transaction.TransactionMeters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private final Clients clients;
   private final CachedReads cachedReads;
   private final CommandCounters counters;
+  private final TransactionMeters transactionMeters;
   private final Admission admission;
   private ClusterClient clusterClient;
   private final RuleSuggestions ruleSuggestions;
@@ -104,6 +106,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     this.clients = clients;
     this.cachedReads = cachedReads;
     this.counters = new CommandCounters(metrics, table);
+    this.transactionMeters = new TransactionMeters(metrics);
     this.now = clock.monotonicNanos();
     this.ruleSuggestions = new RuleSuggestions(now);
     this.admission = new Admission(limiter.forLoop(now), table, connections);
@@ -137,6 +140,11 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   /** Is told the keys that this loop's commands use together. */
   public UsageObserver usage() {
     return usage;
+  }
+
+  @Override
+  public TransactionMeters transactionMeters() {
+    return transactionMeters;
   }
 
   RuleSuggestions ruleSuggestions() {

@@ -146,6 +146,7 @@ public final class PrepareRound {
           "transaction " + number + " cannot go from " + phase + " to " + next);
     }
     phase = next;
+    endings.context().loop.transactionMeters().entered(next);
   }
 
   public boolean isOver() {

@@ -8,6 +8,8 @@ public interface TransactionLoop extends LoopClock {
 
   ClusterClient clusterClient();
 
+  TransactionMeters transactionMeters();
+
   /** Runs once, in so many nanoseconds; what it adds to batches is sent at the end of that turn. */
   void later(long nanos, Runnable work);
 }

@@ -41,6 +41,7 @@ class DevTest {
         assertTrue(connection.call("NOSUCH").text().startsWith("ERR unknown command"));
       }
       metricsTellAllOfIt(first.metrics);
+      metricsCountTransactionsAndBlockedClients(first);
       first.stop();
       Run second = new Run(launcher, "second");
       try (RespConnection connection = RespConnection.open(second.port)) {
@@ -75,8 +76,30 @@ class DevTest {
           return again.sum("pontoon_raft_groups", "") == 3 * 7
               && again.sum("pontoon_raft_groups_led", "") == 7
               && again.sum("pontoon_router_inflight_commands", "") == 0
-              && again.sum("pontoon_keys", "") == 3 * 100;
+              && again.sum("pontoon_keys", "") == 3 * 100
+              && again.sum("pontoon_keys_led", "") == 100
+              && again.sum("pontoon_map_groups", "") == 3 * 7
+              && again.sum("pontoon_map_node_active", "") == 3 * 3;
         });
+  }
+
+  private static void metricsCountTransactionsAndBlockedClients(Run run) {
+    try (RespConnection connection = RespConnection.open(run.port)) {
+      connection.call(
+          "MSET", "key1", "value1", "key2", "value2", "key3", "value3", "key4", "value4");
+      assertEquals(
+          1, Scrape.of(run.metrics).sum("pontoon_transactions_total", "outcome=\"committed\""));
+      connection.send("BLPOP", "empty", "0");
+      awaitBlockedClients(run, 1);
+    }
+    awaitBlockedClients(run, 0);
+  }
+
+  private static void awaitBlockedClients(Run run, int count) {
+    Await.until(
+        count + " blocked clients",
+        Await.PATIENCE,
+        () -> Scrape.of(run.metrics).sum("pontoon_clients_blocked", "") == count);
   }
 
   /** A file that may not grow beyond a size stands for a full or failing disk. */

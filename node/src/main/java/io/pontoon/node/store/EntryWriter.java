@@ -10,6 +10,9 @@ import java.util.function.Supplier;
  * has seen to it that handles and places are right.
  */
 final class EntryWriter {
+  /** In place of a number of bytes that change. */
+  private static final int ALL = -1;
+
   private final CellArena arena;
   private final KeyIndex index;
   private final long seed;
@@ -155,7 +158,7 @@ final class EntryWriter {
     locate(entry);
     int slot = placedSlot;
     long hash = placedHash;
-    leaving(entry, slot, hash);
+    leaving(entry, slot, hash, 0, 0);
     int keyLength = Cell.keyLength(cell);
     long size = Cell.size(keyLength, newLength, Cell.expiring(cell));
     boolean sameForm = Cell.wide(cell) == Cell.needsWide(keyLength, newLength);
@@ -182,12 +185,36 @@ final class EntryWriter {
     return grown;
   }
 
+  /** Takes back {@link #growString}; returns the entry's handle, which may be a new one. */
+  long shortenString(long entry, int newLength) {
+    long cell = arena.address(entry);
+    int length = Cell.valueLength(cell);
+    int keyLength = Cell.keyLength(cell);
+    if (newLength == length) {
+      return entry;
+    }
+    if (newLength < length / 2 || !Cell.needsWide(keyLength, newLength)) {
+      return splice(entry, newLength, length - newLength, keyScratch, 0, 0);
+    }
+    locate(entry);
+    int slot = placedSlot;
+    long hash = placedHash;
+    leaving(entry, slot, hash);
+    if (needed(entry, slot, hash)) {
+      long size = Cell.size(keyLength, newLength, Cell.expiring(cell));
+      return copy(entry, slot, hash, newLength, size, Cell.expireAt(cell));
+    }
+    Cell.valueLength(cell, newLength);
+    made(entry, slot, hash);
+    return entry;
+  }
+
   /**
    * Overwrites bytes of a string value within its length, which the caller has seen to; returns the
    * entry's handle, which may be a new one.
    */
   long writeValue(long entry, int from, byte[] bytes, int offset, int count) {
-    long own = writable(entry);
+    long own = writable(entry, from, count);
     NativeMemory.copyIn(bytes, offset, Cell.valueAt(arena.address(own)) + from, count);
     return own;
   }
@@ -237,7 +264,7 @@ final class EntryWriter {
     locate(entry);
     int slot = placedSlot;
     long hash = placedHash;
-    leaving(entry, slot, hash);
+    leaving(entry, slot, hash, 0, 0);
     databases.expires(cell, expireAt != Keyspace.NO_EXPIRY);
     index.changeExpiry(slot, hash, Cell.expireAt(cell), expireAt);
     if (Cell.hasRoomForExpiry(cell, expireAt != Keyspace.NO_EXPIRY) && !needed(entry, slot, hash)) {
@@ -294,11 +321,18 @@ final class EntryWriter {
   }
 
   private void leaving(long entry, int slot, long hash) {
+    leaving(entry, slot, hash, 0, ALL);
+  }
+
+  /** {@code count}: how many of the bytes that it has will change, or {@link #ALL}. */
+  private void leaving(long entry, int slot, long hash, int from, int count) {
     if (walk != null) {
       walk.leaving(entry, slot, hash);
     }
-    if (journal != null) {
+    if (journal != null && count == ALL) {
       journal.changing(arena.address(entry), hash);
+    } else if (journal != null) {
+      journal.changing(arena.address(entry), hash, from, count);
     }
     tell(slot, entry);
   }
@@ -329,11 +363,15 @@ final class EntryWriter {
 
   /** Sees to it that the value may be changed in place; returns its handle, which may be new. */
   long writable(long entry) {
+    return writable(entry, 0, ALL);
+  }
+
+  private long writable(long entry, int from, int count) {
     if (snapshot == null && walk == null && listener == null && journal == null) {
       return entry;
     }
     locate(entry);
-    leaving(entry, placedSlot, placedHash);
+    leaving(entry, placedSlot, placedHash, from, count);
     if (!needed(entry, placedSlot, placedHash)) {
       made(entry, placedSlot, placedHash);
       return entry;

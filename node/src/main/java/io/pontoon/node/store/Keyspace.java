@@ -76,6 +76,10 @@ public final class Keyspace implements AutoCloseable {
   private EntryWriter writer;
   private EntryListener listener;
   private final UndoJournal journal = new UndoJournal();
+
+  /** For changes that stay undoable over several log entries; see {@link #resume}. */
+  private final UndoJournal openJournal = new UndoJournal();
+
   private boolean isUndoable;
   private LongPredicate spared = id -> false;
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
@@ -441,8 +445,8 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * From now on all changes can be undone, until {@link #undo} or {@link #keep}. Each changed entry
-   * is copied once. {@link #clear} cannot be undone.
+   * From now on all changes can be undone, until {@link #undo} or {@link #keep}. {@link #clear}
+   * cannot be undone.
    */
   public void begin() {
     isUndoable = true;
@@ -471,6 +475,34 @@ public final class Keyspace implements AutoCloseable {
     journal.clear();
     isUndoable = false;
     writer.keepsIn(null);
+  }
+
+  /**
+   * As {@link #begin} until {@link #suspend}, and adds to the changes made between earlier such
+   * pairs. They stay undoable until {@link #endSuspended}. Meanwhile nobody else may change their
+   * keys for good, no page may be freed, and no snapshot may begin.
+   */
+  public void resume() {
+    isUndoable = true;
+    writer.keepsIn(openJournal);
+  }
+
+  public void suspend() {
+    isUndoable = false;
+    writer.keepsIn(null);
+  }
+
+  /** The memory that {@link #endSuspended} will free. */
+  public long suspendedBytes() {
+    return openJournal.bytes();
+  }
+
+  /** Keeps or undoes all changes that were made after a {@link #resume}. */
+  public void endSuspended(boolean keep) {
+    if (!keep) {
+      openJournal.undo(this);
+    }
+    openJournal.clear();
   }
 
   /**
@@ -976,6 +1008,8 @@ public final class Keyspace implements AutoCloseable {
    */
   @Override
   public void close() {
+    journal.close();
+    openJournal.close();
     views.close();
     arena.close();
   }

@@ -102,6 +102,10 @@ final class NativeMemory {
     MemorySegment.copy(ALL, from, ALL, to, count);
   }
 
+  static boolean same(long one, long other, int count) {
+    return MemorySegment.mismatch(ALL, one, one + count, ALL, other, other + count) < 0;
+  }
+
   static void zero(long at, long count) {
     ALL.asSlice(at, count).fill((byte) 0);
   }

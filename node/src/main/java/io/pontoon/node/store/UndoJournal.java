@@ -1,165 +1,246 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.codec.ByteWriter;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.util.ArrayList;
 import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What entries were before they changed, so that all changes since can be undone: each entry once,
- * as it was at first, pages of large values each by itself. Owned by one {@link EntryWriter}.
+ * A log of what entries were before they changed, so that all changes can be undone. An entry is
+ * copied at most once, and each page of a large value is an entry. Of a long string that is changed
+ * in place only the overwritten bytes are kept.
+ *
+ * <p>The log lies outside the heap, which is far smaller than the data. Owned by one {@link
+ * Keyspace}, which must {@link #close} it.
  */
+@NullMarked
 final class UndoJournal {
-  /**
-   * Values beyond so many bytes are kept outside of the heap, which is far smaller than the data.
-   */
-  private static final int HEAP_BYTES_MAX = 4 << 20;
+  /** A string up to this length is copied as a whole. */
+  private static final int COPIED_BYTES_MAX = 512;
 
-  private static final int KEPT_BYTES_MAX = 64 << 10;
+  private static final int KEPT_BYTES = 64 << 10;
   private static final int TABLE_LENGTH = 64;
-  private static final int ABSENT = -1;
 
-  /**
-   * Its key is in {@link #bytes} at {@code keyAt}, and its value behind that or in {@code spilled}.
-   *
-   * @param hash of the key, with the keyspace's seed
-   * @param valueLength {@link #ABSENT} for an entry that was not there
-   */
-  private record Before(
-      ValueType type,
-      long hash,
-      int keyAt,
-      int keyLength,
-      int valueLength,
-      MemorySegment spilled,
-      long expireAt) {}
+  // Kinds of records.
+  /** The entry did not exist. */
+  private static final int ABSENT = 0;
 
-  private final ArrayList<Before> changes = new ArrayList<>();
-  private ByteWriter bytes = new ByteWriter(0);
+  /** The entry's value follows its key. */
+  private static final int WHOLE = 1;
 
-  /** Open addressing by hash: one more than an index in {@link #changes}, or 0. */
-  private int[] known = new int[TABLE_LENGTH];
+  /** The length and expiry of a string, before its first {@link #PATCH}. */
+  private static final int SHAPE = 2;
 
-  private int heapBytes;
+  /** Bytes of a string follow its key. */
+  private static final int PATCH = 3;
 
-  /** Null until a value is kept outside of the heap. */
-  private Arena spill;
+  // Fields of a record. Records begin at multiples of eight, and never at 0.
+  private static final int PREVIOUS = 0;
+  private static final int EXPIRE_AT = 8;
+  private static final int HASH = 16;
+  private static final int KEY_LENGTH = 20;
+  private static final int LENGTH = 24;
+
+  /** In a patch: where its bytes belong. In a shape: the size of all its patches. */
+  private static final int POSITION = 28;
+
+  private static final int KIND = 32;
+  private static final int TYPE = 33;
+  private static final int KEY = 34;
+  private static final long FIRST = Long.BYTES;
+
+  /** The address of the log; 0 until it is needed. */
+  private long log;
+
+  private long capacity;
+  private long end = FIRST;
+
+  /** The offset of the last record; 0 when there is none. */
+  private long last;
+
+  /** Open addressing by hash: the offset of each entry's last record that is no patch, or 0. */
+  private long[] known = new long[TABLE_LENGTH];
+
+  private int entries;
 
   /** An entry is about to be changed or removed. */
   void changing(long cell, long hash) {
-    add(cell, hash, true);
+    int place = find(cell, hash);
+    if (known[place] == 0 || kind(known[place]) == SHAPE) {
+      remember(place, append(WHOLE, cell, hash, 0, Cell.valueLength(cell)));
+    }
+  }
+
+  /**
+   * An entry is about to get {@code count} other bytes at {@code from}, another expiry, or more
+   * bytes at its end.
+   */
+  void changing(long cell, long hash, int from, int count) {
+    if (Cell.valueLength(cell) <= COPIED_BYTES_MAX || Cell.type(cell) != ValueType.STRING.code) {
+      changing(cell, hash);
+      return;
+    }
+    int place = find(cell, hash);
+    long shape = known[place];
+    if (shape == 0) {
+      shape = append(SHAPE, cell, hash, 0, 0);
+      NativeMemory.putInt(log + shape + LENGTH, Cell.valueLength(cell));
+      remember(place, shape);
+    }
+    int length = NativeMemory.getInt(log + shape + LENGTH);
+    if (kind(shape) != SHAPE || count == 0 || from >= length) {
+      return;
+    }
+    long patched = NativeMemory.getInt(log + shape + POSITION) + size(Cell.keyLength(cell), count);
+    if (patched > length) {
+      changing(cell, hash);
+    } else {
+      NativeMemory.putInt(log + shape + POSITION, (int) patched);
+      append(PATCH, cell, hash, from, Math.min(count, length - from));
+    }
   }
 
   /** An entry has been made. */
   void made(long cell, long hash) {
-    add(cell, hash, false);
+    int place = find(cell, hash);
+    if (known[place] == 0) {
+      remember(place, append(ABSENT, cell, hash, 0, 0));
+    }
   }
 
-  private void add(long cell, long hash, boolean wasThere) {
-    ValueType type = ValueType.of(Cell.type(cell));
+  /** The length of the log. */
+  long bytes() {
+    return end - FIRST;
+  }
+
+  private int kind(long record) {
+    return NativeMemory.getByte(log + record + KIND);
+  }
+
+  private static long size(int keyLength, int count) {
+    return ((long) KEY + keyLength + count + Long.BYTES - 1) & -Long.BYTES;
+  }
+
+  /** Appends a record with {@code count} bytes of the cell's value; returns its offset. */
+  private long append(int kind, long cell, long hash, int from, int count) {
     int keyLength = Cell.keyLength(cell);
-    int keyAt = bytes.extend(keyLength);
-    NativeMemory.copyOut(Cell.keyAt(cell), bytes.array(), keyAt, keyLength);
-    int place = find(type, hash, keyAt, keyLength);
-    if (known[place] != 0) {
-      bytes.truncate(keyAt);
-      return;
+    long record = end;
+    end += size(keyLength, count);
+    if (end > capacity) {
+      capacity = Math.max(KEPT_BYTES, end + end / 2);
+      log = log == 0 ? NativeMemory.allocate(capacity) : NativeMemory.reallocate(log, capacity);
     }
-    int length = Cell.valueLength(cell);
-    MemorySegment spilled = null;
-    if (wasThere && length <= HEAP_BYTES_MAX - heapBytes) {
-      heapBytes += length;
-      int valueAt = bytes.extend(length);
-      NativeMemory.copyOut(Cell.valueAt(cell), bytes.array(), valueAt, length);
-    } else if (wasThere) {
-      spill = spill == null ? Arena.ofConfined() : spill;
-      spilled = spill.allocate(length);
-      NativeMemory.copy(Cell.valueAt(cell), spilled.address(), length);
+    long at = log + record;
+    NativeMemory.putLong(at + PREVIOUS, last);
+    NativeMemory.putLong(at + EXPIRE_AT, Cell.expireAt(cell));
+    NativeMemory.putInt(at + HASH, (int) hash);
+    NativeMemory.putInt(at + KEY_LENGTH, keyLength);
+    NativeMemory.putInt(at + LENGTH, count);
+    NativeMemory.putInt(at + POSITION, from);
+    NativeMemory.putByte(at + KIND, kind);
+    NativeMemory.putByte(at + TYPE, Cell.type(cell));
+    if (from == 0) {
+      NativeMemory.copy(Cell.keyAt(cell), at + KEY, (long) keyLength + count);
+    } else {
+      NativeMemory.copy(Cell.keyAt(cell), at + KEY, keyLength);
+      NativeMemory.copy(Cell.valueAt(cell) + from, at + KEY + keyLength, count);
     }
-    changes.add(
-        new Before(
-            type,
-            hash,
-            keyAt,
-            keyLength,
-            wasThere ? length : ABSENT,
-            spilled,
-            Cell.expireAt(cell)));
-    known[place] = changes.size();
-    if (2 * changes.size() > known.length) {
-      grow();
-    }
+    last = record;
+    return record;
   }
 
-  /**
-   * The place of an entry in {@link #known}, or the free one for it. All keys share one namespace.
-   */
-  private int find(ValueType type, long hash, int keyAt, int keyLength) {
-    byte[] all = bytes.array();
-    int place = (int) hash & known.length - 1;
-    for (; known[place] != 0; place = place + 1 & known.length - 1) {
-      Before other = changes.get(known[place] - 1);
-      if (other.hash == hash
-          && (other.type == type || other.type.isKey() && type.isKey())
-          && Arrays.equals(
-              all, other.keyAt, other.keyAt + other.keyLength, all, keyAt, keyAt + keyLength)) {
-        break;
-      }
+  /** The place of an entry in {@link #known}, or the free one for it. */
+  private int find(long cell, long hash) {
+    int mask = known.length - 1;
+    int place = (int) hash & mask;
+    while (known[place] != 0 && !isOf(log + known[place], cell, (int) hash)) {
+      place = (place + 1) & mask;
     }
     return place;
   }
 
-  private void grow() {
-    known = new int[2 * known.length];
-    for (int i = 0; i < changes.size(); i++) {
-      Before each = changes.get(i);
-      known[find(each.type, each.hash, each.keyAt, each.keyLength)] = i + 1;
+  /** All keys share one namespace, whatever their types. */
+  private static boolean isOf(long at, long cell, int hash) {
+    int length = Cell.keyLength(cell);
+    if (NativeMemory.getInt(at + HASH) != hash || NativeMemory.getInt(at + KEY_LENGTH) != length) {
+      return false;
+    }
+    ValueType type = ValueType.of(Cell.type(cell));
+    ValueType other = ValueType.of(NativeMemory.getByte(at + TYPE));
+    return (other == type || (other.isKey() && type.isKey()))
+        && NativeMemory.same(at + KEY, Cell.keyAt(cell), length);
+  }
+
+  private void remember(int place, long record) {
+    entries += known[place] == 0 ? 1 : 0;
+    known[place] = record;
+    if (2 * entries <= known.length) {
+      return;
+    }
+    long[] old = known;
+    known = new long[2 * old.length];
+    int mask = known.length - 1;
+    for (long each : old) {
+      if (each != 0) {
+        int free = NativeMemory.getInt(log + each + HASH) & mask;
+        while (known[free] != 0) {
+          free = (free + 1) & mask;
+        }
+        known[free] = each;
+      }
     }
   }
 
   /** Makes all entries what they were; must not be the writer's journal any more. */
   void undo(Keyspace keyspace) {
-    byte[] all = bytes.array();
-    for (Before before : changes.reversed()) {
-      if (before.valueLength != ABSENT) {
-        boolean isSpilled = before.spilled != null;
-        byte[] value = isSpilled ? before.spilled.toArray(ValueLayout.JAVA_BYTE) : all;
-        int valueAt = isSpilled ? 0 : before.keyAt + before.keyLength;
-        keyspace.putEntry(
-            before.type,
-            all,
-            before.keyAt,
-            before.keyLength,
-            value,
-            valueAt,
-            before.valueLength,
-            before.expireAt);
+    byte[] bytes = new byte[0];
+    for (long record = last; record != 0; record = NativeMemory.getLong(log + record + PREVIOUS)) {
+      long at = log + record;
+      int kind = kind(record);
+      int keyLength = NativeMemory.getInt(at + KEY_LENGTH);
+      int length = NativeMemory.getInt(at + LENGTH);
+      int stored = keyLength + (kind == SHAPE ? 0 : length);
+      bytes = stored > bytes.length ? new byte[stored] : bytes;
+      NativeMemory.copyOut(at + KEY, bytes, 0, stored);
+      ValueType type = ValueType.of(NativeMemory.getByte(at + TYPE));
+      long expireAt = NativeMemory.getLong(at + EXPIRE_AT);
+      if (kind == WHOLE) {
+        keyspace.putEntry(type, bytes, 0, keyLength, bytes, keyLength, length, expireAt);
         continue;
       }
-      long made = keyspace.findEntry(before.type, all, before.keyAt, before.keyLength);
-      if (made != Keyspace.ABSENT) {
-        keyspace.removeEntry(made);
+      long entry = keyspace.findEntry(type, bytes, 0, keyLength);
+      if (kind == PATCH) {
+        keyspace.writeValue(entry, NativeMemory.getInt(at + POSITION), bytes, keyLength, length);
+      } else if (kind == SHAPE) {
+        keyspace.setExpireAt(keyspace.writer().shortenString(entry, length), expireAt);
+      } else if (entry != Keyspace.ABSENT) {
+        keyspace.removeEntry(entry);
       }
     }
   }
 
   /** Forgets everything. Buffers are kept for the next use unless they are large. */
   void clear() {
-    if (spill != null) {
-      spill.close();
-      spill = null;
+    if (last == 0) {
+      return;
     }
-    changes.clear();
-    bytes = bytes.array().length > KEPT_BYTES_MAX ? new ByteWriter(0) : bytes;
-    bytes.clear();
-    heapBytes = 0;
+    if (capacity > KEPT_BYTES) {
+      close();
+    }
+    end = FIRST;
+    last = 0;
+    entries = 0;
     if (known.length == TABLE_LENGTH) {
       Arrays.fill(known, 0);
     } else {
-      known = new int[TABLE_LENGTH];
-      changes.trimToSize();
+      known = new long[TABLE_LENGTH];
     }
+  }
+
+  /** Frees the log. */
+  void close() {
+    if (log != 0) {
+      NativeMemory.free(log);
+    }
+    log = 0;
+    capacity = 0;
   }
 }

@@ -33,6 +33,44 @@ class UndoProperties {
     }
   }
 
+  @Property(tries = 60)
+  void longStringsAreAsTheyWere(@ForAll long seed) {
+    Random random = new Random(seed);
+    try (Store store = new Store()) {
+      int length = random.nextBoolean() ? 2_000 : 70_000;
+      store.run("set", "k0", "x".repeat(length));
+      changeStrings(store, random, length);
+      Digest before = store.keyspace.digest();
+      for (int slice = 0; slice < 3; slice++) {
+        store.keyspace.resume();
+        changeStrings(store, random, length);
+        store.keyspace.suspend();
+        Digest between = store.keyspace.digest();
+        store.keyspace.begin();
+        changeStrings(store, random, length);
+        store.keyspace.undo();
+        assertEquals(between, store.keyspace.digest());
+      }
+      store.keyspace.endSuspended(false);
+      assertEquals(before, store.keyspace.digest());
+    }
+  }
+
+  private static void changeStrings(Store store, Random random, int length) {
+    for (int i = random.nextInt(60); i > 0; i--) {
+      String key = "k" + random.nextInt(2);
+      String position = "" + random.nextInt(length + length / 8);
+      switch (random.nextInt(40) / 5) {
+        case 0, 1 -> store.run("setbit", key, "" + random.nextInt(8 * length), "" + i % 2);
+        case 2, 3 -> store.run("setrange", key, position, i + LONG);
+        case 4 -> store.run("append", key, i + LONG.repeat(random.nextInt(30)));
+        case 5 -> store.run("pexpire", key, "1000" + i);
+        case 6 -> store.run("persist", key);
+        default -> store.run(i % 8 == 0 ? "rename" : "copy", "k0", "k1");
+      }
+    }
+  }
+
   private static void change(Store store, Random random, int commands) {
     for (int i = 0; i < commands; i++) {
       String key = "k" + random.nextInt(4);

@@ -42,7 +42,7 @@ public final class StartupException extends Exception {
     return new StartupException(STORAGE, message, cause);
   }
 
-  /** See ops/docs/exit-codes.md. */
+  /** See ops/docs/deploy.md. */
   public int exitCode() {
     return exitCode;
   }

@@ -17,8 +17,8 @@ import java.util.function.LongPredicate;
  *
  * <p>Keys and values lie outside the heap ({@link CellArena}), found through one small table for
  * each hash slot ({@link KeyIndex}); why, and what it costs, is measured in {@code
- * docs/decisions/0001-store-layout.md}. No call moves more than one table of some 1,600 entries,
- * but for those that say so.
+ * ops/docs/storage.md}. No call moves more than one table of some 1,600 entries, but for those that
+ * say so.
  *
  * <p><b>When memory ends.</b> A write that was committed must be applied, so it may not be refused
  * here: the leader refuses writes <em>before</em> the log by {@link #usedBytes} against its limit.

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
  * Memory outside the heap by absolute address. One segment over the whole address space, constant
  * to the compiler, costs neither a bounds nor a liveness check for each access; what that takes
  * away {@link CellArena#holds} gives back in assertions, which all tests run with. The measurements
- * are in {@code docs/decisions/0001-store-layout.md}.
+ * are in {@code ops/docs/storage.md}.
  *
  * <p>Memory comes from the C library, not from {@link java.lang.foreign.ReplyArena}: that one
  * clears what it hands out and counts it against the heap's own limit for direct memory.

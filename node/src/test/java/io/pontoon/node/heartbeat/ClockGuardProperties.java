@@ -139,7 +139,7 @@ class ClockGuardProperties {
     assertTrue(world.guards[0].trusts(1), "found at fault at " + world.distrustedAt);
   }
 
-  /** The stated time: node/docs/decisions/0002-leases-and-clocks.md. */
+  /** The stated time: ops/docs/guarantees.md. */
   @Property(tries = 100)
   void aClockBeyondTheBoundIsFoundWithinEightSecondsAndTrustedAgainWithinTwentyFive(
       @ForAll long seed,

@@ -104,7 +104,7 @@ final class ClusterCommand implements Runnable {
     LocalCluster cluster = LocalCluster.openOrCreate(home(), wanted);
     if (tls && !cluster.routers().getFirst().tls().has(TlsConfig.PEERS_CERT)) {
       throw new StartupException(
-          home() + " holds a cluster without TLS; ops/docs/tls.md says how to turn it on");
+          home() + " holds a cluster without TLS; ops/docs/security.md says how to turn it on");
     }
     cluster.start();
     if (!cluster.doors().isEmpty()) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * All commands, with their help. Every failure is one line on standard error and an exit code,
- * which tells whether it helps to start it again: see ops/docs/exit-codes.md.
+ * which tells whether it helps to start it again: see ops/docs/deploy.md.
  */
 @Command(
     name = "pontoon",
@@ -79,6 +79,16 @@ public final class CommandTree implements Runnable {
   /** Does what {@code args} ask for, and answers the exit code. */
   public static int execute(String[] args) {
     return execute(line(args), args);
+  }
+
+  /**
+   * Checks a command line without executing it.
+   *
+   * @throws ParameterException if a verb, option or value is invalid
+   */
+  public static void parse(String[] args) {
+    CommandLine line = line(args);
+    line.parseArgs(SettingFlags.rewrite(line, args));
   }
 
   static int execute(CommandLine line, String[] args) {

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * Gives memory back to the system when work has ebbed. ZGC collects when the heap fills, so the
  * garbage of the last writes would stay for minutes, and glibc keeps what the JIT compiler has
  * freed for ever; beside a small keyspace the two are more than the data. Nothing is done under
- * load, when the memory would be needed again at once. See {@code node/docs/types.md}.
+ * load, when the memory would be needed again at once. See {@code ops/docs/storage.md}.
  */
 public final class IdleMemory {
   private static final long TICK_NANOS = 1_000_000_000;

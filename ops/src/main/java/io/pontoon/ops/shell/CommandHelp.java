@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Help and completion, from the command table. */
 @NullMarked
-final class CommandHelp {
+public final class CommandHelp {
   private static final String OVERVIEW =
       """
       Type a command, such as SET key "a value". Tab completes commands and their options.
@@ -90,9 +90,13 @@ final class CommandHelp {
     return commands().map(row -> "@" + row.group()).collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** The command's name and arguments, in the notation of Redis's documentation. */
+  public static String usage(CommandSpec row) {
+    return (row.title() + " " + syntax(row.docs().arguments(), " ")).strip();
+  }
+
   private static String describe(CommandSpec row) {
-    String usage = (row.title() + " " + syntax(row.docs().arguments(), " ")).strip();
-    return usage
+    return usage(row)
         + "\n  "
         + row.summary()
         + (row.hasSubcommands() ? "\n" + table(row.subcommands()) : "")

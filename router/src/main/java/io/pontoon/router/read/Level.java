@@ -1,6 +1,6 @@
 package io.pontoon.router.read;
 
-/** Consistency level of reads; their guarantees are in {@code router/docs/consistency.md}. */
+/** Consistency level of reads; their guarantees are in {@code ops/docs/consistency.md}. */
 public enum Level {
   STRONG("linearizable while clock rates stay within raft.lease-drift; answered by the leader"),
   QUORUM("linearizable whatever clocks do; any replica answers once a majority has confirmed"),

@@ -29,7 +29,8 @@ class DocsTest {
       Pattern.compile(
           "`(?:[a-z][a-z.]*\\.)?([A-Z][a-z]+[A-Za-z0-9]*)(?:\\.[a-z]\\w*)?(?:\\([^`]*\\))?`");
 
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)(?:#[^)]*)?\\)");
+  private static final Pattern LINK =
+      Pattern.compile("(?:\\]\\(|src=\")([^)#\"]*)(?:#([^)]*))?[)\"]");
 
   @Test
   void theArchitectureNamesClassesThatExist() throws IOException {
@@ -52,35 +53,53 @@ class DocsTest {
   }
 
   @Test
-  void linksLeadSomewhere() throws IOException {
+  void linksAndTheirAnchorsExist() throws IOException {
     Set<String> broken = new TreeSet<>();
-    for (Path document : documents()) {
-      Matcher matcher = LINK.matcher(Sources.read(document));
-      while (matcher.find()) {
-        String target = matcher.group(1);
-        if (!target.contains("://") && !Files.exists(document.resolveSibling(target))) {
-          broken.add(Sources.relative(document) + ": " + target);
+    int links = 0;
+    for (Path page : Pages.all()) {
+      for (Matcher link = LINK.matcher(Sources.read(page)); link.find(); links++) {
+        if (!link.group(1).contains("://") && !exists(page, link.group(1), link.group(2))) {
+          broken.add(Sources.relative(page) + ": " + link.group());
         }
       }
     }
     assertEquals(Set.of(), broken);
+    assertTrue(links > 200, "only " + links + " links: the pattern no longer fits the text");
+  }
+
+  private static boolean exists(Path page, String path, String anchor) {
+    Path target = path.isEmpty() ? page : page.resolveSibling(path);
+    return Files.exists(target) && (anchor == null || Pages.anchors(target).contains(anchor));
   }
 
   @Test
-  void everyDecisionStandsInTheIndex() throws IOException {
-    Path folder = Sources.root().resolve("common/docs/decisions");
-    String index = Sources.read(folder.resolve("README.md"));
-    try (Stream<Path> files = Files.list(folder)) {
-      for (String name :
-          files
-              .map(file -> file.getFileName().toString())
-              .filter(name -> !name.equals("README.md"))
-              .toList()) {
-        assertTrue(
-            index.contains("(" + name + ")"),
-            name + " is missing in " + folder.resolve("README.md"));
-      }
+  void theReadmeLinksEveryPageOfTheManual() throws IOException {
+    String readme = Sources.read(Sources.root().resolve("README.md"));
+    assertEquals(
+        List.of(),
+        names("ops/docs").stream()
+            .filter(name -> name.endsWith(".md") && !readme.contains("(ops/docs/" + name + ")"))
+            .toList());
+  }
+
+  @Test
+  void pagesNamedInSourcesExist() throws IOException {
+    Pattern page = Pattern.compile("[a-z]+/docs/[\\w/-]+\\.md");
+    Set<String> missing = new TreeSet<>();
+    for (Path file : Sources.java()) {
+      Sources.read(file)
+          .lines()
+          .filter(line -> line.contains("/docs/"))
+          .flatMap(line -> page.matcher(line).results())
+          .filter(found -> !Files.exists(Sources.root().resolve(found.group())))
+          .forEach(found -> missing.add(Sources.relative(file) + ": " + found.group()));
     }
+    assertEquals(Set.of(), missing);
+  }
+
+  @Test
+  void theCommandReferenceIsThatOfTheTable() {
+    assertSection("ops/docs/commands.md", CommandReference.markdown(CommandTable.standard()));
   }
 
   @Test
@@ -188,23 +207,6 @@ class DocsTest {
     assertEquals(
         wanted,
         Sources.read(path),
-        file
-            + " is no longer what the code says; the head of ops/docs/metrics.md tells how to"
-            + " write it anew");
-  }
-
-  private static Set<Path> documents() throws IOException {
-    Set<Path> documents = new TreeSet<>();
-    documents.add(Sources.root().resolve("README.md"));
-    documents.add(Sources.root().resolve("ARCHITECTURE.md"));
-    for (String module : Sources.MODULES) {
-      Path docs = Sources.root().resolve(module).resolve("docs");
-      if (Files.isDirectory(docs)) {
-        try (Stream<Path> files = Files.walk(docs)) {
-          files.filter(file -> file.toString().endsWith(".md")).forEach(documents::add);
-        }
-      }
-    }
-    return documents;
+        file + " is out of date; run mvn verify -Dtest=DocsTest -Dpontoon.docs.write=true");
   }
 }

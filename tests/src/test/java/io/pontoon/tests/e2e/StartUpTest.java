@@ -54,7 +54,7 @@ class StartUpTest {
         ended::text);
   }
 
-  /** The code tells whether it helps to start it again: see ops/docs/exit-codes.md. */
+  /** The code tells whether it helps to start it again: see ops/docs/deploy.md. */
   private static void assertRefusedInOneLine(int code, Processes.Ended ended, String... named) {
     assertRefusedInOneLine(ended, named);
     assertEquals(code, ended.exit(), ended::text);

@@ -33,9 +33,9 @@ class TypedFromDocsTest {
   @Test
   void theClusterAndTheRunbooks() throws IOException {
     List<String> page =
-        commands(HOME.resolve("ops/docs/cluster.md")).stream()
+        commands(HOME.resolve("ops/docs/deploy.md")).stream()
             .dropWhile(line -> !line.startsWith("ops/pontoon cluster start"))
-            .takeWhile(line -> !line.startsWith("$"))
+            .takeWhile(line -> line.contains("/tmp/c") || line.startsWith("redis-cli"))
             .toList();
     int stop = page.indexOf("ops/pontoon cluster stop --dir /tmp/c");
     assertTrue(stop > 0 && stop < page.size() - 1, () -> "the page has changed: " + page);
@@ -47,14 +47,17 @@ class TypedFromDocsTest {
       Set<String> runbooks = runbooks();
       assertTrue(runbooks.size() > 8, () -> "hardly a command is in the runbooks: " + runbooks);
       runbooks.forEach(line -> type(launcher, port, line));
-      for (String line : commands(HOME.resolve("ops/docs/backup.md"))) {
+      List<String> backup = commands(HOME.resolve("ops/docs/backup.md"));
+      String recover = backup.removeLast();
+      assertTrue(recover.startsWith("ops/pontoon recover"), recover);
+      for (String line : backup) {
         if (line.startsWith("ops/pontoon restore")) {
           type(launcher, port, "redis-cli -p 6379 FLUSHALL");
         }
         type(launcher, port, line.replace("monday", "docs"));
       }
       page.subList(stop, page.size()).forEach(line -> type(launcher, port, line));
-      commands(HOME.resolve("ops/docs/recover.md")).forEach(line -> type(launcher, port, line));
+      type(launcher, port, recover);
     }
   }
 

@@ -16,7 +16,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** TLS is turned on in a cluster of processes that clients work with, as ops/docs/tls.md says. */
+/**
+ * TLS is turned on in a cluster of processes that clients work with, as ops/docs/security.md says.
+ */
 @Tag("integration")
 @Tag("long")
 class ChangeOverTest {

@@ -8,39 +8,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The page that tells of the variants, as the tests have seen them. */
+/** The report of which seeds caught each variant. */
 final class VariantsPage {
   private static final int SEEN_MAX = 150;
 
   private static final String HEAD =
       """
-      # What the simulations catch
+      # Mutation variants
 
-      A check that has never failed proves nothing. So each of the variants below is the real code
-      with one thing wrong in it: the test `VariantsTest` compiles one file of it anew, in memory,
-      and runs a simulation with that, from seed 1 on, until it notices. It must notice within the
-      number of seeds stated, and for a reason that fits the fault. That number is at least seven
-      times the mean of what it takes: a seed draws other histories whenever the code changes, and
-      so not one build in a thousand misses a fault by chance. All other code, and the simulation,
-      is as it is; and with nothing wrong in it, it is not caught.
-
-      `mvn verify` runs one in 24; the build's seed decides which. `-Plong` runs all.
-
-      Where faults are named, only these may happen, for so many simulated seconds: what is wrong
-      shows sooner than among all faults. Where none are, the simulation chooses.
-
-      The test writes this page: `mvn verify -Dtest=VariantsTest -Dpontoon.docs.write=true`, or
-      `-Dtest=VariantsTest#ofScriptsAreCaught` for one table. A mean is taken over up to eight catches
-      (`-Dvariants.catches`).
+      Each row is one injected bug, the first seed that caught it, and the mean number of seeds
+      over up to eight catches (`-Dvariants.catches`). See ops/docs/testing.md.
       """;
 
   private VariantsPage() {}
 
   /** Replaces the tables that have results, and keeps the others. */
   static void write(List<String> titles, Map<String, List<Hunt.Result>> results) {
-    Path page = Build.root().resolve("tests/docs/variants.md");
+    Path page = Build.root().resolve("tests/target/variants.md");
     try {
-      String before = Files.readString(page);
+      String before = Files.exists(page) ? Files.readString(page) : "";
       StringBuilder text = new StringBuilder(HEAD);
       for (String title : titles) {
         int start = before.indexOf("\n## " + title + "\n");

@@ -38,15 +38,15 @@ import org.slf4j.LoggerFactory;
  * Each variant is caught within the number of seeds that it states, and for its reason. They take
  * turns: a build runs one in so many, which ones the seed of its tests says; all run with {@code
  * -Dvariants.turns=1}, which {@code -Plong} sets. One alone runs with {@code -Dvariant='part of its
- * name'}; with {@code -Dpontoon.docs.write=true} what was seen is written down in {@code
- * tests/docs/variants.md}.
+ * name'}; with {@code -Dvariants.report=true} what was seen is written down in {@code
+ * tests/target/variants.md}.
  */
 @Tag("integration")
 class VariantsTest {
   private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(VariantsTest.class);
   private static final int AT_ONCE = 2;
   private static final String ONLY = System.getProperty("variant", "");
-  private static final boolean WRITE = Boolean.getBoolean("pontoon.docs.write");
+  private static final boolean WRITE = Boolean.getBoolean("variants.report");
   private static final int TURNS =
       WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 24);
 

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 
 /**
  * What tools ask of one Redis server: its slow commands, its role, and to save. See {@code
- * router/docs/administration.md}.
+ * ops/docs/administration.md}.
  */
 final class ServerCommands {
   private final RouterFacts facts;

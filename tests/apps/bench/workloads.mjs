@@ -252,7 +252,7 @@ export const WORKLOADS = {
   celery: {
     title: "Celery, 4 processes, three queues",
     run: workerProcess(PYTHON, "-m", "celery", "-A", "celery_chain", "worker", "-c", "4", "-Q", QUEUES.join(",")),
-    keys: [...celeryKeys, "unacked", "unacked_index"],
+    keys: celeryKeys,
   },
   "multi-brpop": { title: "MULTI to push, BRPOP on three lists, 50 connections", run: multiBrpop, keys: ["lists", ...LISTS] },
   redlock: { title: "Redlock, lock and unlock, 50 callers on one connection", run: redlock },

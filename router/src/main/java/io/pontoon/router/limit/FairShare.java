@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The share is a congestion window, and the latency of light commands is its signal. A command
  * is late if it takes 1.6 times their usual p99. The window shrinks by a quarter for each late one
  * and grows slowly otherwise, so that about one in a hundred is late. At the start of a load it
- * doubles quickly until the first is. Without light clients there is no limit.
+ * doubles quickly until the first is. It has a floor that only very late commands go below. Without
+ * light clients there is no limit.
  *
  * <p>Shared by all loops, since they fill the same groups. Two loops may overwrite each other's
  * step, which costs one sample. Times are monotonic nanoseconds.

@@ -59,6 +59,21 @@ public final class UsageObserver {
     }
   }
 
+  /** Begins to observe the commands of one pipeline as one use of all their keys. */
+  public void beginPipeline() {
+    slots.clear();
+  }
+
+  public void addToPipeline(CommandSpec spec, Args args) {
+    slots.addKeys(spec, args, cluster.table().rules());
+  }
+
+  public void endPipeline() {
+    if (cluster.table().groups().length > 1) {
+      count(slots, false); // none of its commands spans groups
+    }
+  }
+
   /** Begins to observe a script, or a MULTI block with scripts, that the router runs itself. */
   public ScriptUsage beginScript(CommandSpec spec, Args args) {
     return new ScriptUsage(spec, args);

@@ -40,6 +40,10 @@ final class Linger {
     this.timedOut = timedOut;
   }
 
+  boolean isShared() {
+    return isShared;
+  }
+
   /** A run that writes to several groups begins, with so many steps queued, its own included. */
   void sent(int queued) {
     queuedAtStart = queued;

@@ -6,6 +6,7 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.message.TrackingOptions;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientTracking;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
 /** Queues the steps of one loop's connections, and sends their runs at each tick. */
 @NullMarked
 public final class Pipelines {
+  /** A longer pipeline is a batch of unrelated work. */
+  private static final int OBSERVED_STEPS_MAX = 8;
+
   private final RouterLoop loop;
   private final ClusterClient cluster;
   private final FanOut fanOut;
@@ -101,6 +105,7 @@ public final class Pipelines {
     }
     boolean shortReplies = pipeline.client.areRepliesShort();
     plan.choose(steps, limit, cluster.table(), shortReplies, pipeline.mayReserve);
+    observe(pipeline);
     switch (plan.kind) {
       case ALONE -> pipeline.takeFirst().runAlone();
       case READS -> new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit)).send(fanOut);
@@ -108,6 +113,29 @@ public final class Pipelines {
       case TRANSACTION -> asTransaction(pipeline, plan.count, now);
       case RESERVED -> reserve(pipeline, plan.count, now);
     }
+  }
+
+  /**
+   * A short pipeline of one caller uses its keys together, as a MULTI block does: Sidekiq enqueues
+   * that way. On a shared connection, neighbouring commands may have nothing in common.
+   */
+  private void observe(Pipeline pipeline) {
+    List<Step> steps = pipeline.steps;
+    if ((plan.kind != RunPlan.Kind.GROUP && plan.kind != RunPlan.Kind.RESERVED)
+        || plan.count > OBSERVED_STEPS_MAX
+        || plan.count < steps.size()
+        || pipeline.linger.isShared()) {
+      return;
+    }
+    UsageObserver usage = loop.usage();
+    usage.beginPipeline();
+    for (Step step : steps) {
+      if (!step.isPlain()) {
+        return;
+      }
+      usage.addToPipeline(step.request.spec(), step.request.args());
+    }
+    usage.endPipeline();
   }
 
   /** A traced reply names its own source, and NOLOOP puts a marker behind each write. */

@@ -143,6 +143,19 @@ final class PinsTest extends Scenario {
   }
 
   @Test
+  void keysOfAShortPipelineArePinnedButNotThoseOfALongOne() {
+    startWithPins(PlacementConfig.PinMode.AUTO);
+    List<String> keys = List.of(key(1), key(2));
+    String enqueue = "SADD " + keys.getFirst() + " q; LPUSH " + keys.getLast() + " job";
+    loop(() -> enqueue, reply -> assertTrue(reply.startsWith(":"), reply));
+    String batch = ("INCR " + key(3) + "; INCR " + key(4) + "; ").repeat(5);
+    loop(() -> batch, reply -> assertTrue(reply.startsWith(":"), reply));
+    run(10);
+    assertEquals(1, groupsOf(keys));
+    assertEquals(2, world.watch().map().ring().pins().entries().size());
+  }
+
+  @Test
   void inManualModeOnlyTheOperatorPins() {
     startWithPins(PlacementConfig.PinMode.MANUAL);
     List<String> keys = List.of(key(1), key(2));

@@ -42,6 +42,10 @@ public final class GroupRules {
     DRAINING
   }
 
+  /** A snapshot stores the index in this list. */
+  private static final List<State> STORED_STATES =
+      List.of(State.SERVING, State.FROZEN, State.DRAINING);
+
   private final Keyspace keyspace;
   private final SlotOwnership table;
   private final Mailboxes mailboxes;
@@ -72,7 +76,7 @@ public final class GroupRules {
 
   /** Whether the group has neither frozen for this change nor settled it. */
   public boolean mayFreeze(long number) {
-    return number > latest || number == latest && isDraining();
+    return number > latest || (number == latest && isDraining());
   }
 
   /** Whether the group waits for its locks to end in order to freeze, and prepares nothing more. */
@@ -92,7 +96,7 @@ public final class GroupRules {
   /** Whether the map has decided something that this group has not applied. */
   public boolean isBehind(ClusterMap map) {
     return revision < map.rules().revision()
-        || state != State.SERVING && latest <= map.rules().decided();
+        || (state != State.SERVING && latest <= map.rules().decided());
   }
 
   /** How much of the transfer from a group is here, for the reply of {@code group} to it. */
@@ -141,7 +145,7 @@ public final class GroupRules {
    */
   private void receive(RuleStep.Piece piece) {
     Received transfer = received.get(piece.from());
-    if (!takesPartIn(piece.number()) || transfer != null && transfer.complete) {
+    if (!takesPartIn(piece.number()) || (transfer != null && transfer.complete)) {
       return;
     }
     if (piece.index() == 0 && (transfer == null || piece.attempt() > transfer.attempt)) {
@@ -205,7 +209,7 @@ public final class GroupRules {
     to.putVarint(revision);
     to.putVarint(latest);
     to.putVarint(epoch);
-    to.putByte(state.ordinal());
+    to.putByte(STORED_STATES.indexOf(state));
     received.forEach(
         (from, transfer) -> {
           to.putVarint(from);
@@ -224,7 +228,7 @@ public final class GroupRules {
     revision = from.hasMore() ? from.nextVarint() : 0;
     latest = from.hasMore() ? from.nextVarint() : 0;
     epoch = from.hasMore() ? from.nextVarint() : 0;
-    state = from.hasMore() ? State.values()[from.nextByte()] : State.SERVING;
+    state = from.hasMore() ? STORED_STATES.get(from.nextByte()) : State.SERVING;
     received.clear();
     while (from.hasMore()) {
       int source = (int) from.nextVarint();

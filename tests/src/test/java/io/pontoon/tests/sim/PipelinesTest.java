@@ -141,7 +141,7 @@ final class PipelinesTest extends Scenario {
     String line = "SET " + key(1) + " v; " + ("GET " + big + "; ").repeat(40);
     Supplier<String> last = ask(client, router(2), line, null, true);
     await("the last reply", () -> last.get() != null);
-    assertFalse(last.get().startsWith("-"), last::get);
+    assertFalse(last.get().startsWith("-"), last);
   }
 
   @Test

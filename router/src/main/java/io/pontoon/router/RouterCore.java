@@ -107,7 +107,9 @@ public final class RouterCore {
         new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), membership::members),
         ports.allocator(),
         self,
-        ClientSettings.withDeadline(config.get(RouterConfig.DEADLINE)),
+        ClientSettings.of(
+            config.get(RouterConfig.DEADLINE),
+            Math.toIntExact(config.get(RouterConfig.PIECE_BYTES))),
         new ReadSettings(node, config.get(RouterConfig.ZONE), config.get(RouterConfig.HEDGE)),
         facts(ports.clock(), ports.randomness()),
         ports.randomness(),
@@ -203,7 +205,7 @@ public final class RouterCore {
     int query = Math.toIntExact(config.get(RouterConfig.CLIENT_QUERY_BUFFER_LIMIT));
     long unsent = config.get(RouterConfig.MAXMEMORY_CLIENTS);
     return new ClientLimits(
-        new RespReader.Limits(bulk, RespReader.Limits.STANDARD.wordsMax(), LINE_MAX, query),
+        new RespReader.Limits(bulk, Integer.MAX_VALUE, LINE_MAX, query),
         config.get(RouterConfig.PIPELINE_MAX),
         Math.toIntExact(Math.min(Integer.MAX_VALUE, config.get(RouterConfig.CLIENT_OUTPUT_PAUSE))),
         config.get(RouterConfig.CLIENT_OUTPUT_LIMIT),

@@ -290,7 +290,7 @@ class RouterTest {
       String[][] wrong = {
         {"*1\r\n$-5\r\n", "-ERR Protocol error: invalid bulk length"},
         {"*1\r\n$99999999999\r\n", "-ERR Protocol error: invalid bulk length"},
-        {"*99999999\r\n", "-ERR Protocol error: invalid multibulk length"},
+        {"*2147483648\r\n", "-ERR Protocol error: invalid multibulk length"},
         {"*1\r\n!1\r\n", "-ERR Protocol error: expected '$', got '!'"},
         {"set \"a\r\n", "-ERR Protocol error: unbalanced quotes in request"},
         {"x".repeat(100_000), "-ERR Protocol error: too big inline request"},

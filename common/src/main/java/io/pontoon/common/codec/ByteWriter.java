@@ -7,6 +7,7 @@ import java.util.Arrays;
 /** An array of bytes that grows as it is written. Not thread-safe; used again after a clear. */
 public final class ByteWriter {
   private static final int KEPT_MAX = 1 << 20;
+  private static final int DOUBLED_MAX = 32 << 20;
 
   private final int first;
   private byte[] array;
@@ -79,9 +80,20 @@ public final class ByteWriter {
     int at = length;
     length = Math.addExact(at, count);
     if (length > array.length) {
-      long doubled = Math.max(length, array.length * 2L);
-      array = Arrays.copyOf(array, (int) Math.min(doubled, Integer.MAX_VALUE - 16));
+      array = Arrays.copyOf(array, grownLength(array.length, length));
     }
     return at;
+  }
+
+  /**
+   * The next length of an array that must hold {@code needed} bytes. A large one grows by less than
+   * double, and a little beyond the need, so that a few more bytes do not copy it again.
+   */
+  public static int grownLength(int present, int needed) {
+    long grown =
+        needed < DOUBLED_MAX
+            ? Math.max(needed, present * 2L)
+            : Math.max(needed + (long) KEPT_MAX, present + present / 2L);
+    return (int) Math.min(grown, Integer.MAX_VALUE - 16);
   }
 }

@@ -67,6 +67,7 @@ public final class CompoundCommand {
   private final CommandSpec outcome;
   private final CommandSpec keepReplies;
   private final CommandSpec outcomeOfPart;
+  private final CommandSpec upload;
 
   public CompoundCommand(CommandTable table) {
     this.table = table;
@@ -101,6 +102,7 @@ public final class CompoundCommand {
     this.outcome = table.internal("outcome");
     this.keepReplies = table.internal("keep_replies");
     this.outcomeOfPart = table.internal("outcome_of_part");
+    this.upload = table.internal("upload");
   }
 
   /** The row for a group's part of a transaction over several. */
@@ -408,6 +410,10 @@ public final class CompoundCommand {
     boolean sound = spec.accepts(args.count());
     if (spec.name().equals("debug_object")) { // a key alone
       requireSound(sound, spec);
+      return;
+    }
+    if (spec == upload) {
+      requireSound(UploadHeader.isValid(args), spec);
       return;
     }
     if (spec == outcome) {

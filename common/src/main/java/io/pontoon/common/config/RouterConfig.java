@@ -136,7 +136,13 @@ public final class RouterConfig {
           "proto-max-bulk-len",
           size("1mb", "2047mb"),
           "512mb",
-          "longest argument of a command; a whole command is limited to 16 MiB whatever this is");
+          "longest argument of a command; no string can be longer than 512mb whatever this is");
+  public static final Setting<Long> PIECE_BYTES =
+      Setting.of(
+          "router.piece-bytes",
+          size("256", "1mb"),
+          "1mb",
+          "a command of more than 16 times this size enters the log in pieces of this size");
   public static final Setting<Long> CLIENT_QUERY_BUFFER_LIMIT =
       Setting.of(
           "client-query-buffer-limit",
@@ -244,6 +250,7 @@ public final class RouterConfig {
                   PIPELINE_ORDER,
                   TIMEOUT,
                   PROTO_MAX_BULK_LEN,
+                  PIECE_BYTES,
                   CLIENT_QUERY_BUFFER_LIMIT,
                   CLIENT_OUTPUT_LIMIT,
                   CLIENT_OUTPUT_PAUSE,

@@ -128,6 +128,15 @@ public final class Frame {
   /** The reply to {@link #FAULT}, which no fault affects either. Body: {@link FaultReply}. */
   public static final byte FAULT_REPLY = 51;
 
+  /** Asks for a piece of a {@link LongReply}. Body: group (4), id (8), offset (4), count (4). */
+  public static final byte REPLY_FETCH = 60;
+
+  /** The answer to {@link #REPLY_FETCH}. Body: id (8), offset (4), the bytes. */
+  public static final byte REPLY_PIECE = 61;
+
+  /** Between nodes: a lane will be silent for a while. Body: {@code PeerPauses.Pause}. */
+  public static final byte PAUSE = 62;
+
   /** Bytes before the body. */
   public static final int HEADER = 9;
 

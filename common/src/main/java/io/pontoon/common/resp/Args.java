@@ -14,6 +14,7 @@ public final class Args {
   private int[] offsets;
   private int[] lengths;
   private int count;
+  private boolean shared;
 
   public Args() {
     this(new byte[0], 16);
@@ -47,6 +48,23 @@ public final class Args {
   public void reset(byte[] array) {
     this.array = array;
     this.count = 0;
+    this.shared = false;
+  }
+
+  /** Promises that these slices never change: {@link #copy} need not copy their bytes. */
+  public void share() {
+    shared = true;
+  }
+
+  public boolean isShared() {
+    return shared;
+  }
+
+  /** Forgets all arguments, and frees the memory that a large command has taken. */
+  public void forget() {
+    reset(new byte[0]);
+    offsets = new int[16];
+    lengths = new int[16];
   }
 
   public void add(int offset, int length) {
@@ -67,8 +85,16 @@ public final class Args {
     return count;
   }
 
-  /** The same arguments as slices of an array of their own. */
+  /** The same arguments as slices of an array of their own, or of one that is {@link #share}d. */
   public Args copy() {
+    if (shared) {
+      Args view = new Args(array, Math.max(1, count));
+      System.arraycopy(offsets, 0, view.offsets, 0, count);
+      System.arraycopy(lengths, 0, view.lengths, 0, count);
+      view.count = count;
+      view.shared = true;
+      return view;
+    }
     int size = 0;
     for (int i = 0; i < count; i++) {
       size += lengths[i];

@@ -12,6 +12,11 @@ final class PartialArguments {
 
   private int count;
 
+  /** The heap that these words will take, here and in their {@link Args}. */
+  long heapBytes() {
+    return 32L * count;
+  }
+
   /** Remembers {@code args}, words of a command that begins at {@code start} of their array. */
   void add(Args args, int start) {
     int more = args.count();

@@ -1,5 +1,6 @@
 package io.pontoon.common.resp;
 
+import io.pontoon.common.codec.ByteWriter;
 import java.util.Arrays;
 
 /**
@@ -9,11 +10,29 @@ import java.util.Arrays;
 final class PartialInput {
   private static final byte[] NOTHING = {};
   private static final int FIRST = 512;
+
+  /** Above this it is one large command. */
+  static final int LARGE = 1 << 20;
+
+  /** A bulk string gets all its room when this part of it has come. */
+  private static final int BELIEVED_PART = 32;
+
+  /** Room behind a long bulk string for the options that may follow. */
+  private static final int SPARE = 128 << 10;
+
   private static final int ARRAY_MAX = Integer.MAX_VALUE - 16;
 
   private final RespReader.Budget budget;
   private byte[] array = NOTHING;
   private int length;
+
+  /** Bytes taken from the budget: all from its part for large commands, or none. */
+  private long taken;
+
+  private boolean large;
+
+  /** What could last not be taken for a large command; else 0. */
+  private long refused;
 
   PartialInput(RespReader.Budget budget) {
     this.budget = budget;
@@ -28,27 +47,45 @@ final class PartialInput {
   }
 
   /**
-   * Adds bytes behind those that are here. The array grows by doubling, but not beyond {@code
-   * exact}, which is what the bulk string under way needs, or 0 when that is not known. False, and
-   * nothing is added, when it would be more than {@code max} or than the budget gives.
+   * Adds bytes behind those that are here. False, and nothing is added, when it would be more than
+   * {@code max} or than the budget gives.
+   *
+   * @param exact the length at the end of the bulk string under way; 0 when that is not known
+   * @param beside memory that the command takes beside its bytes
    */
-  boolean add(byte[] from, int offset, int more, int max, long exact) {
+  boolean add(byte[] from, int offset, int more, int max, long exact, long beside) {
     long needed = (long) length + more;
+    refused = 0;
     if (needed > max || needed > ARRAY_MAX) {
       return false;
     }
-    if (needed > array.length) {
-      long wanted = Math.max(needed, Math.min(2L * array.length, ARRAY_MAX));
-      if (exact > 0) {
-        wanted = Math.max(needed, Math.min(wanted, exact));
-      }
-      if (!resize((int) wanted)) {
-        return false;
-      }
+    int wanted = needed > array.length ? grownLength((int) needed, exact) : array.length;
+    if ((wanted > array.length || large) && !resize(wanted, wanted > LARGE ? beside : 0)) {
+      return false;
     }
     System.arraycopy(from, offset, array, length, more);
     length += more;
     return true;
+  }
+
+  private int grownLength(int needed, long exact) {
+    int grown = ByteWriter.grownLength(array.length, needed);
+    if (exact <= LARGE) {
+      return exact > 0 ? (int) Math.max(needed, Math.min(grown, exact)) : grown;
+    }
+    boolean isLongBulk = exact > array.length + array.length / 4L;
+    return isLongBulk && needed >= exact / BELIEVED_PART
+        ? (int) Math.min(Math.max(needed, exact) + SPARE, ARRAY_MAX)
+        : grown;
+  }
+
+  /** The memory that the last {@link #add} was refused for a large command; else 0. */
+  long refused() {
+    return refused;
+  }
+
+  boolean isLarge() {
+    return large;
   }
 
   /**
@@ -58,7 +95,7 @@ final class PartialInput {
   boolean hold(byte[] from, int offset, int count) {
     if (from != array) {
       assert length == 0;
-      if (!resize(Math.max(FIRST, count))) {
+      if (!resize(Math.max(FIRST, count), 0)) {
         return false;
       }
     }
@@ -70,17 +107,42 @@ final class PartialInput {
   }
 
   void release() {
-    if (array.length > 0) {
-      budget.take(-array.length);
-    }
+    giveBack();
     array = NOTHING;
     length = 0;
   }
 
-  private boolean resize(int wanted) {
-    if (!budget.take(wanted - array.length)) {
+  private void giveBack() {
+    if (large) {
+      budget.takeLarge(-taken);
+    } else if (taken > 0) {
+      budget.take(-taken);
+    }
+    taken = 0;
+    large = false;
+  }
+
+  private boolean resize(int wanted, long beside) {
+    long all = wanted + beside;
+    if (wanted <= LARGE) {
+      if (!budget.take(all - taken)) {
+        return false;
+      }
+    } else if (wanted == array.length) {
+      if (all > taken && !budget.takeLarge(all - taken)) {
+        refused = all;
+        return false;
+      }
+      taken = Math.max(taken, all);
+      return true;
+    } else if (budget.takeLarge(all)) { // both arrays exist while one is copied
+      giveBack();
+      large = true;
+    } else {
+      refused = all + (large ? taken : 0);
       return false;
     }
+    taken = all;
     array = Arrays.copyOf(array, wanted);
     return true;
   }

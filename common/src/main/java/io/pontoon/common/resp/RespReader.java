@@ -1,5 +1,7 @@
 package io.pontoon.common.resp;
 
+import java.util.Arrays;
+
 /**
  * Cuts what a client sends into commands: multibulk or inline, as many as came, however the bytes
  * were split on their way. Words are slices of the array they stand in; only the unfinished rest of
@@ -18,6 +20,7 @@ public final class RespReader {
   private static final int UNAUTHENTICATED_WORDS_MAX = 10;
   private static final int UNAUTHENTICATED_BULK_MAX = 16 << 10;
 
+  private static final int NAME_MAX = 64;
   private static final byte[] EMPTY = new byte[0];
 
   /** What {@link #next} found. */
@@ -34,6 +37,11 @@ public final class RespReader {
      * answer.
      */
     ERROR,
+    /**
+     * A large command was skipped, since there was no memory for it: see {@link #refusedBytes} and
+     * {@link #refusedName}. Reading may go on.
+     */
+    REFUSED,
     /**
      * More unread bytes than allowed for this connection, or for all: to be closed without an
      * answer, as Redis does.
@@ -62,6 +70,11 @@ public final class RespReader {
      */
     boolean take(long bytes);
 
+    /** The same for a command of more than a megabyte. */
+    default boolean takeLarge(long bytes) {
+      return take(bytes);
+    }
+
     /** As much as is asked for. */
     Budget UNBOUNDED = bytes -> true;
   }
@@ -87,6 +100,13 @@ public final class RespReader {
   /** Words of an unfinished command found in earlier reads; null when there are none. */
   private PartialArguments aside;
 
+  /** Whether the rest of the current command is skipped; and the bytes left of its current word. */
+  private boolean skipping;
+
+  private long skipLeft;
+  private long refusedBytes;
+  private byte[] refusedName = EMPTY;
+
   private String error;
   private boolean overflow;
 
@@ -110,18 +130,70 @@ public final class RespReader {
       return;
     }
     int more = end - offset;
-    if (!kept.add(
-        from, offset, more, limits.bufferMax, bulkLength < 0 ? 0 : (long) at + bulkLength + 2)) {
+    long exact = bulkLength < 0 ? 0 : (long) at + bulkLength + 2;
+    long beside = aside == null ? 0 : aside.heapBytes();
+    if (kept.add(from, offset, more, limits.bufferMax, exact, beside)) {
+      input = kept.array();
+      this.end = kept.length();
+    } else if (kept.refused() > 0 && wordsLeft > 0 && beginSkipping()) {
+      feed(from, offset, end);
+    } else {
       overflow = true;
-      return;
     }
-    input = kept.array();
-    this.end = kept.length();
+  }
+
+  /** Drops what has come of the current command, except for the beginning of a length. */
+  private boolean beginSkipping() {
+    skipping = true;
+    refusedBytes = Math.max(kept.refused(), bulkLength);
+    int name = named ? Math.min(nameLength, NAME_MAX) : 0;
+    refusedName = name == 0 ? EMPTY : Arrays.copyOfRange(input, nameOffset, nameOffset + name);
+    aside = null;
+    if (bulkLength >= 0) {
+      skipLeft = bulkLength + 2L - (end - at);
+      bulkLength = -1;
+      wordsLeft--;
+      at = end;
+    }
+    kept.release();
+    return keep(at);
+  }
+
+  private Outcome skip(Args args) {
+    while (error == null && !overflow) {
+      int count = (int) Math.min(skipLeft, end - at);
+      at += count;
+      skipLeft -= count;
+      start = at;
+      if (skipLeft == 0 && wordsLeft == 0) {
+        skipping = false;
+        return Outcome.REFUSED;
+      }
+      if (skipLeft > 0 || !bulkHeader()) {
+        break;
+      }
+      skipLeft = bulkLength + 2L;
+      bulkLength = -1;
+      wordsLeft--;
+    }
+    return stop(args);
+  }
+
+  /** The memory that the command would have needed which was {@code REFUSED}, at least. */
+  public long refusedBytes() {
+    return refusedBytes;
+  }
+
+  public byte[] refusedName() {
+    return refusedName;
   }
 
   /** The next command; {@code args} is filled with its arguments. */
   public Outcome next(Args args) {
     args.reset(input);
+    if (skipping) {
+      return skip(args);
+    }
     while (error == null && !overflow) {
       if (wordsLeft == 0) {
         start = at;
@@ -151,6 +223,10 @@ public final class RespReader {
       if (aside != null) {
         aside.join(args, input, start);
         aside = null;
+      }
+      if (kept.isLarge()) { // the array is the command's for good; the rest goes into a new one
+        kept.release();
+        args.share();
       }
       return Outcome.COMMAND;
     }
@@ -193,7 +269,12 @@ public final class RespReader {
 
   /** Whether a part of a command has come, and its rest has not. */
   public boolean isWithinCommand() {
-    return wordsLeft > 0 || kept.length() > 0;
+    return wordsLeft > 0 || skipping || kept.length() > 0;
+  }
+
+  /** Whether the reader's own array was taken by {@link Budget#takeLarge}. */
+  public boolean holdsLarge() {
+    return kept.isLarge();
   }
 
   /** Bytes of the reader's own array. */
@@ -204,6 +285,7 @@ public final class RespReader {
   private Outcome stop(Args args) {
     if (error != null) {
       kept.release();
+      input = EMPTY;
       return Outcome.ERROR;
     }
     if (!overflow) {
@@ -212,9 +294,11 @@ public final class RespReader {
         aside.add(args, start);
       }
       overflow = !keep(start);
+      args.reset(EMPTY); // they must not keep a large array alive
     }
     if (overflow) {
       kept.release();
+      input = EMPTY;
       return Outcome.OVERFLOW;
     }
     return Outcome.NEED_MORE;

@@ -1,5 +1,6 @@
 package io.pontoon.common.resp;
 
+import io.pontoon.common.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -226,9 +227,7 @@ public final class RespWriter {
   private void reserve(int more) {
     int wanted = Math.addExact(length, more + 2);
     if (wanted > buffer.length) {
-      buffer =
-          Arrays.copyOf(
-              buffer, (int) Math.min(Math.max(wanted, buffer.length * 2L), Integer.MAX_VALUE - 16));
+      buffer = Arrays.copyOf(buffer, ByteWriter.grownLength(buffer.length, wanted));
     }
   }
 

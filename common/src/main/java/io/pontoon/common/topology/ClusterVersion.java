@@ -81,6 +81,9 @@ public final class ClusterVersion {
   /** From here on log entries are marked, and commands accept what Redis 8 and Valkey 9 added. */
   public static final int EXTENDED_COMMANDS = 6;
 
+  /** From here on large commands and replies travel in pieces, and strings may have 512 MB. */
+  public static final int LARGE_COMMANDS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

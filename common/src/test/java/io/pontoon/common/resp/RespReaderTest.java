@@ -60,6 +60,47 @@ class RespReaderTest {
     return new String(from, offset, length, StandardCharsets.ISO_8859_1);
   }
 
+  /** Counts what is taken, and has room for 3 MB of large commands. */
+  private static final class Scarce implements RespReader.Budget {
+    long taken;
+
+    @Override
+    public boolean take(long bytes) {
+      boolean fits = taken + bytes <= 3 << 20;
+      taken += fits ? bytes : 0;
+      return fits;
+    }
+  }
+
+  @Test
+  void skipsACommandForWhichThereIsNoMemoryAndReadsOn() {
+    String fits = "*2\r\n$4\r\nECHO\r\n$1500000\r\n" + "e".repeat(1_500_000) + "\r\n";
+    String oneWord = "*3\r\n$3\r\nSET\r\n$4000000\r\n" + "v".repeat(4_000_000) + "\r\n$1\r\nx\r\n";
+    String manyWords = "*500001\r\n$3\r\nDEL\r\n" + "$2\r\nkk\r\n".repeat(500_000);
+    byte[] all = bytes(oneWord + fits + manyWords + "PING\r\n");
+    for (int piece : new int[] {4093, 65_536}) {
+      Scarce budget = new Scarce();
+      RespReader reader = new RespReader(Limits.STANDARD, budget);
+      Args args = new Args();
+      StringBuilder seen = new StringBuilder();
+      Args kept = null;
+      for (int at = 0; at < all.length; at += piece) {
+        reader.feed(all, at, Math.min(all.length, at + piece));
+        for (Outcome next; (next = reader.next(args)) != Outcome.NEED_MORE; ) {
+          assertTrue(next == Outcome.COMMAND || next == Outcome.REFUSED, next.name());
+          kept = args.isShared() ? args.copy() : kept;
+          seen.append(
+              next == Outcome.REFUSED
+                  ? " no " + latin(reader.refusedName(), 0, 3)
+                  : " " + latin(reader.array(), reader.nameOffset(), reader.nameLength()));
+        }
+      }
+      assertEquals(" no SET ECHO no DEL PING", seen.toString());
+      assertTrue(kept.text(0).equals("e".repeat(1_500_000)), "a shared array was written to");
+      assertEquals(0, budget.taken);
+    }
+  }
+
   @Test
   void readsPipelinedCommandsAndHoldsNothingWhenAllAreComplete() {
     assertEquals(

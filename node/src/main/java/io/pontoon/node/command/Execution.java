@@ -1,6 +1,7 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.message.EventBuffer;
@@ -17,6 +18,8 @@ import io.pontoon.node.transaction.Transactions;
 public final class Execution {
   /** In place of an entry: the key holds another type, and the error is the reply. */
   public static final long WRONG_TYPE = -1;
+
+  private static final int PASS_SPEEDUP = 16;
 
   public final Keyspace keyspace;
   public final RespWriter reply;
@@ -61,6 +64,7 @@ public final class Execution {
 
   private BatchOutcomes outcomes = BatchOutcomes.NONE;
   private GroupSettings settings;
+  private LargeCommand large;
   private Execution nested;
 
   /** {@code reply}: the replica empties it between commands or batches, before it holds 1 GiB. */
@@ -129,6 +133,49 @@ public final class Execution {
     return settings;
   }
 
+  /** Sets where uploaded commands come from; before the first command. */
+  public void large(LargeCommand ofGroup) {
+    large = ofGroup;
+    result.beforeLongWork(ofGroup::announce);
+  }
+
+  public LargeCommand large() {
+    if (large == null) {
+      large = new LargeCommand(CommandTable.standard(), new Uploads());
+    }
+    return large;
+  }
+
+  /** See {@link LargeCommand#announce}. */
+  public void announce(long bytes) {
+    if (large != null) {
+      large.announce(bytes);
+    }
+  }
+
+  /**
+   * As {@link #announce}, for a command that passes once over so many bytes of strings: that is
+   * much quicker than executing a command of this size.
+   */
+  public void announcePass(long bytes) {
+    announce(bytes / PASS_SPEEDUP);
+  }
+
+  /** Whether argument {@code i} was left in its upload, see {@link LargeCommand#store}. */
+  boolean isUploaded(int i) {
+    return large != null && large.isValue(args, i);
+  }
+
+  /** Drops all references to a large array of arguments. */
+  void forgetArguments(byte[] array) {
+    if (args.array() == array) {
+      args.forget();
+    }
+    if (nested != null) {
+      nested.forgetArguments(array);
+    }
+  }
+
   /** Whether some router is told of changed keys. */
   public boolean isFollowed() {
     return !events.mailboxes().forEvents().isEmpty()
@@ -157,6 +204,9 @@ public final class Execution {
       nested.events = events;
       nested.fetched = fetched;
       nested.settings = settings;
+      if (large != null) {
+        nested.large(large);
+      }
     }
     return nested;
   }

@@ -270,6 +270,9 @@ public final class KeyChanges {
 
   public void put(int key, int value, long expireAt) {
     put(key, args.array(), args.offset(value), args.length(value), expireAt);
+    if (x.isUploaded(value) && x.find(key) != Keyspace.ABSENT) { // in place of the empty string
+      x.large().store(keyspace, args, key, expireAt);
+    }
   }
 
   /** A key whose time is up already is removed instead: nobody could see it any more. */

@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
@@ -8,7 +9,9 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes stored values to the current command's reply within its size limits, and records which of
@@ -24,6 +27,7 @@ public final class ReplyBuilder {
   private final Scratch scratch;
 
   private static final int KEPT_ALWAYS = 128;
+  private static final int ELEMENT_FRAME = 64 << 10;
 
   /** What an empty string takes in a reply. */
   private static final int ELEMENT_LEAST = 6;
@@ -35,6 +39,10 @@ public final class ReplyBuilder {
   private long replyMax;
 
   private int ownBytes;
+  private LongConsumer beforeLongWork = bytes -> {};
+  private long announced;
+  private int longFrom;
+  private @Nullable LongStrings longStrings;
 
   /** On another replica the reply may hold the same in another order. */
   private boolean inAnyOrder;
@@ -50,10 +58,24 @@ public final class ReplyBuilder {
   /** Begins a reply at offset {@code start} of the buffer. */
   void reset(int start) {
     replyStart = start;
+    announced = start == 0 ? 0 : announced;
     keepMax = Integer.MAX_VALUE;
     replyMax = limits.replyMax();
     ownBytes = 0;
     inAnyOrder = false;
+    longStrings = null;
+  }
+
+  /** Writes the whole reply of a command that returns one long string. */
+  public interface LongStrings {
+    /** Returns false when the reply is an error. */
+    boolean write(long entry, int from, int count);
+  }
+
+  /** After {@link Execution#begin}: a string longer than {@code from} is left to {@code writer}. */
+  public void longStrings(int from, LongStrings writer) {
+    longFrom = from;
+    longStrings = writer;
   }
 
   /** Limits this reply to what is left of the reply that contains it. */
@@ -150,7 +172,10 @@ public final class ReplyBuilder {
   }
 
   public boolean part(long entry, int from, int count) {
-    if (!fits(count)) {
+    if (longStrings != null && count > longFrom && reply.length() == 0) {
+      return longStrings.write(entry, from, count);
+    }
+    if (!fits(count, true)) {
       return false;
     }
     int at = reply.bulkSpace(count);
@@ -170,7 +195,7 @@ public final class ReplyBuilder {
 
   /** Writes the value of a field that was found; false when the error is the reply. */
   public boolean value(Hashes field) {
-    if (!fits(field.valueLength())) {
+    if (!fits(field.valueLength(), true)) {
       return false;
     }
     int at = reply.bulkSpace(field.valueLength());
@@ -180,7 +205,7 @@ public final class ReplyBuilder {
 
   /** Writes an element that was sought; false when the error is the reply. */
   public boolean element(Lists element) {
-    if (!fits(element.length())) {
+    if (!fits(element.length(), true)) {
       return false;
     }
     int at = reply.bulkSpace(element.length());
@@ -249,16 +274,36 @@ public final class ReplyBuilder {
    * replaces all of it.
    */
   public boolean fits(long more) {
+    return fits(more, false);
+  }
+
+  /** {@code isElement}: whether the bytes go straight from the keyspace into the reply. */
+  private boolean fits(long more, boolean isElement) {
     long length = reply.length() - replyStart + more;
     if (length > keepMax) {
       fail(Errors.NOT_KEPT);
       return false;
     }
-    if (length + 32 <= replyMax) {
+    if (length + 32 <= replyMax || (isElement && isOneElement(more))) {
+      long all = reply.length() + more;
+      if (all > LongReply.FROM && all > announced) {
+        announced = 2 * all;
+        beforeLongWork.accept(announced);
+      }
       return true;
     }
-    fail("ERR reply exceeds maximum allowed size (" + limits.replyMax() + " bytes)");
+    String remedy = limits.elementMax() == 0 ? "" : ", a quarter of a node's heap (-Xmx)";
+    fail("ERR reply exceeds maximum allowed size (" + limits.replyMax() + " bytes)" + remedy);
     return false;
+  }
+
+  void beforeLongWork(LongConsumer listener) {
+    beforeLongWork = listener;
+  }
+
+  /** Whether the reply is little else than one element: its buffer then grows only once. */
+  private boolean isOneElement(long more) {
+    return more <= limits.elementMax() && more > replyMax / 2 && reply.length() < ELEMENT_FRAME;
   }
 
   /**

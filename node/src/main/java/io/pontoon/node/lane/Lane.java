@@ -4,7 +4,10 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.heartbeat.PeerPauses;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -62,6 +65,7 @@ public final class Lane implements ReplicaHost {
   private final ReplicaLifecycle replicaLifecycle;
   private final LaneFrames frames;
   private final SlotMessages slots;
+  private final LanePause pause;
   private boolean closed;
   private long now;
 
@@ -83,6 +87,7 @@ public final class Lane implements ReplicaHost {
     this.nodeId = nodeId;
     this.parts = parts;
     this.loop = loop;
+    this.pause = new LanePause(parts);
     this.slots = new SlotMessages(nodeId, parts);
     this.inbox = new LaneInbox(loop, this::doWork, inboxMax);
     this.replies = new ReplyOutbox(inbox::size);
@@ -225,6 +230,7 @@ public final class Lane implements ReplicaHost {
       work.run();
     } catch (RuntimeException | AssertionError broken) {
       closed = true;
+      pause.endTurn();
       parts.fatal().accept(new IllegalStateException("a lane is broken: " + broken, broken));
     }
   }
@@ -264,6 +270,23 @@ public final class Lane implements ReplicaHost {
     log.submit();
     peers.flush();
     replies.flush();
+    pause.end();
+  }
+
+  @Override
+  public void pause(int group, long bytes) {
+    if (bytes == 0) {
+      pause.endTurn();
+    } else if (replicaLifecycle.map().version() >= ClusterVersion.LARGE_COMMANDS) {
+      pause.begin(group, bytes);
+    }
+  }
+
+  @Override
+  public boolean awaitsPause(Replica replica) {
+    PeerPauses pauses = parts.heartbeat().pauses();
+    return !pauses.isEmpty()
+        && replica.info().replicas().stream().anyMatch(each -> pauses.isPaused(each.node(), now));
   }
 
   /** Reads the clocks, for all work until the next call. */
@@ -467,6 +490,11 @@ public final class Lane implements ReplicaHost {
   @Override
   public long wallAhead() {
     return (long) parts.heartbeat().time().wallAhead();
+  }
+
+  @Override
+  public SizeLimits sizeLimits() {
+    return parts.memory().sizeLimits();
   }
 
   @Override

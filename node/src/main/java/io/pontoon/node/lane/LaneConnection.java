@@ -76,7 +76,7 @@ final class LaneConnection implements PeerHandler {
   @Override
   public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
     switch (kind) {
-      case Frame.CLIENT, Frame.BACKUP_REQUEST -> toLanes(from, kind, body);
+      case Frame.CLIENT, Frame.REPLY_FETCH, Frame.BACKUP_REQUEST -> toLanes(from, kind, body);
       case Frame.RAFT,
           Frame.RAFT_PIECE,
           Frame.SNAPSHOT_CHUNK,
@@ -93,6 +93,11 @@ final class LaneConnection implements PeerHandler {
       case Frame.HEARTBEAT -> {
         if (nodeMessageHandler.isListenedTo(from)) {
           heartbeat.onFrame(Math.toIntExact(from.hello().id()), body);
+        }
+      }
+      case Frame.PAUSE -> {
+        if (nodeMessageHandler.isListenedTo(from)) {
+          heartbeat.onPause(Math.toIntExact(from.hello().id()), body);
         }
       }
       case Frame.DISK_SPACE -> {

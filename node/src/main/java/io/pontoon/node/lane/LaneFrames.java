@@ -1,11 +1,16 @@
 package io.pontoon.node.lane;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.node.raft.Message;
+import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.LongReplies;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.store.NativeBytes;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -71,6 +76,12 @@ final class LaneFrames {
         }
         onBackupRequest(body, router);
       }
+      case Frame.REPLY_FETCH -> {
+        if (router == null) {
+          throw new IllegalArgumentException("only routers fetch replies");
+        }
+        onReplyFetch(body, router.channel());
+      }
       case Frame.RAFT -> onRaftFrame(body);
       case Frame.RAFT_PIECE -> onRaftPiece(body);
       case Frame.SNAPSHOT_CHUNK -> onSnapshotChunk(body);
@@ -102,6 +113,35 @@ final class LaneFrames {
       body.readerIndex(end);
     }
     lane.wake();
+  }
+
+  /** Sends a piece of a {@link LongReply}, or frees it. */
+  private void onReplyFetch(ByteBuf body, PeerChannel router) {
+    if (body.readableBytes() != Long.BYTES + 3 * Integer.BYTES) {
+      throw new IllegalArgumentException("damaged request for a reply");
+    }
+    Replica replica = replicas.find(body.readInt());
+    long id = body.readLong();
+    int offset = body.readInt();
+    int count = Math.clamp(body.readInt(), 0, LongReply.PIECE_BYTES);
+    LongReplies held =
+        replica != null && replica.machine() instanceof KeyspaceStateMachine machine
+            ? machine.longReplies()
+            : null;
+    if (offset < 0) {
+      if (held != null) {
+        held.remove(id);
+      }
+      return;
+    }
+    NativeBytes reply = held == null ? null : held.find(id);
+    ByteBuf frame = Frame.begin(router.alloc(), Frame.REPLY_PIECE, 12 + count).writeLong(id);
+    if (reply == null || offset > reply.length() - count) {
+      frame.writeInt(LongReply.GONE);
+    } else {
+      reply.writeTo(offset, count, frame.writeInt(offset)::writeBytes);
+    }
+    router.send(Frame.finish(frame));
   }
 
   private void onBackupRequest(ByteBuf body, ReplyOutbox.Router router) {

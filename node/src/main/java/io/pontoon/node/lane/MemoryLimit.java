@@ -4,6 +4,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.replica.Eviction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,7 @@ public final class MemoryLimit {
   private final Terms own;
 
   private final int node;
+  private final SizeLimits sizeLimits;
   private volatile Terms terms;
   private final Map<Object, Long> used = new ConcurrentHashMap<>();
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
@@ -31,6 +33,12 @@ public final class MemoryLimit {
     this.node = node;
     this.own = new Terms(max, policy, samples);
     this.terms = own;
+    this.sizeLimits = SizeLimits.of(Runtime.getRuntime().maxMemory(), max);
+  }
+
+  /** How large commands and values may be on this node, whatever {@code CONFIG SET} says. */
+  SizeLimits sizeLimits() {
+    return sizeLimits;
   }
 
   /**

@@ -16,6 +16,7 @@ import io.pontoon.node.heartbeat.ClusterClock;
 import io.pontoon.node.heartbeat.FailureDetector;
 import io.pontoon.node.heartbeat.GroupChecksum;
 import io.pontoon.node.heartbeat.Heartbeat;
+import io.pontoon.node.heartbeat.PeerPauses;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -73,6 +74,7 @@ public final class NodeHeartbeat {
   private final SingleWriterCounter mismatches;
   private final ChecksumComparison checksums = new ChecksumComparison();
   private final FailureDetector failureDetector;
+  private final PeerPauses pauses = new PeerPauses();
   private final ClockGuard guard;
   private final ClusterClock time;
   private volatile ClusterClock.Time shown;
@@ -180,6 +182,15 @@ public final class NodeHeartbeat {
     arrived.offer(new Arrival(node, Frame.message(Message.class, body), at));
   }
 
+  /** Another node begins or ends a pause, on any lane's thread. */
+  void onPause(int node, ByteBuf body) {
+    pauses.onPause(node, Frame.message(PeerPauses.Pause.class, body), clock.monotonicNanos());
+  }
+
+  PeerPauses pauses() {
+    return pauses;
+  }
+
   /** A lane's logs hold timestamps up to this one, on any lane's thread. */
   void onLogged(long stampMillis) {
     if (stampMillis > logged.get()) {
@@ -194,6 +205,7 @@ public final class NodeHeartbeat {
 
   /** A connection from another node broke, on any lane's thread. */
   void onBroken(int node) {
+    pauses.onBroken(node);
     arrived.offer(new Arrival(node, null, 0));
     onLoss.run();
   }
@@ -217,6 +229,9 @@ public final class NodeHeartbeat {
     boolean due = sentAt == Long.MIN_VALUE || now - sentAt >= settings.interval() * 3 / 4;
     List<GroupChecksum> news = due ? checksums.next() : List.of();
     for (int node : peers) {
+      if (pauses.isPaused(node, now) && failureDetector.isAlive(node)) {
+        failureDetector.onHeartbeat(node, now);
+      }
       if (failureDetector.expired(node, now)) {
         heard(node, false, "it has been silent for " + settings.silence() / 1_000_000 + " ms");
       }

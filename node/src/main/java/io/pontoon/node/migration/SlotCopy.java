@@ -4,8 +4,10 @@ import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * One slot on its way out, as the source's leader drives it: all keys are sent while the slot is in
@@ -16,6 +18,8 @@ import java.util.LinkedHashSet;
  */
 public final class SlotCopy implements KeyChangeListener {
   private static final int PIECE_BYTES = 128 << 10;
+  private static final int LONG_BYTES = 4 << 20;
+  private static final int LONG_VALUES_MAX = 1_000;
   private static final int NAMES = 256;
 
   /** So few keys may be left to be sent while nobody can write. */
@@ -53,6 +57,9 @@ public final class SlotCopy implements KeyChangeListener {
 
   /** Names of entries that the destination does not have as they are. */
   private final LinkedHashSet<ByteBuffer> todo = new LinkedHashSet<>();
+
+  /** Names of long values that this attempt has begun to send. */
+  private final Set<ByteBuffer> begunLong = new HashSet<>();
 
   private long attempt;
   private int number;
@@ -122,7 +129,24 @@ public final class SlotCopy implements KeyChangeListener {
         || isFrozen()
         || !allNamed
         || longKey != null
-        || todo.size() > FEW && behind < PIECES_BEHIND_MAX;
+        || todo.size() > FEW && behind < PIECES_BEHIND_MAX
+        || hasUnsentLongValue();
+  }
+
+  /** Such a value would keep the slot frozen for seconds. */
+  private boolean hasUnsentLongValue() {
+    if (begunLong.size() >= LONG_VALUES_MAX) {
+      return false; // new ones may come for ever
+    }
+    for (ByteBuffer key : todo) {
+      long entry = SlotKeyCodec.find(slots.keyspace(), key.array());
+      if (entry != Keyspace.ABSENT
+          && slots.keyspace().valueLength(entry) > LONG_BYTES
+          && !begunLong.contains(key)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private SlotChange.Piece piece(long stamp) {
@@ -133,7 +157,7 @@ public final class SlotCopy implements KeyChangeListener {
         next();
       }
     }
-    behind += allNamed ? 1 : 0;
+    behind += allNamed && longKey == null ? 1 : 0;
     bytes += keys.length();
     boolean last = isFrozen() && allNamed && todo.isEmpty() && longKey == null && number > 0;
     return new SlotChange.Piece(
@@ -178,6 +202,7 @@ public final class SlotCopy implements KeyChangeListener {
     if (count < keyspace.valueLength(entry)) {
       longKey = key;
       longAt = count;
+      begunLong.add(ByteBuffer.wrap(key));
     }
   }
 
@@ -230,6 +255,7 @@ public final class SlotCopy implements KeyChangeListener {
     pending = null;
     sent = false;
     todo.clear();
+    begunLong.clear();
     keys.take();
   }
 

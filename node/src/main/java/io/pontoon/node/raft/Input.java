@@ -10,6 +10,9 @@ public sealed interface Input {
   /** The host's regular tick. Late or missing ticks cost time, never safety. */
   record Tick() implements Input {}
 
+  /** A {@link Tick} while a member has announced its silence: it brings no election nearer. */
+  record PatientTick() implements Input {}
+
   /** A message arrived. It may be lost, repeated, late or out of order without harm. */
   record Received(Message message) implements Input {}
 

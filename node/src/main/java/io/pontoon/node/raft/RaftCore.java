@@ -77,7 +77,8 @@ public final class RaftCore {
       election.start(now);
     }
     switch (input) {
-      case Input.Tick() -> tick();
+      case Input.Tick() -> tick(true);
+      case Input.PatientTick() -> tick(false);
       case Input.Received(Message message) -> receive(message);
       case Input.Propose(long ticket, byte[] payload) -> propose(ticket, payload);
       case Input.ProposeConfig(long ticket, ConfigChange.Enter change) ->
@@ -94,11 +95,13 @@ public final class RaftCore {
     }
   }
 
-  private void tick() {
+  private void tick(boolean counts) {
     if (hibernation.isAsleep()) {
       return;
     }
-    election.tick(now);
+    if (counts) {
+      election.tick(now);
+    }
     if (raftState.isLeader()) {
       hibernation.tick(leaderRole, readIndexes);
       if (hibernation.isAsleep()) {

@@ -9,6 +9,7 @@ import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyspaceEvents;
+import io.pontoon.node.command.Uploads;
 import io.pontoon.node.command.dump.DumpCommand;
 import io.pontoon.node.command.dump.RestoreCommand;
 import io.pontoon.node.command.hash.FieldExpiryCommands;
@@ -94,6 +95,7 @@ public final class Commands implements CommandRunner {
     binder.bind("restore", RestoreCommand::run);
     SlotCommands.bind(binder);
     GroupSettings.bind(binder, table);
+    Uploads.bind(binder, table);
     MessageCommands.bind(binder, table);
     GatherCommands.bind(binder, table, this);
     ValueCommands.bind(binder, table, this);

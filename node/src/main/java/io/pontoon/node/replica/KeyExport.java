@@ -2,17 +2,22 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.dump.ValueDump;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.ValueType;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Writes keys of one group into a dump that Redis reads; those that have expired are left out. */
 final class KeyExport {
   /** A long value is handed on when so much of it is written. */
   private static final int HANDED_ON = 1 << 20;
+
+  /** In a dump, precedes a length of four bytes. */
+  private static final byte LENGTH_32 = (byte) 0x80;
 
   private static final byte[] CATALOG = CatalogKey.name();
 
@@ -75,6 +80,11 @@ final class KeyExport {
     if (expireAt != Keyspace.NO_EXPIRY) {
       to.expireAt(expireAt + unixAhead);
     }
+    keys++;
+    if (keyspace.type(entry) == ValueType.STRING && keyspace.valueLength(entry) > HANDED_ON) {
+      writeLongString(keyspace, entry, length);
+      return;
+    }
     keyWritten = false;
     boolean inPieces = keyspace.type(entry) != ValueType.STREAM; // these begin with a number that
     // is known at their end
@@ -90,7 +100,21 @@ final class KeyExport {
             })
         .write(entry);
     handOn(length);
-    keys++;
+  }
+
+  /** Piece by piece, since it may be longer than the heap. */
+  private void writeLongString(Keyspace keyspace, long entry, int keyLength) {
+    int prefix = Database.prefixLength(name, 0, keyLength);
+    to.key((byte) ValueForm.STRING, name, prefix, keyLength - prefix);
+    int size = keyspace.valueLength(entry);
+    byte[] piece = new byte[HANDED_ON];
+    ByteBuffer.wrap(piece).put(LENGTH_32).putInt(size);
+    to.write(piece, 0, 1 + Integer.BYTES);
+    for (int at = 0; at < size; at += piece.length) {
+      int count = Math.min(piece.length, size - at);
+      keyspace.readValue(entry, at, piece, 0, count);
+      to.write(piece, 0, count);
+    }
   }
 
   private void handOn(int keyLength) {

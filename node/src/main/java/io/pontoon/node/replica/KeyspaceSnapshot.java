@@ -1,33 +1,38 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.command.Uploads;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.SnapshotCursor;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * A data group's snapshot as blocks: first the header (version, timestamp, slots, watched keys,
- * sessions) cut into pieces, then the keyspace's own blocks. The first byte of each block tells
- * which it is.
+ * sessions) cut into pieces, the bytes of uploads, then the keyspace's own blocks. The first byte
+ * of each block tells which it is.
  */
 final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   private static final byte HEAD = 1;
   private static final byte HEAD_END = 2;
   static final byte KEYS = 3;
+  static final byte UPLOAD = 4;
 
   /** Version 1 has so many parts, and each later version one more. */
   private static final int PARTS_OF_FIRST = 3;
 
   /**
    * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
-   * scripts, 6 their clock, 7 prefix rules.
+   * scripts, 6 their clock, 7 prefix rules, 8 size limits and uploads.
    */
-  private static final int VERSION_MAX = 7;
+  private static final int VERSION_MAX = 8;
 
   /** The number of the part that holds the prefix rules. */
   static final int RULES_PART = 8;
+
+  static final int UPLOADS_PART = 9;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;
@@ -41,10 +46,17 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   private final byte[] head;
   private final SnapshotCursor cursor;
   private final ByteWriter block = new ByteWriter(KEYS_BYTES);
+  private final ArrayDeque<Uploads.Content> uploads;
   private int headAt;
+  private int uploadAt;
 
   /** {@code parts}: what there is beside keys and sessions, encoded. */
-  KeyspaceSnapshot(long stamp, List<byte[]> parts, byte[] sessions, SnapshotCursor cursor) {
+  KeyspaceSnapshot(
+      long stamp,
+      List<byte[]> parts,
+      byte[] sessions,
+      List<Uploads.Content> uploads,
+      SnapshotCursor cursor) {
     int length = PARTS_AT + sessions.length;
     for (byte[] part : parts) {
       length = Math.addExact(length, 4 + part.length);
@@ -55,6 +67,7 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
       whole.putInt(part.length).put(part);
     }
     this.head = whole.put(sessions).array();
+    this.uploads = new ArrayDeque<>(uploads);
     this.cursor = cursor;
   }
 
@@ -79,12 +92,28 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
       headAt += length;
       return piece;
     }
+    if (!uploads.isEmpty()) {
+      return nextOfUpload();
+    }
     block.clear();
     if (cursor.next(block, KEYS_BYTES)) {
       return prefixed(block.array(), 0, block.length(), KEYS);
     }
     cursor.close();
     return null;
+  }
+
+  private byte[] nextOfUpload() {
+    Uploads.Content upload = uploads.element();
+    byte[] piece = new byte[1 + Math.min(KEYS_BYTES, upload.length() - uploadAt)];
+    piece[0] = UPLOAD;
+    upload.bytes().read(uploadAt, piece, 1, piece.length - 1);
+    uploadAt += piece.length - 1;
+    if (uploadAt == upload.length()) {
+      uploadAt = 0;
+      uploads.remove().bytes().release();
+    }
+    return piece;
   }
 
   private static byte[] prefixed(byte[] from, int at, int length, byte kind) {
@@ -101,6 +130,8 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   @Override
   public void cancel() {
+    uploads.forEach(upload -> upload.bytes().release());
+    uploads.clear();
     cursor.close();
   }
 
@@ -123,6 +154,7 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
           }
           return complete;
         }
+        case UPLOAD -> {} // only a state machine needs them
         case KEYS -> keyspace.load(block, 1, block.length - 1);
         default ->
             throw new IllegalArgumentException("a snapshot block of unknown kind " + block[0]);

@@ -14,6 +14,7 @@ import io.pontoon.common.command.RunReply;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -24,9 +25,13 @@ import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyCounts;
+import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.ReplyBuilder;
 import io.pontoon.node.command.ScriptClock;
 import io.pontoon.node.command.ScriptSources;
+import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.command.Uploads;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.command.internal.LockedKeys;
 import io.pontoon.node.message.EventBuffer;
@@ -37,11 +42,14 @@ import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.DigestChain;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.NativeBytes;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -100,6 +108,10 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final EventBuffer events;
   private final NoticeSender notices;
   private final BatchOutcomes outcomes = new OwnOutcomes();
+  private final Uploads uploads = new Uploads();
+  private final LargeCommand large;
+  private final LongReplies longReplies = new LongReplies();
+  private final ReplyBuilder.LongStrings longStrings = this::addLongString;
   private RespWriter reply;
   private Execution execution;
   private KeyspaceSnapshot.Loader loader;
@@ -136,6 +148,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** The replica's applied index when the current plain reads are served. */
   private long applied;
 
+  /** Whether a router waits for the current batch at this replica. */
+  private boolean awaited;
+
   /** The index of the current entry. */
   private long entry;
 
@@ -145,7 +160,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     public Answer ask(long id, long batch, int place, long known) {
       Outcome outcome = sessions.ask(id, batch, known, stamp, entry);
       Sessions.Recorded recorded = outcome == Outcome.DONE ? sessions.recorded(id, batch) : null;
-      return new Answer(outcome, recorded == null ? null : Replies.one(recorded, place));
+      byte[] kept = recorded == null ? null : Replies.one(recorded, place);
+      return new Answer(outcome, kept == null || LongReply.is(kept, 0, kept.length) ? null : kept);
     }
 
     @Override
@@ -186,13 +202,16 @@ public final class KeyspaceStateMachine implements StateMachine {
     keyspace.sparePages(transactions::hasStaged);
     this.evictor = new Evictor(keyspace, slots.table()::serves);
     this.runs = new RunState(table, transactions);
+    this.large = new LargeCommand(table, uploads);
     freshReply();
   }
 
   private void freshReply() {
 
     reply = new RespWriter(REPLY_BYTES);
-    execution = new Execution(keyspace, reply, limits, watches, blocked, transactions);
+    Limits current = limits.with(uploads.limits());
+    execution = new Execution(keyspace, reply, current, watches, blocked, transactions);
+    execution.large(large);
     execution.outcomes(outcomes);
     execution.settings(settings);
     execution.events(events);
@@ -278,6 +297,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public boolean apply(long index, byte[] payload, BatchOrigin[] origins) {
     reader.reset(payload);
+    large.announce(payload.length);
     stamp = Math.max(stamp, reader.stamp());
     settings.extendedCommands(reader.extendedCommands());
     transactions.at(index);
@@ -305,6 +325,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         case LogPayload.SETTINGS ->
             settings.change(
                 MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
+        case LogPayload.SIZES -> change(SizeLimits.read(reader.content()));
         case LogPayload.TRANSACTION -> end(reader.content(), mix(reader.seed() + section));
         default ->
             throw new IllegalStateException(
@@ -317,10 +338,28 @@ public final class KeyspaceStateMachine implements StateMachine {
     blocked.expire(stamp);
     wake(mix(reader.seed()));
     transactions.expire(stamp);
+    endLarge();
+    uploads.expire(stamp, transactions, blocked);
     events.post(stamp);
     notices.send(null);
     lateReplies.send();
     return asksDigest;
+  }
+
+  /** Not while a command that was accepted under the present limits has yet to be executed. */
+  private void change(SizeLimits sizes) {
+    if (transactions.locks().isIdle() && uploads.bytes() == 0) {
+      uploads.limits(sizes);
+      freshReply();
+    }
+  }
+
+  /** Gives back the heap that large commands and replies have taken. */
+  private void endLarge() {
+    if (large.end(execution) || reply.array().length > REPLY_KEEP_MAX) {
+      freshReply();
+    }
+    large.announceEnd();
   }
 
   private void change(SlotChange change) {
@@ -372,6 +411,22 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void begin(long now) {
     transactions.rest().begin(now);
+    longReplies.time(now);
+  }
+
+  @Override
+  public void beforeLongWork(LongConsumer listener) {
+    large.beforeLongWork(listener);
+  }
+
+  /** Bytes of the commands that have come, or are coming, in pieces. */
+  public long uploadedBytes() {
+    return uploads.bytes();
+  }
+
+  /** The replies that routers have yet to fetch from this replica. */
+  public LongReplies longReplies() {
+    return longReplies;
   }
 
   /** What the leader knows about runs over several groups. */
@@ -434,6 +489,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     epoch = reader.epoch();
     session = inSession ? reader.session() : 0;
     seq = reader.seq();
+    awaited = batchOrigin != null;
     if (inSession && sessions.isGivenUp(session, seq)) {
       refuse(reader.commands().count());
     } else {
@@ -518,9 +574,6 @@ public final class KeyspaceStateMachine implements StateMachine {
     boolean stopped = true; // nothing follows a command of another batch
     for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
-      // Replies to reads may differ between replicas: the order of a scan, when a key was last
-      // used.
-      alike &= spec.isWrite();
       events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
       int runFlags = CommandCodec.runFlags(bytes, at);
@@ -528,6 +581,14 @@ public final class KeyspaceStateMachine implements StateMachine {
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
+      if (large.isReference(spec) && !redirected && session != 0) {
+        runUpload(flags, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
+        stopped = true;
+        continue;
+      }
+      // Replies to reads may differ between replicas: the order of a scan, when a key was last
+      // used.
+      alike &= spec.isWrite();
       stopped =
           runFlags != 0
               ? isNotTried(spec, flags, runFlags, stopped, now)
@@ -542,15 +603,39 @@ public final class KeyspaceStateMachine implements StateMachine {
       execute(spec, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
-      if (blocked.hasChanged()) {
-        commands.wake(execution);
-      }
-      if (session != 0) { // plain reads are not in the log, and free no keys
-        goOn(now, seed + i);
-      }
+      afterCommand(now, seed + i);
     }
-    if (reply.array().length > REPLY_KEEP_MAX) {
-      freshReply();
+    endLarge();
+  }
+
+  private void afterCommand(long now, long seed) {
+    if (blocked.hasChanged()) {
+      commands.wake(execution);
+    }
+    if (session != 0) { // plain reads are not in the log, and free no keys
+      goOn(now, seed);
+    }
+  }
+
+  /** Executes the command that the current one stands for, as if it stood in the batch itself. */
+  private void runUpload(int flags, int room, long now, long seed, boolean overMemory, int place) {
+    long ofBatch = epoch;
+    epoch = Math.min(epoch, LargeCommand.epoch(execution.args()));
+    CommandSpec spec = large.begin(execution, flags);
+    boolean stopped =
+        spec == null
+            || (slots.table().mustCheck(epoch) || isRoutedEarlier(spec))
+                && isRedirected(spec, flags | CommandCodec.ORDERED_READ)
+            || waits(spec, flags, now, place);
+    epoch = ofBatch;
+    if (stopped) {
+      events.endCommand();
+      replies.add(reply);
+    } else {
+      alike &= spec.isWrite();
+      execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      execute(spec, room, now, seed, overMemory);
+      afterCommand(now, seed);
     }
   }
 
@@ -563,16 +648,61 @@ public final class KeyspaceStateMachine implements StateMachine {
       reply.error(TOO_MUCH);
     } else {
       execution.begin(spec, now, seed);
+      int longFrom = spec.isWrite() ? room - replies.charge() : LongReply.FROM;
+      boolean fetches = longFrom >= LongReply.FROM && !uploads.limits().isNone();
+      if (fetches) {
+        execution.result.longStrings(longFrom, longStrings);
+      }
       if (spec.isWrite()) {
-        execution.result.limit(room - replies.charge());
+        execution.result.limit(fetches ? Integer.MAX_VALUE : longFrom);
         execution.script.overMemory(overMemory);
       }
       commands.run(execution);
       noteAllChanged();
+      if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
+        addLong(
+            reply.length(),
+            reply.array()[0] == '$',
+            to -> to.write(0, reply.array(), 0, reply.length()));
+      }
     }
     events.endCommand();
     // A key that has expired has changed, though no entry has removed it yet.
     addReply(spec, room, changed || (since >= 0 && keyspace.expirySeen() != Long.MIN_VALUE));
+  }
+
+  private boolean addLongString(long string, int from, int count) {
+    byte[] head = ("$" + count + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    return addLong(
+        head.length + count + 2,
+        true,
+        to -> {
+          to.write(0, head, 0, head.length);
+          keyspace.readValue(string, from, to, head.length, count);
+          to.write(head.length + count, head, head.length - 2, 2);
+        });
+  }
+
+  /**
+   * Holds a reply for its router to fetch, and puts a {@link LongReply} in its place. Sessions do
+   * not keep it. Returns false when a read is refused instead.
+   */
+  private boolean addLong(int length, boolean isString, Consumer<NativeBytes> fill) {
+    boolean ofWrite = execution.spec().isWrite();
+    if (!ofWrite && !LongReplies.hasRoom(length)) {
+      execution.result.fail(LongReplies.NO_ROOM);
+      return false;
+    }
+    if (awaited) {
+      large.announce(length);
+      NativeBytes bytes = new NativeBytes(length);
+      fill.accept(bytes);
+      longReplies.put(execution.seed, bytes);
+    }
+    execution.result.discard();
+    execution.result.repliedInAnyOrder();
+    reply.raw(new LongReply(execution.seed, length, ofWrite, isString).encode());
+    return true;
   }
 
   /**
@@ -704,6 +834,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     applied = batchOrigin.position().appliedIndex();
     execution.unixAhead(unixAhead);
     session = 0;
+    awaited = true;
     readSeed = mix(readSeed + now);
     run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, locks);
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
@@ -732,6 +863,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         + watches.bytes()
         + blocked.bytes()
         + scripts.bytes()
+        + uploads.bytes()
         + slots.rules().bytes()
         + transactions.bytes();
   }
@@ -757,6 +889,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         || keyspace.nextHidden(0) >= 0
         || slots.hasPagesToFree()
         || evictor.isDue()
+        || uploads.hasAbandoned(now)
         || lateReplies.isAnyOverdue(now)
         || notices.isDue();
   }
@@ -784,6 +917,9 @@ public final class KeyspaceStateMachine implements StateMachine {
       evictor.propose(now, next);
     }
     notices.tick(now, next);
+    if (next.isEmpty() && uploads.hasAbandoned(now)) {
+      next.addSizes(uploads.limits()); // any entry frees them
+    }
     SlotChange.Clear clear = slots.nextClear();
     if (clear != null) {
       next.addSlot(clear.encode());
@@ -803,6 +939,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void tidy() {
     keyspace.tidy();
+    longReplies.expire();
   }
 
   /**
@@ -820,7 +957,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         mailboxes.write(),
         scripts.write(),
         scriptClock.write(),
-        slots.rules().write());
+        slots.rules().write(),
+        uploads.write());
   }
 
   @Override
@@ -829,8 +967,14 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public boolean lacks(SizeLimits sizes) {
+    return !sizes.isNone() && !sizes.equals(uploads.limits());
+  }
+
+  @Override
   public SnapshotSource snapshot() {
-    return new KeyspaceSnapshot(stamp, parts(true), sessions.write(), keyspace.snapshot());
+    return new KeyspaceSnapshot(
+        stamp, parts(true), sessions.write(), uploads.contents(), keyspace.snapshot());
   }
 
   @Override
@@ -863,7 +1007,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     if (loader == null) {
       loader = new KeyspaceSnapshot.Loader();
     }
-    if (loader.block(block, keyspace)) {
+    if (block[0] == KeyspaceSnapshot.UPLOAD) {
+      uploads.load(block, 1, block.length - 1);
+    } else if (loader.block(block, keyspace)) {
       stamp = loader.stamp();
       slots.table().read(ByteBuffer.wrap(loader.part(0)));
       watches.read(loader.part(1));
@@ -879,7 +1025,9 @@ public final class KeyspaceStateMachine implements StateMachine {
       scripts.read(loader.part(6));
       scriptClock.read(loader.part(7));
       slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
+      uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
       sessions.read(loader.sessions());
+      freshReply();
     }
   }
 
@@ -887,6 +1035,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   public void loaded() {
     if (loader == null || !loader.isComplete()) {
       throw new IllegalArgumentException("a snapshot without its head");
+    }
+    if (!uploads.isLoaded()) {
+      throw new IllegalArgumentException("a snapshot without the bytes of an upload");
     }
     loader = null;
     keyspace.loadEnded();
@@ -901,5 +1052,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void close() {
     keyspace.close();
+    uploads.clear();
+    longReplies.clear();
   }
 }

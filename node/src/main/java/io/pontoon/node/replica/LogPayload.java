@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -29,6 +30,7 @@ import java.util.Arrays;
  *   section SETTINGS: 10 | length 4 | ClusterSettings
  *   section DROPPED_MAILBOX: 11 | length 4 | id 8
  *   section RULES: 12 | length 4 | RuleStep
+ *   section SIZES: 20 | length 4 | SizeLimits
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -49,6 +51,7 @@ final class LogPayload {
   static final byte SETTINGS = 10;
   static final byte DROPPED_MAILBOX = 11;
   static final byte RULES = 12;
+  static final byte SIZES = 20;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -173,6 +176,10 @@ final class LogPayload {
 
     void addSettings(ClusterSettings settings) {
       addBytes(SETTINGS, MessageCodec.encode(settings));
+    }
+
+    void addSizes(SizeLimits sizes) {
+      addBytes(SIZES, sizes.encode());
     }
 
     void addRules(RuleStep step) {
@@ -338,7 +345,15 @@ final class LogPayload {
           start = at + 9;
           end = start + (int) INT.get(payload, at + 5);
         }
-        case MAP, MAP_PATCH, SLOT, ROUTERS, TRANSACTION, SETTINGS, DROPPED_MAILBOX, RULES -> {
+        case MAP,
+            MAP_PATCH,
+            SLOT,
+            ROUTERS,
+            TRANSACTION,
+            SETTINGS,
+            DROPPED_MAILBOX,
+            RULES,
+            SIZES -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);
         }

@@ -253,6 +253,12 @@ final class Proposals {
       reads.addSlot(slots.encode());
       readers.add(null);
     }
+    if (!isEmpty()
+        && replica.clusterVersion() >= ClusterVersion.LARGE_COMMANDS
+        && replica.machine().lacks(host.sizeLimits())) {
+      reads.addSizes(host.sizeLimits());
+      readers.add(null);
+    }
     if (hasSettings()) {
       before = replica.stampNow();
       reads.addSettings(settings);

@@ -84,6 +84,7 @@ public final class Replica {
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
+    machine.beforeLongWork(bytes -> host.pause(group(), bytes));
     this.rules = new ReplicaRules(this, host, proposals);
     this.transactions = new TransactionResolver(this, host, proposals);
     this.appliedIndex = restored.appliedIndex();
@@ -315,7 +316,7 @@ public final class Replica {
                 || transactions.isBusy());
     due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
-      raft.step(now, new Input.Tick());
+      raft.step(now, host.awaitsPause(this) ? new Input.PatientTick() : new Input.Tick());
       housekeeping();
       transactions.tick(slots.map());
       snapshots.tick();
@@ -513,6 +514,7 @@ public final class Replica {
     StateMachine old = machine;
     machine = snapshots.install(new SnapshotId(group(), snapshot.index(), snapshot.term()));
     slots.follow(machine);
+    machine.beforeLongWork(bytes -> host.pause(group(), bytes));
     checksums.installed(machine);
     host.dispose(old);
     machine.inUse();

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -105,6 +106,23 @@ public interface ReplicaHost {
    * to evict.
    */
   boolean overMemory();
+
+  /**
+   * A command is about to work on so many bytes, during which the lane is silent; 0: it is done.
+   */
+  default void pause(int group, long bytes) {
+    // nobody waits for it
+  }
+
+  /** Whether a node of the replica's group has announced such a pause. */
+  default boolean awaitsPause(Replica replica) {
+    return false;
+  }
+
+  /** The sizes that this node's memory allows. */
+  default SizeLimits sizeLimits() {
+    return SizeLimits.NONE;
+  }
 
   /** What a leader is to evict, as of this tick. */
   default Eviction eviction() {

@@ -3,7 +3,9 @@ package io.pontoon.node.replica;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.node.command.KeyCounts;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.store.Digest;
+import java.util.function.LongConsumer;
 
 /**
  * The state that a group replicates. The effect of {@link #apply} must depend on the state and the
@@ -45,6 +47,11 @@ public interface StateMachine {
   /** A duty cycle of the replica's lane begins, at this time of its monotonic clock, ns. */
   default void begin(long now) {
     // most need not know
+  }
+
+  /** Sets who is told before a command works on megabytes, and on how many bytes; 0 after it. */
+  default void beforeLongWork(LongConsumer listener) {
+    // most have no such commands
   }
 
   /** The timestamp of the last applied entry, ms since 1970; the next entry's must not be less. */
@@ -90,6 +97,11 @@ public interface StateMachine {
 
   /** Whether these settings are newer than the state's, and a leader is to propose them. Cheap. */
   default boolean lacks(ClusterSettings ofGroups) {
+    return false;
+  }
+
+  /** Whether these limits differ from the state's, and a leader is to propose them. Cheap. */
+  default boolean lacks(SizeLimits sizes) {
     return false;
   }
 

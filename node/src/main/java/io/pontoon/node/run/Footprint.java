@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Footprint {
   private final CompoundCommand compound;
+  private final CommandSpec runUpload;
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
   private int[] accesses = new int[16];
@@ -25,13 +26,15 @@ public final class Footprint {
 
   public Footprint(CommandTable table) {
     compound = new CompoundCommand(table);
+    runUpload = table.internal("run_upload");
   }
 
   /** Analyzes a command that has passed the state machine's check; returns this. */
   public Footprint of(CommandSpec spec, int flags, Args args) {
     count = 0;
-    locks = compound.isPart(spec);
-    anyKey = (flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args);
+    locks = compound.isPart(spec) || spec == runUpload; // what it stands for is not known yet
+    anyKey =
+        spec == runUpload || ((flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args));
     for (cursor.reset(spec, args); cursor.next(); ) {
       if (count == accesses.length) {
         accesses = Arrays.copyOf(accesses, count * 2);

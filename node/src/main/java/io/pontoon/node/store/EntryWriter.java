@@ -93,6 +93,7 @@ final class EntryWriter {
    * Returns its handle.
    *
    * @param slot where the index has it, see {@link Pages#part}
+   * @param value null when the caller fills it in at once
    */
   long put(
       ValueType type,
@@ -127,7 +128,9 @@ final class EntryWriter {
     long cell = arena.address(entry);
     Cell.begin(cell, type.code, keyLength, valueLength, expireAt, used, epoch);
     NativeMemory.copyIn(key, keyOffset, Cell.keyAt(cell), keyLength);
-    NativeMemory.copyIn(value, valueOffset, Cell.valueAt(cell), valueLength);
+    if (value != null) {
+      NativeMemory.copyIn(value, valueOffset, Cell.valueAt(cell), valueLength);
+    }
     if (before == Keyspace.ABSENT) {
       index.insert(slot, hash, entry, expireAt);
       databases.changed(cell, slot, 1);

@@ -35,6 +35,8 @@ public final class Keyspace implements AutoCloseable {
   /** The expiry of a key that never expires. */
   public static final long NO_EXPIRY = -1;
 
+  private static final int HEAP_COPY_MAX = 1 << 20;
+
   /** Is told entries one by one; must not change the keyspace. */
   @FunctionalInterface
   public interface EntryVisitor {
@@ -292,6 +294,13 @@ public final class Keyspace implements AutoCloseable {
     NativeMemory.copyOut(Cell.valueAt(cell) + from, to, at, count);
   }
 
+  /** The same into memory outside the heap. */
+  public void readValue(long entry, int from, NativeBytes to, int at, int count) {
+    long cell = cell(entry);
+    checkWithin(cell, from, count);
+    NativeMemory.copy(Cell.valueAt(cell) + from, to.address(at, count), count);
+  }
+
   /** When the key expires (ms since 1970), or {@link #NO_EXPIRY}. */
   public long expireAt(long entry) {
     return type(entry) == ValueType.HASH ? hashes.expiry().expireAt(entry) : dueAt(entry);
@@ -328,6 +337,15 @@ public final class Keyspace implements AutoCloseable {
         expireAt);
   }
 
+  /** The same for a value that lies outside the heap. */
+  public void putString(byte[] key, NativeBytes value, int offset, int length, long expireAt) {
+    long from = value.address(offset, length);
+    int slot = rules.slot(key, 0, key.length);
+    detachPages(slot, key, 0, key.length);
+    long entry = writer.put(ValueType.STRING, slot, key, 0, key.length, null, 0, length, expireAt);
+    NativeMemory.copy(from, valueAddress(entry), length);
+  }
+
   /** Makes a key hold an empty collection, in the place of what has expired there. */
   long create(ValueType type, byte[] key, int offset, int length, byte[] empty) {
     int slot = rules.slot(key, offset, length);
@@ -355,11 +373,8 @@ public final class Keyspace implements AutoCloseable {
     int from = writer.slotOf(entry);
     int to = rules.slot(key, offset, length);
     ValueType type = type(entry);
-    byte[] value = new byte[valueLength(entry)];
-    readValue(entry, 0, value, 0, value.length);
     long due = type == ValueType.HASH ? dueAt(entry) : expireAt;
-    remove(key, offset, length);
-    long copy = writer.put(type, to, key, offset, length, value, 0, value.length, due);
+    long copy = putCopy(entry, type, to, key, offset, length, due);
     if (Pages.isPaged(this, copy)) {
       long id = NativeMemory.getLong(valueAddress(copy) + Pages.ID);
       long copied = pages.freeId(to, chance);
@@ -387,11 +402,24 @@ public final class Keyspace implements AutoCloseable {
       remove(entry);
       return;
     }
-    byte[] value = new byte[valueLength(entry)];
-    readValue(entry, 0, value, 0, value.length);
-    remove(key, offset, length);
-    writer.put(type(entry), slot, key, offset, length, value, 0, value.length, dueAt(entry));
+    putCopy(entry, type(entry), slot, key, offset, length, dueAt(entry));
     writer.remove(entry);
+  }
+
+  /** Gives the bytes of an entry to another key. A long string does not pass through the heap. */
+  long putCopy(long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
+    int size = valueLength(entry);
+    byte[] value = type == ValueType.STRING && size > HEAP_COPY_MAX ? null : new byte[size];
+    if (value != null) {
+      readValue(entry, 0, value, 0, size);
+    }
+    remove(key, offset, length);
+    long copy = writer.put(type, slot, key, offset, length, value, 0, size, due);
+    if (value == null) {
+      writer.traffic().touch(size);
+      NativeMemory.copy(valueAddress(entry), valueAddress(copy), size);
+    }
+    return copy;
   }
 
   /**

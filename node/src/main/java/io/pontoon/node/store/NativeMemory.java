@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
@@ -47,6 +48,7 @@ final class NativeMemory {
   private static final int MADV_HUGEPAGE = 14;
   private static final int M_MMAP_THRESHOLD = -3;
   private static final int MMAP_FROM = 256 * 1024;
+  private static final int LARGE = 16 << 20;
 
   static {
     if (LINUX && MALLOPT != null) {
@@ -98,6 +100,10 @@ final class NativeMemory {
     MemorySegment.copy(ALL, BYTE, from, to, offset, count);
   }
 
+  static ByteBuffer view(long at, int count) {
+    return ALL.asSlice(at, count).asByteBuffer();
+  }
+
   static void copy(long from, long to, long count) {
     MemorySegment.copy(ALL, from, ALL, to, count);
   }
@@ -106,8 +112,16 @@ final class NativeMemory {
     return MemorySegment.mismatch(ALL, one, one + count, ALL, other, other + count) < 0;
   }
 
+  /** The whole pages of a long range are given back instead: that takes no time and no memory. */
   static void zero(long at, long count) {
-    ALL.asSlice(at, count).fill((byte) 0);
+    long from = at + PAGE - 1 & -PAGE;
+    long to = at + count & -PAGE;
+    if (count >= LARGE && advise(from, to - from, MADV_DONTNEED)) {
+      ALL.asSlice(at, from - at).fill((byte) 0);
+      ALL.asSlice(to, at + count - to).fill((byte) 0);
+    } else {
+      ALL.asSlice(at, count).fill((byte) 0);
+    }
   }
 
   /**
@@ -126,7 +140,11 @@ final class NativeMemory {
 
   static long allocate(long bytes) {
     try {
-      return checked((long) MALLOC.invokeExact(bytes), bytes);
+      long address = checked((long) MALLOC.invokeExact(bytes), bytes);
+      if (bytes >= LARGE) { // page faults would take several times as long as filling it
+        preferHugePages(address & -PAGE, bytes + (address & PAGE - 1));
+      }
+      return address;
     } catch (Throwable e) {
       throw broken(e);
     }
@@ -167,13 +185,14 @@ final class NativeMemory {
     advise(address, bytes, MADV_HUGEPAGE);
   }
 
-  private static void advise(long address, long bytes, int advice) {
+  /** Returns whether the kernel has taken the advice. */
+  private static boolean advise(long address, long bytes, int advice) {
     if (!LINUX) {
-      return;
+      return false;
     }
     try {
       // An old kernel may refuse the advice; the memory is as good as before then.
-      int ignored = (int) MADVISE.invokeExact(address, bytes, advice);
+      return (int) MADVISE.invokeExact(address, bytes, advice) == 0;
     } catch (Throwable e) {
       throw broken(e);
     }

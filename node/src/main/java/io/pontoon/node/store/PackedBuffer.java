@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
 import java.util.Arrays;
 
@@ -139,8 +140,7 @@ final class PackedBuffer {
   private void reserve(int more) {
     int wanted = Math.addExact(length, more);
     if (wanted > bytes.length) {
-      long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - 16);
-      bytes = Arrays.copyOf(bytes, (int) Math.max(wanted, doubled));
+      bytes = Arrays.copyOf(bytes, ByteWriter.grownLength(bytes.length, wanted));
     }
   }
 }

@@ -144,11 +144,8 @@ public final class StagedValues {
     ByteBuffer about = ByteBuffer.wrap(bytes(last));
     keyspace.removeEntry(last);
     ValueType type = ValueType.of(about.get());
-    byte[] value = bytes(pages().find(slot, id + ENTRY, 0));
-    long entry =
-        keyspace
-            .writer()
-            .put(type, slot, key, 0, key.length, value, 0, value.length, about.getLong());
+    long value = pages().find(slot, id + ENTRY, 0);
+    long entry = keyspace.putCopy(value, type, slot, key, 0, key.length, about.getLong());
     if (Pages.isPaged(keyspace, entry)) {
       NativeMemory.putLong(keyspace.valueAddress(entry) + Pages.ID, id + PAGES);
       pages().attach(slot, id + PAGES);

@@ -12,11 +12,13 @@ import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.Keyspace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -31,8 +33,10 @@ final class TwoReplicas implements AutoCloseable {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
 
-  final KeyspaceStateMachine machine = machine(1);
-  private KeyspaceStateMachine follower = machine(99);
+  private final Limits limits;
+  final KeyspaceStateMachine machine;
+  private KeyspaceStateMachine follower;
+  private byte[] lastReply;
   private final LogPayload.Builder builder = new LogPayload.Builder();
   private final List<String> answers = new ArrayList<>();
   private final List<String> late = new ArrayList<>();
@@ -50,9 +54,25 @@ final class TwoReplicas implements AutoCloseable {
   /** The id of the last command that had to wait for a transaction. */
   long waiting;
 
-  private static KeyspaceStateMachine machine(long seed) {
+  TwoReplicas() {
+    this(Limits.STANDARD);
+  }
+
+  TwoReplicas(Limits limits) {
+    this.limits = limits;
+    this.machine = machine(1);
+    this.follower = machine(99);
+  }
+
+  /** As {@link #write(byte[])}, with the reply's bytes. */
+  byte[] writeRaw(byte[] command) {
+    write(command);
+    return lastReply;
+  }
+
+  private KeyspaceStateMachine machine(long seed) {
     return new KeyspaceStateMachine(
-        TABLE, COMMANDS, new Keyspace(seed), Limits.STANDARD, 100_000, 3_600_000, true);
+        TABLE, COMMANDS, new Keyspace(seed), limits, 100_000, 3_600_000, true);
   }
 
   /** One entry with a command in a session of its own; returns the reply. */
@@ -103,6 +123,12 @@ final class TwoReplicas implements AutoCloseable {
   /** One entry with settings. */
   void configure(ClusterSettings settings) {
     builder.addSettings(settings);
+    apply();
+  }
+
+  /** One entry with size limits. */
+  void limit(SizeLimits sizes) {
+    builder.addSizes(sizes);
     apply();
   }
 
@@ -175,6 +201,7 @@ final class TwoReplicas implements AutoCloseable {
       if (!isLate && LockWait.is(reply.bytes(), at, size)) {
         waiting = LockWait.id(reply.bytes(), at);
       }
+      lastReply = Arrays.copyOfRange(reply.bytes(), at, at + size);
       int id = isLate ? Long.BYTES : 0;
       (isLate ? late : answers).add(text(reply.bytes(), at + id, size - id));
     }

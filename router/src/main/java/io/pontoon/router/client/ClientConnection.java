@@ -84,7 +84,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
-    this.output = new ClientOutput(connections, context);
+    this.output = new ClientOutput(connections, context, this::flushSoon);
   }
 
   @Override
@@ -166,6 +166,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     if (state != null && !closed) {
       closed = true;
       input.close();
+      output.dropBacklog();
       output.count();
       connections.left(this);
       client.close();
@@ -203,10 +204,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private void work() {
     Args args = connections.args();
     Outcome outcome = input.next(args);
-    while (outcome == Outcome.COMMAND) {
+    while (outcome == Outcome.COMMAND || outcome == Outcome.REFUSED) {
       RespReader command = input.command();
       int name = command.nameOffset();
-      if (dialogue == null) {
+      if (outcome == Outcome.REFUSED) {
+        String error = loop.clusterClient().large().refusal(command.refusedBytes());
+        loop.dispatcher().refuse(client, command.refusedName(), error);
+      } else if (dialogue == null) {
         loop.dispatcher().dispatch(client, command.array(), name, command.nameLength(), args);
       } else {
         dialogue.take(Arrays.copyOfRange(command.array(), name, name + command.nameLength()), args);
@@ -222,7 +226,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       outcome = input.next(args);
     }
     switch (outcome) {
-      case COMMAND -> throw new AssertionError();
+      case COMMAND, REFUSED -> throw new AssertionError();
       case NEED_MORE -> {
         if (gracefulClose.isInputEnded()) {
           closeWhenWritten();
@@ -282,7 +286,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
    * that wait. So the smaller of both is kept in memory, the pipeline or its replies.
    */
   private boolean takesReplies() {
-    return context.channel().isWritable()
+    return (context.channel().isWritable() && !output.hasBacklog())
         || output.isDiscarded()
         || output.unsent() < input.waitingBytes();
   }
@@ -469,7 +473,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       return;
     }
     long ready = replies.readyBytes();
-    if (ready + output.unsent() > loop.limits().outputMax()) {
+    if (ready + output.unsent() > loop.limits().outputMax()
+        && ready + output.unsent() - output.longBytes(replies) > loop.limits().outputMax()) {
       client.disconnect("the replies that it has not read are more than client-output-limit");
       return;
     }
@@ -483,12 +488,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       end();
     }
     if (replies.isReady() || pushes != null && pushes.bytes() > 0) {
-      output.write(replies, (int) ready, pushes);
+      output.write(replies, ready, pushes);
       if (!closing && !closed && !takesReplies()) {
         pause();
       }
     }
-    if (closing && replies.size() == 0) {
+    if (closing && replies.size() == 0 && !output.hasBacklog()) {
       context.writeAndFlush(context.alloc().buffer(0)).addListener(written -> linger());
     }
   }

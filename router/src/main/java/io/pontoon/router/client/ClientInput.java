@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
+import io.pontoon.router.cluster.LargeLimits;
 import java.util.ArrayDeque;
 
 /**
@@ -33,7 +34,22 @@ final class ClientInput {
 
   ClientInput(Connections connections, ClientConnection client) {
     this.connections = connections;
-    this.budget = bytes -> connections.takeQueryBytes(client, bytes);
+    this.budget =
+        new RespReader.Budget() {
+          @Override
+          public boolean take(long bytes) {
+            return connections.takeQueryBytes(client, bytes);
+          }
+
+          @Override
+          public boolean takeLarge(long bytes) {
+            LargeLimits large = connections.loop().clusterClient().large();
+            if (bytes < 0) {
+              large.giveBack(-bytes);
+            }
+            return bytes < 0 || large.take(bytes);
+          }
+        };
     this.reader = new RespReader(connections.loop().limits().reader(), budget);
   }
 
@@ -109,6 +125,11 @@ final class ClientInput {
   /** All bytes in memory. */
   long bytes() {
     return waiting + reader.heldBytes();
+  }
+
+  /** Those that count for the loop's limit; a large command has a limit of its own. */
+  long countedBytes() {
+    return reader.holdsLarge() ? waiting : bytes();
   }
 
   /** Drops everything. */

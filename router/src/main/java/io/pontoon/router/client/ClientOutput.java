@@ -1,40 +1,70 @@
 package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.pontoon.common.protocol.LongReply;
+import io.pontoon.router.cluster.LargeLimits;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Pushes;
 import io.pontoon.router.request.ReplyQueue;
 import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayDeque;
 
 /** Writes one client's replies to its socket and counts the bytes that it has not read. */
 final class ClientOutput {
   /** Bytes of replies that are made for a client that has gone; then its commands are dropped. */
   private static final int DROPPED_MAX = 4 << 20;
 
+  private static final int PIECE_BYTES = 512 << 10;
+
   private final Connections connections;
   private final RouterLoop loop;
   private final ChannelHandlerContext context;
+  private final Runnable drained;
+
+  /**
+   * Long replies, each in its own array on the heap, and what follows them. They go to the socket
+   * piece by piece, as it takes them.
+   */
+  private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(0);
+
+  private long backlogBytes;
+
+  /** Of these, the bytes of long replies: they count for {@link LargeLimits}. */
+  private long longBytes;
+
+  private boolean writing;
   private long counted;
   private boolean discarded;
   private long dropped;
 
-  ClientOutput(Connections connections, ChannelHandlerContext context) {
+  ClientOutput(Connections connections, ChannelHandlerContext context, Runnable drained) {
+    this.drained = drained;
     this.connections = connections;
     this.loop = connections.loop();
     this.context = context;
   }
 
-  /** Bytes in the channel's write buffer. */
+  /** Bytes that the socket has not taken. */
   long unsent() {
     ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-    return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    return backlogBytes + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
+  }
+
+  /** Bytes of long replies, unsent or ready. One that is fetched in pieces is never too long. */
+  long longBytes(ReplyQueue replies) {
+    return longBytes + replies.readyLongBytes();
+  }
+
+  boolean hasBacklog() {
+    return !backlog.isEmpty();
   }
 
   /** Updates the sum over all clients; returns {@link #unsent}. */
   long count() {
-    long now = unsent();
+    long now = unsent() - longBytes;
     if (now != counted) {
       loop.clients().unsentChanged(now - counted);
       counted = now;
@@ -45,9 +75,10 @@ final class ClientOutput {
   /**
    * Writes all replies that are ready, {@code ready} bytes, and the pushes, if not null, at once.
    */
-  void write(ReplyQueue replies, int ready, Pushes pushes) {
+  void write(ReplyQueue replies, long ready, Pushes pushes) {
     byte[] gathered = connections.gatherRoom();
-    int size = pushes == null ? ready : Math.toIntExact(ready + pushes.bytes());
+    long copied = ready > LongReply.FROM ? ready - replies.readyLongBytes() : ready;
+    int size = Math.toIntExact(pushes == null ? copied : copied + pushes.bytes());
     ByteBuf out = ready > 0 || pushes != null ? context.alloc().directBuffer(size) : null;
     int used = 0;
     for (PendingReply pendingReply = replies.poll();
@@ -59,7 +90,10 @@ final class ClientOutput {
           out.writeBytes(gathered, 0, used);
           used = 0;
         }
-        if (length > gathered.length) {
+        if (pendingReply.isLong()) {
+          send(out.readRetainedSlice(out.readableBytes()));
+          sendLong(pendingReply.reply);
+        } else if (length > gathered.length) {
           out.writeBytes(pendingReply.reply, pendingReply.offset, length);
         } else {
           System.arraycopy(pendingReply.reply, pendingReply.offset, gathered, used, length);
@@ -73,10 +107,72 @@ final class ClientOutput {
       if (pushes != null) {
         pushes.writeTo(out::writeBytes);
       }
-      loop.counters().bytesOut().add(out.readableBytes());
-      context.writeAndFlush(out, context.voidPromise());
+      send(out);
       count();
     }
+  }
+
+  private void send(ByteBuf bytes) {
+    loop.counters().bytesOut().add(bytes.readableBytes());
+    if (backlog.isEmpty()) {
+      context.writeAndFlush(bytes, context.voidPromise());
+    } else {
+      backlog.add(bytes);
+      backlogBytes += bytes.readableBytes();
+    }
+  }
+
+  private void sendLong(byte[] reply) {
+    loop.counters().bytesOut().add(reply.length);
+    loop.clusterClient().large().takeAnyway(reply.length);
+    backlog.add(Unpooled.wrappedBuffer(reply));
+    backlogBytes += reply.length;
+    longBytes += reply.length;
+    writeNext();
+  }
+
+  /** Writes one piece of the backlog, and the next in a later turn of the loop. */
+  private void writeNext() {
+    ByteBuf first = backlog.peek();
+    if (writing || first == null) {
+      return;
+    }
+    ByteBuf piece = first.readRetainedSlice(Math.min(PIECE_BYTES, first.readableBytes()));
+    backlogBytes -= piece.readableBytes();
+    longBytes -= first.hasArray() ? piece.readableBytes() : 0;
+    if (!first.isReadable()) {
+      free(backlog.remove());
+    }
+    writing = true;
+    context
+        .writeAndFlush(piece)
+        .addListener(written -> loop.scheduler().executeLast(() -> written(written.isSuccess())));
+  }
+
+  private void written(boolean success) {
+    writing = false;
+    if (success) {
+      writeNext();
+    } else {
+      dropBacklog();
+    }
+    if (backlog.isEmpty()) {
+      drained.run();
+    }
+  }
+
+  private void free(ByteBuf bytes) {
+    if (bytes.hasArray()) {
+      loop.clusterClient().large().giveBack(bytes.capacity());
+    }
+    bytes.release();
+  }
+
+  void dropBacklog() {
+    backlog.forEach(this::free);
+    backlog.clear();
+    backlogBytes = 0;
+    longBytes = 0;
   }
 
   /** The socket is closed: replies are to be dropped from now on. */

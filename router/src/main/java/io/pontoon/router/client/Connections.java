@@ -190,11 +190,11 @@ final class Connections implements RouterLoop.Front {
   boolean takeQueryBytes(ClientConnection asking, long bytes) {
     while (bytes > 0 && queryBytes + bytes > loop.limits().queryBytes()) {
       ClientConnection most = asking;
-      long held = asking.input().bytes() + bytes;
+      long held = asking.input().countedBytes() + bytes;
       for (ClientConnection connection : connections) {
-        if (connection.input().bytes() > held) {
+        if (connection.input().countedBytes() > held) {
           most = connection;
-          held = connection.input().bytes();
+          held = connection.input().countedBytes();
         }
       }
       if (most.equals(asking)) {

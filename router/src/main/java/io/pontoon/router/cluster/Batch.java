@@ -4,6 +4,7 @@ import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.RunReply;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -315,6 +316,26 @@ final class Batch {
 
     /** A read has met a transaction: it must have its place in the log. */
     void needsOrder(MovedCommand command);
+
+    /** It was executed, and its reply must be fetched. */
+    void isLong(LongReply reply, ReplySink sink);
+  }
+
+  /** Passes on the fetched reply to a read whose changes are marked. */
+  private record Marked(ReplySink sink, boolean changed) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (changed) {
+        sink.onChanged(from, offset, length);
+      } else {
+        sink.onUnchanged(from, offset, length);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      sink.onError(failure);
+    }
   }
 
   /** Copies commands out of the batch, in ascending order of their places. */
@@ -360,7 +381,13 @@ final class Batch {
       if (sinks[i] == null) {
         continue; // expired, and nobody follows it
       }
-      if (marked && size > 0 && replies[at] == RunReply.CHANGED) {
+      int mark = marked && size > 0 && replies[at] == RunReply.CHANGED ? 1 : 0;
+      if (LongReply.is(replies, at + mark, size - mark)) {
+        ReplySink sink = marked ? new Marked(sinks[i], mark > 0) : sinks[i];
+        notDone.isLong(LongReply.read(replies, at + mark), sink);
+        continue;
+      }
+      if (mark > 0) {
         sinks[i].onChanged(replies, at + 1, size - 1);
         continue;
       }

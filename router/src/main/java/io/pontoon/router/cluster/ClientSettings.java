@@ -12,6 +12,7 @@ package io.pontoon.router.cluster;
  * @param inFlight batches in flight to a group, for plain reads and for ordered batches each
  * @param waitingBytes of commands of one group that wait or are in flight; above it clients get
  *     {@code -BUSY}
+ * @param large for commands and replies that travel in pieces
  */
 public record ClientSettings(
     long deadline,
@@ -21,7 +22,8 @@ public record ClientSettings(
     long sentOnAfterDeadline,
     int batchBytes,
     int inFlight,
-    long waitingBytes) {
+    long waitingBytes,
+    LargeLimits large) {
   private static final long MILLI = 1_000_000L;
 
   /**
@@ -39,6 +41,10 @@ public record ClientSettings(
   static final int SILENCES_MAX = 2;
 
   public static ClientSettings withDeadline(long millis) {
+    return of(millis, LargeLimits.PIECE_BYTES);
+  }
+
+  public static ClientSettings of(long millis, int pieceBytes) {
     return new ClientSettings(
         millis * MILLI,
         Math.max(50, Math.min(1_000, millis / 4)) * MILLI,
@@ -47,6 +53,7 @@ public record ClientSettings(
         60_000 * MILLI,
         1 << 20,
         64,
-        256L << 20);
+        256L << 20,
+        new LargeLimits(pieceBytes, Runtime.getRuntime().maxMemory()));
   }
 }

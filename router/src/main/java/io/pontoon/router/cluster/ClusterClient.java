@@ -1,10 +1,12 @@
 package io.pontoon.router.cluster;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.UploadHeader;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
@@ -14,11 +16,13 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.LinkFault;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
@@ -58,6 +62,7 @@ public final class ClusterClient implements NodeSender {
   private final RouteMeters meters;
   private final Runnable wake;
   private final ReplyArena replyArena = new ReplyArena();
+  private final Downloads downloads = new Downloads(this);
   private final StatusCollector statusCollector;
   private final AdminClient changes;
   private final BackupRequests backups;
@@ -252,6 +257,63 @@ public final class ClusterClient implements NodeSender {
     return settings.deadline();
   }
 
+  long now() {
+    return clock.monotonicNanos();
+  }
+
+  public LargeLimits large() {
+    return settings.large();
+  }
+
+  private boolean hasUploads() {
+    return table != null && table.map().version() >= ClusterVersion.LARGE_COMMANDS;
+  }
+
+  /** Whether the command must be sent by {@link #upload}. */
+  public boolean isSplit(Args args) {
+    return large().isSplit(args) && hasUploads();
+  }
+
+  /** The error for a command or transaction of so many bytes; null when groups take it. */
+  public String sizeRefusal(long bytes) {
+    if (bytes <= ClientBatch.COMMAND_MAX) {
+      return null;
+    }
+    if (!hasUploads()) {
+      return "ERR the command or transaction is larger than 16 MiB, the limit until UPGRADE FINISH;"
+          + " not executed";
+    }
+    return bytes > UploadHeader.COMMAND_MAX ? UploadHeader.TOO_LARGE : null;
+  }
+
+  /**
+   * Sends a large command through a group's log in pieces; see {@link Upload}. Returns false, and
+   * nothing is done, when too much waits already.
+   *
+   * @param deadline of a command that has come back from another group; else null
+   */
+  public boolean upload(
+      GroupLink link, int id, int flags, Args args, ReplySink sink, Long deadline) {
+    if (CommandCodec.sizeBound(args) > UploadHeader.COMMAND_MAX) {
+      later(() -> sink.onError(Failure.of(UploadHeader.TOO_LARGE)));
+      return true;
+    }
+    Args own = args.copy();
+    own.share();
+    MovedCommand.Large command = new MovedCommand.Large(id, flags, own);
+    return new Upload(this, link, randomness.nextLong(), command, sink, deadline).begin();
+  }
+
+  @Override
+  public void download(LongReply reply, ReplySink sink) {
+    downloads.add(reply, sink, now());
+  }
+
+  void onReplyPiece(int node, ByteBuf body) {
+    wake.run();
+    downloads.onPiece(node, body, now());
+  }
+
   /** Reads that any replica may serve. */
   public FollowerReads reads() {
     return reads;
@@ -330,7 +392,7 @@ public final class ClusterClient implements NodeSender {
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
     boolean waits = statusCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
-    waits |= backups.onTimer(now) | faults.onTimer(now);
+    waits |= backups.onTimer(now) | faults.onTimer(now) | downloads.onTimer(now);
     if (reserveRound.isOpen()) {
       waits = true;
       wake.run();
@@ -521,6 +583,7 @@ public final class ClusterClient implements NodeSender {
     reads.onNodeDown(node.node(), clock.monotonicNanos());
     changes.onNodeDown(node.node(), clock.monotonicNanos());
     backups.onNodeDown(node.node());
+    downloads.onNodeDown(node.node());
     for (GroupLink link : groups.all()) {
       link.onNodeDown(node.node(), clock.monotonicNanos());
     }

@@ -82,6 +82,11 @@ public record Failure(Kind kind, String text) {
     return new Failure(Kind.BUSY, "BUSY group " + group + " has too much to do; not executed");
   }
 
+  /** The group has not replied, and nothing was done. */
+  public static Failure silent(int group) {
+    return of("CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
+  }
+
   public boolean is(Kind other) {
     return kind == other;
   }

@@ -2,6 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
@@ -459,6 +460,11 @@ public final class GroupLink {
           public void waits(long id, MovedCommand command) {
             waiting++;
             nodeSender.waits(group, id, command, batch.transmission > 1);
+          }
+
+          @Override
+          public void isLong(LongReply held, ReplySink sink) {
+            nodeSender.download(held, sink);
           }
 
           @Override

@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -272,6 +273,11 @@ final class GroupReads {
           @Override
           public void waits(long id, MovedCommand command) {
             throw new IllegalArgumentException("a plain read does not wait at its group");
+          }
+
+          @Override
+          public void isLong(LongReply held, ReplySink sink) {
+            nodeSender.download(held, sink);
           }
 
           @Override

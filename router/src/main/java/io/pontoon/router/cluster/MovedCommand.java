@@ -13,9 +13,25 @@ import io.pontoon.common.resp.Args;
  * @param deadline of the command, monotonic nanoseconds
  * @param sink receives its reply
  * @param mode of a read that any replica may serve; null for a command for the leader
+ * @param large its arguments when they are too large to be encoded in {@code bytes}; else null
  */
 public record MovedCommand(
-    byte[] bytes, boolean ordered, long deadline, ReplySink sink, ReadTerms.Mode mode) {
+    byte[] bytes, boolean ordered, long deadline, ReplySink sink, ReadTerms.Mode mode, Args large) {
+  public MovedCommand(
+      byte[] bytes, boolean ordered, long deadline, ReplySink sink, ReadTerms.Mode mode) {
+    this(bytes, ordered, deadline, sink, mode, null);
+  }
+
+  /** A command that is sent in pieces. Its arguments are {@linkplain Args#share shared}. */
+  record Large(int id, int flags, Args args) {
+    MovedCommand moved(long deadline, ReplySink sink) {
+      Args none = new Args();
+      byte[] head = new byte[CommandCodec.sizeBound(none)];
+      CommandCodec.write(head, 0, id, flags, none);
+      return new MovedCommand(head, true, deadline, sink, null, args);
+    }
+  }
+
   MovedCommand by(ReadTerms.Mode proof) {
     return new MovedCommand(bytes, ordered, deadline, sink, proof);
   }
@@ -30,6 +46,14 @@ public record MovedCommand(
 
   /** Fills {@code args} with slices of the bytes. */
   public void args(Args args) {
-    CommandCodec.readArgs(bytes, 0, bytes.length, args);
+    if (large == null) {
+      CommandCodec.readArgs(bytes, 0, bytes.length, args);
+      return;
+    }
+    args.reset(large.array());
+    for (int i = 0; i < large.count(); i++) {
+      args.add(large.offset(i), large.length(i));
+    }
+    args.share();
   }
 }

@@ -131,6 +131,14 @@ final class NodeLink implements PeerHandler {
     }
   }
 
+  /** Asks for a piece of a long reply. If that is lost, so is the connection. */
+  void fetch(int group, long id, int offset, int count) {
+    if (peer.isUp()) {
+      ByteBuf asked = Frame.begin(allocator, Frame.REPLY_FETCH, Long.BYTES + 3 * Integer.BYTES);
+      peer.send(Frame.finish(asked.writeInt(group).writeLong(id).writeInt(offset).writeInt(count)));
+    }
+  }
+
   void askForMap() {
     if (peer.isUp()) {
       peer.send(Frame.finish(Frame.begin(allocator, Frame.MAP_REQUEST, 0)));
@@ -170,6 +178,7 @@ final class NodeLink implements PeerHandler {
   public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
     switch (kind) {
       case Frame.REPLY -> onReplies(body);
+      case Frame.REPLY_PIECE -> clusterClient.onReplyPiece(node, body);
       case Frame.LEADER_INFO ->
           Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);

@@ -1,5 +1,7 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.protocol.LongReply;
+
 /** Sends batches to nodes, for the links to groups. */
 interface NodeSender {
   /** Result of an attempt to send. */
@@ -41,6 +43,11 @@ interface NodeSender {
    */
   default void waits(int group, long id, MovedCommand command, boolean again) {
     throw new IllegalArgumentException("nobody takes late replies");
+  }
+
+  /** The batch that is being delivered has this in place of a reply. */
+  default void download(LongReply reply, ReplySink sink) {
+    throw new IllegalArgumentException("nobody fetches long replies");
   }
 
   /** A leader replied to a batch that was sent by the map of this epoch. */

@@ -37,6 +37,16 @@ public interface ReplySink {
     onReply(from, offset, length);
   }
 
+  /** Whether the command is no longer wanted. One that is sent in pieces is then not executed. */
+  default boolean isCancelled() {
+    return false;
+  }
+
+  /** Whether it gives the reply to a client as it is, so that a long one is never copied. */
+  default boolean passesOn() {
+    return false;
+  }
+
   /** Whether a client hears of it. */
   default boolean isForClient() {
     return true;

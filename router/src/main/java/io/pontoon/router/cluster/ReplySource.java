@@ -34,6 +34,23 @@ public final class ReplySource {
     currentAsOf = nanos;
   }
 
+  /** For a reply that is delivered later, see {@link #resume}. */
+  ReplySource copy() {
+    ReplySource copy = new ReplySource();
+    copy.resume(this);
+    return copy;
+  }
+
+  void resume(ReplySource earlier) {
+    now = true;
+    group = earlier.group;
+    node = earlier.node;
+    leads = earlier.leads;
+    index = earlier.index;
+    currentAsOf = earlier.currentAsOf;
+    knownCurrent = earlier.knownCurrent;
+  }
+
   void end() {
     now = false;
   }

@@ -52,6 +52,7 @@ public final class Dispatcher implements CommandDispatcher {
   private final NumberedWrites numberedWrites;
   private final Transactions transactions;
   private final ReadingForms readingForms;
+  private final LargeCommands large;
   private final CompoundCommand compound;
   private final CommandSpec get;
   private final CommandSpec consistency;
@@ -68,6 +69,7 @@ public final class Dispatcher implements CommandDispatcher {
     this.table = facts.table();
     this.loop = loop;
     this.readingForms = new ReadingForms(table);
+    this.large = new LargeCommands(loop);
     this.compound = new CompoundCommand(table);
     this.get = table.find("get");
     this.consistency = table.find("consistency");
@@ -174,6 +176,7 @@ public final class Dispatcher implements CommandDispatcher {
     WriteSession numbers = client.numbers();
     boolean counts = numbers != null && WriteSession.counts(named, client.transaction().isOpen());
     long number = counts ? numbers.take() : 0; // also for a rejected write
+    refusal = refusal != null ? refusal : large.refusal(request);
     if (refusal != null) {
       transactions.refused(request, refusal);
       return;
@@ -185,7 +188,34 @@ public final class Dispatcher implements CommandDispatcher {
     Args stored = client.state().isUnrestricted() ? args : restricted(client, named, args, reply);
     int database = client.transaction().database(client.state().database);
     request.useStoredKeys(keyNames.of(database, request.spec(), stored));
-    accept(request, number);
+    if (client.isLarge(reply)) {
+      acceptLarge(request, args, number);
+    } else {
+      accept(request, number);
+    }
+  }
+
+  /** {@code sent}: the arguments as the client has sent them. */
+  private void acceptLarge(Request request, Args sent, long number) {
+    if (request.args() != sent) {
+      request.args().share(); // they were made for this command
+    }
+    request.afterEarlier(own -> accept(own, number));
+    request.args().forget();
+    sent.forget();
+  }
+
+  @Override
+  public void refuse(ClientContext client, byte[] name, String error) {
+    CommandSpec spec = table.find(name, 0, name.length);
+    WriteSession numbers = client.numbers();
+    if (spec != null
+        && numbers != null
+        && WriteSession.counts(spec, client.transaction().isOpen())) {
+      numbers.take();
+    }
+    client.transaction().abort();
+    client.fail(client.pendingReply(spec == null ? 0 : spec.id()), error);
   }
 
   /** The command has passed the gate. {@code number}: of the write in its session, or 0. */
@@ -221,7 +251,7 @@ public final class Dispatcher implements CommandDispatcher {
     Transaction transaction = client.transaction();
     boolean queues = transaction.queues(spec);
     if (queues) {
-      transaction.asSent().add(spec, 0, args); // without room here, there is none in the queue
+      transaction.asSent().addOwn(spec, 0, args); // without room here, there is none in the queue
     }
     PrivateKeyspace keyspace = client.state().keyspace();
     if (keyspace == null) {

@@ -62,6 +62,9 @@ final class Resubmitter implements Rerouter, Submitter {
       toSeveral(spec, command.sink());
     }
     current = null;
+    if (args.isShared()) {
+      args.forget();
+    }
   }
 
   private void toSeveral(CommandSpec spec, ReplySink sink) {
@@ -115,6 +118,10 @@ final class Resubmitter implements Rerouter, Submitter {
                   sink,
                   now,
                   current.deadline());
+    } else if (current.large() != null && clusterClient.isSplit(parts)) {
+      added =
+          link != null
+              && clusterClient.upload(link, spec.id(), all, parts, sink, current.deadline());
     } else {
       added =
           link != null

@@ -51,6 +51,10 @@ public final class ClientContext {
   /** How many commands that went into the queue have no reply yet. */
   private int queued;
 
+  /** The reply to its large command under way, if any, and the heap reserved for that. */
+  private @Nullable PendingReply large;
+
+  private long largeHeap;
   private boolean closed;
 
   /** Index in the loop's list of clients. */
@@ -70,6 +74,11 @@ public final class ClientContext {
   /** The client has left: ends all that it has begun. Called once, by its front. */
   public void close() {
     closed = true;
+    if (large != null) { // a command that has not begun will get no reply
+      long heap = largeHeap;
+      largeHeap = 0;
+      loop.later(loop.clusterClient().deadline(), () -> clusterClient().large().giveBack(heap));
+    }
     if (queue != null) {
       queue.close();
     }
@@ -104,7 +113,24 @@ public final class ClientContext {
   }
 
   private boolean isQueueFull() {
-    return queue != null && queue.isFull();
+    return large != null || (queue != null && queue.isFull());
+  }
+
+  /** Its next commands wait for this reply, which gives back so much reserved heap. */
+  public void awaitLarge(PendingReply reply, long heap) {
+    large = reply;
+    largeHeap += heap;
+  }
+
+  /** Whether this is the reply to its large command. */
+  public boolean isLarge(PendingReply reply) {
+    return reply == large;
+  }
+
+  private void endLarge() {
+    loop.clusterClient().large().giveBack(largeHeap);
+    largeHeap = 0;
+    large = null;
   }
 
   public @Nullable CommandQueue queue() {
@@ -276,6 +302,9 @@ public final class ClientContext {
   }
 
   private void complete(PendingReply pendingReply, byte[] from, int offset, int length) {
+    if (pendingReply == large) {
+      endLarge();
+    }
     if (closed) {
       return;
     }

@@ -25,12 +25,8 @@ public record ClientLimits(
     long queryBytes,
     long waitingBytes,
     long ageNanos) {
-  /**
-   * Longest argument that is parsed. Between {@link
-   * io.pontoon.common.protocol.ClientBatch#COMMAND_MAX} and this the client gets an error and stays
-   * connected.
-   */
-  public static final int ARGUMENT_MAX = 64 << 20;
+  /** Longest argument that is parsed: no value in a snapshot may be longer. */
+  public static final int ARGUMENT_MAX = 512 << 20;
 
   /** Bytes below which no setting brings a limit: the command that takes it back must pass. */
   private static final int LOWEST = 64 << 10;

@@ -24,9 +24,6 @@ import java.util.Arrays;
  * which is as strong as any level but ALL. Reads at ALL wait for the replies to the writes instead.
  */
 public final class ClientSession implements Submitter {
-  private static final String TOO_LARGE =
-      "ERR the command is larger than 16 MiB, the most that one command may bring";
-
   private final RouterLoop loop;
   private final ClientState state;
   private final Pending pending;
@@ -223,15 +220,19 @@ public final class ClientSession implements Submitter {
     if (link == null) {
       return "CLUSTERDOWN Hash slot not served";
     }
-    if (isTooLarge(args)) {
-      return TOO_LARGE;
+    int size = CommandCodec.sizeBound(args);
+    boolean split = size > clusterClient().large().largeFrom() && clusterClient().isSplit(args);
+    if (size > ClientBatch.COMMAND_MAX && !split) {
+      return clusterClient().sizeRefusal(size);
     }
     int group = link.group();
     boolean write = spec.isWrite();
     int all = behindWrites ? flags | CommandCodec.ORDERED_READ : flags;
     ReplySink to = write ? loop.cachedReads().afterWrite(spec, args, sink) : sink;
     boolean ordered = write || behindWrites;
-    if (!link.add(spec.id(), all, ordered, pending.readsOf(group), args, to, loop.now())) {
+    if (split
+        ? !clusterClient().upload(link, spec.id(), flags, args, to, null)
+        : !link.add(spec.id(), all, ordered, pending.readsOf(group), args, to, loop.now())) {
       return busy(group);
     }
     if (write) {
@@ -242,8 +243,8 @@ public final class ClientSession implements Submitter {
   }
 
   private String toReplica(int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
-    if (isTooLarge(args)) {
-      return TOO_LARGE;
+    if (CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX) { // only the log takes pieces
+      return toLeader(clusterClient().link(group), spec, args, sink, flags, false);
     }
     Level level = consistency.level();
     long atLeast = level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
@@ -268,10 +269,6 @@ public final class ClientSession implements Submitter {
               : ReadTerms.Mode.LOCAL;
       case ANY -> ReadTerms.Mode.LOCAL;
     };
-  }
-
-  private static boolean isTooLarge(Args args) {
-    return CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX;
   }
 
   private static String busy(int group) {

@@ -21,6 +21,9 @@ public interface CommandDispatcher {
    */
   void dispatch(ClientContext client, byte[] name, int offset, int length, Args args);
 
+  /** Replies with an error to a command whose arguments were not kept. */
+  void refuse(ClientContext client, byte[] name, String error);
+
   /** Ends the client's transaction, watch and write session: it has left, or has sent RESET. */
   void release(ClientContext client);
 

@@ -1,5 +1,6 @@
 package io.pontoon.router.request;
 
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.read.Level;
@@ -71,6 +72,15 @@ public final class PendingReply implements ReplySink {
     parts = sink;
   }
 
+  /** Whether its reply is long and fills an array, which then is its own. */
+  public boolean isLong() {
+    return isLong(reply, length);
+  }
+
+  static boolean isLong(byte[] array, int length) {
+    return length > LongReply.FROM && length == array.length;
+  }
+
   /** Who gets a part of another reply; null when this is a whole one. */
   public ReplySink parts() {
     return parts;
@@ -98,6 +108,11 @@ public final class PendingReply implements ReplySink {
     }
     owner.settle(this);
     return follower.onOverdue(failure);
+  }
+
+  @Override
+  public boolean passesOn() {
+    return parts == null && rendering == null && delay == null;
   }
 
   @Override

@@ -42,6 +42,9 @@ public final class ReplyQueue {
       pendingReply.reply = from;
       pendingReply.offset = offset;
       advance();
+    } else if (PendingReply.isLong(from, length)) {
+      pendingReply.reply = from;
+      pendingReply.offset = 0;
     } else if (length == OK.length
         && from[offset] == '+'
         && Arrays.equals(from, offset, offset + length, OK, 0, length)) {
@@ -82,6 +85,15 @@ public final class ReplyQueue {
   /** Bytes of the replies that can be written now. */
   public long readyBytes() {
     return readyBytes;
+  }
+
+  /** Of {@link #readyBytes}, those of {@linkplain PendingReply#isLong long} replies. */
+  public long readyLongBytes() {
+    long bytes = 0;
+    for (PendingReply each = head; each != frontier; each = each.next) {
+      bytes += !each.silent && each.isLong() ? each.length : 0;
+    }
+    return bytes;
   }
 
   /** Whether {@link #poll} would return a reply. */

@@ -10,6 +10,7 @@ import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.LargeLimits;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
@@ -27,6 +28,9 @@ public final class Transaction {
   /** What a command that the router carries out takes beside its words. */
   private static final int BESIDE = 128;
 
+  /** Heap for one command of a transaction over several groups, beside its bytes. */
+  private static final int COMMAND_COST = 384;
+
   private boolean open;
   private boolean aborted;
   private int count;
@@ -43,6 +47,11 @@ public final class Transaction {
 
   private final List<Beside> besides = new ArrayList<>();
   private long besideBytes;
+
+  /** The heap that is reserved for its commands, once they are large, and where. */
+  private long heap;
+
+  private LargeLimits limits;
 
   /** Those that came while its user was restricted, with the keys as the client knows them. */
   private final CommandList asSent = new CommandList();
@@ -98,6 +107,9 @@ public final class Transaction {
   /** A command was refused, so EXEC will carry out none. */
   public void abort() {
     aborted = open;
+    if (heap > 0) {
+      dropCommands();
+    }
   }
 
   public boolean isAborted() {
@@ -115,12 +127,51 @@ public final class Transaction {
    * @param flags of {@link CommandCodec}
    */
   public boolean add(CommandSpec spec, int flags, Args args) {
-    boolean fits = commands.add(spec, flags, args);
+    boolean fits = commands.addOwn(spec, flags, args);
     count += fits ? 1 : 0;
     ofAllKeys |= spec.isOfAllKeys();
     hasScripts |= ScriptCatalog.isInvocation(spec);
     leavesSlots |= spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args);
     return fits;
+  }
+
+  /** Bytes of the commands that are queued for groups. */
+  public int bytes() {
+    return commands.length();
+  }
+
+  /** Reserves heap for commands of so many bytes in all; returns the error when there is none. */
+  public String reserve(LargeLimits from, long bytes) {
+    long needed = LargeLimits.COPIES * bytes + (long) COMMAND_COST * count;
+    if (bytes <= from.largeFrom() || needed <= heap) {
+      return null;
+    }
+    long more = Math.max(needed - heap, from.largeFrom());
+    if (!from.take(more)) {
+      return from.refusal(heap + more);
+    }
+    limits = from;
+    heap += more;
+    return null;
+  }
+
+  public long heap() {
+    return heap;
+  }
+
+  /** Returns the reserved heap, which the caller must give back. */
+  public long takeHeap() {
+    long taken = heap;
+    heap = 0;
+    return taken;
+  }
+
+  private void dropCommands() {
+    commands.clear();
+    asSent.clear();
+    if (heap > 0) {
+      limits.giveBack(takeHeap());
+    }
   }
 
   public boolean hasScripts() {
@@ -253,9 +304,8 @@ public final class Transaction {
     hasScripts = false;
     selected = -1;
     count = 0;
-    commands.clear();
+    dropCommands();
     besides.clear();
-    asSent.clear();
     besideBytes = 0;
   }
 

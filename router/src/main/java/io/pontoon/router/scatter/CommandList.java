@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.UploadHeader;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
@@ -13,17 +14,38 @@ import java.util.function.BiConsumer;
 
 /** Commands that are to travel within another, see {@link CompoundCommand}. */
 public final class CommandList {
+  private static final int SHARED_FROM = 4 << 20;
+
   /** One after the other as {@link CommandCodec} writes them. */
-  private final ByteWriter bytes = new ByteWriter(0);
+  private ByteWriter bytes = new ByteWriter(0);
 
   private final KeyCursor cursor = new KeyCursor();
   private int[] ends = {};
   private int count;
+  private long ownBytes;
+
+  /** Whether {@link #write} has handed out the array for good: then it may only grow. */
+  private boolean shared;
+
   private boolean writes;
   private boolean changesReadKeys;
 
   public int count() {
     return count;
+  }
+
+  /** Bytes of all commands. */
+  public int length() {
+    return count == 0 ? 0 : ends[count - 1];
+  }
+
+  private void unshare() {
+    if (shared) {
+      byte[] before = bytes.array();
+      bytes = new ByteWriter(ByteWriter.grownLength(0, length()));
+      System.arraycopy(before, 0, bytes.array(), bytes.extend(length()), length());
+      shared = false;
+    }
   }
 
   /** Whether one of them is a write. */
@@ -43,10 +65,21 @@ public final class CommandList {
 
   /** {@code flags}: of {@link CommandCodec}. */
   public boolean add(CommandSpec spec, int flags, Args args) {
-    long bound = (long) bytes.length() + CommandCodec.sizeBound(args);
-    if (bound > ClientBatch.COMMAND_MAX) {
+    long allowed = ownBytes > ClientBatch.COMMAND_MAX ? ownBytes : 0;
+    return add(spec, flags, args, allowed + ClientBatch.COMMAND_MAX);
+  }
+
+  /** As {@link #add}, for a command that a client has sent: these may take up to a gigabyte. */
+  public boolean addOwn(CommandSpec spec, int flags, Args args) {
+    ownBytes += CommandCodec.sizeBound(args);
+    return add(spec, flags, args, UploadHeader.COMMAND_MAX);
+  }
+
+  private boolean add(CommandSpec spec, int flags, Args args, long most) {
+    if ((long) length() + CommandCodec.sizeBound(args) > most) {
       return false;
     }
+    unshare();
     int at = bytes.extend(CommandCodec.sizeBound(args));
     int end = CommandCodec.write(bytes.array(), at, spec.id(), flags, args);
     bytes.truncate(end);
@@ -68,12 +101,14 @@ public final class CommandList {
 
   /** Adds another list's commands from index {@code from} up to, not including, {@code to}. */
   public void addAll(CommandList other, int from, int to) {
+    unshare();
     for (int i = from; i < to; i++) {
       int begin = i == 0 ? 0 : other.ends[i - 1];
       int at = bytes.extend(other.ends[i] - begin);
       System.arraycopy(other.bytes.array(), begin, bytes.array(), at, other.ends[i] - begin);
       endCommand();
     }
+    ownBytes = Math.max(ownBytes, other.ownBytes);
     writes |= other.writes;
     changesReadKeys |= other.changesReadKeys;
   }
@@ -87,12 +122,16 @@ public final class CommandList {
 
   /** Takes back what was added last. */
   void removeLast() {
+    unshare();
     count--;
     bytes.truncate(count == 0 ? 0 : ends[count - 1]);
   }
 
   public void clear() {
-    bytes.clear();
+    bytes.clear(); // which drops an array as long as a shared one
+    shared = false;
+    ownBytes = 0;
+    ends = ends.length > SHARED_FROM / 64 ? new int[0] : ends;
     count = 0;
     writes = false;
     changesReadKeys = false;
@@ -125,9 +164,13 @@ public final class CommandList {
       keys[length++] = put(key);
       keys[length++] = key.length;
     }
-    int end = count == 0 ? 0 : ends[count - 1];
     CompoundCommand.write(bytes, idAt, id.length, keys, length / 2, ends, count, into);
-    bytes.truncate(end);
+    shared = length() > SHARED_FROM;
+    if (shared) {
+      into.share();
+    } else {
+      bytes.truncate(length());
+    }
   }
 
   private int put(byte[] more) {

@@ -258,14 +258,14 @@ public final class TransactionParts {
     if (spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args)) {
       carriesData = true;
     } else if (of.size() == 1) {
-      fits &= of.getFirst().commands.add(spec, args);
+      fits &= of.getFirst().commands.addOwn(spec, 0, args);
       commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.across() == Across.STREAMS) {
       commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && isOfNewKeys(spec)) {
       for (int i = 0; i < of.size(); i++) {
-        fits &= of.get(i).commands.add(spec, split.argsOf(i));
+        fits &= of.get(i).commands.addOwn(spec, 0, split.argsOf(i));
       }
       commands.add(new Shared(spec, of, order, List.of()));
     } else {

@@ -39,7 +39,7 @@ public record NumberedWrite(byte[] session, WriteNumber number, CommandSpec spec
       Args args,
       Args into) {
     CommandList one = new CommandList();
-    boolean fits = one.add(spec, args);
+    boolean fits = one.addOwn(spec, 0, args);
     if (fits) {
       one.write(compound, number.encode(), List.of(session), into);
     }

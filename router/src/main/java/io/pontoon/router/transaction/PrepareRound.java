@@ -368,6 +368,11 @@ public final class PrepareRound {
     }
 
     @Override
+    public boolean isCancelled() {
+      return isOver();
+    }
+
+    @Override
     public void onMoved() {
       if (!isOver()) {
         vetoed(group, new Veto.Refused(Refusal.MOVED));

@@ -74,14 +74,18 @@ public final class TransactionContext {
 
   /** For a transaction that was aborted because the group did not reply. */
   public static Failure silent(int group) {
-    return Failure.of(
-        "CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
+    return Failure.silent(group);
   }
 
   /** Adds a write to a group's next batch; returns false when too much waits there. */
   public boolean send(
       GroupLink link, CommandSpec spec, boolean resp3, Args command, ReplySink sink) {
     int flags = resp3 ? CommandCodec.RESP3 : 0;
+    if (compound.isPart(spec) && loop.clusterClient().isSplit(command)) {
+      boolean added = loop.clusterClient().upload(link, spec.id(), flags, command, sink, null);
+      command.forget();
+      return added;
+    }
     return link.add(spec.id(), flags, true, noReads, command, sink, loop.now());
   }
 }

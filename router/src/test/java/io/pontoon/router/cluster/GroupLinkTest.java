@@ -374,7 +374,15 @@ class GroupLinkTest {
         new GroupWorld(
             1,
             new ClientSettings(
-                1_000_000_000L, 100_000_000L, 10_000_000L, 100_000_000L, 1, 1 << 20, 4, 1000));
+                1_000_000_000L,
+                100_000_000L,
+                10_000_000L,
+                100_000_000L,
+                1,
+                1 << 20,
+                4,
+                1000,
+                SETTINGS.large()));
     int taken = 0;
     while (taken < 1000 && small.add("command" + taken, true, true)) {
       taken++;
@@ -437,7 +445,15 @@ class GroupLinkTest {
         new GroupWorld(
             seed,
             new ClientSettings(
-                100_000_000L, 30_000_000L, 1_000_000L, 8_000_000L, 500_000_000L, 200, 4, 1 << 20));
+                100_000_000L,
+                30_000_000L,
+                1_000_000L,
+                8_000_000L,
+                500_000_000L,
+                200,
+                4,
+                1 << 20,
+                SETTINGS.large()));
     chaos.inPart = seed % 2 == 0;
     int number = 0;
     for (int step = 0; step < 250; step++) {

@@ -124,7 +124,7 @@ class BigValueTest {
       }
       connection.send(mget);
       String head = connection.readHead();
-      assertTrue(head.equals("*16") || head.startsWith("-ERR "), head);
+      assertTrue(head.equals("*16") || head.matches("-(ERR|OOM) .*"), head);
       for (int i = 1; i < mget.length && head.equals("*16"); i++) {
         assertIsNext(connection, value);
       }

@@ -28,6 +28,7 @@ abstract class Scenario {
 
   SimWorld world;
   SimRandom chance;
+  UnaryOperator<RouterConfig> routerSettings = config -> config;
   private final List<Asked> asked = new ArrayList<>();
   private int names;
 
@@ -42,7 +43,8 @@ abstract class Scenario {
   final void start(long seed, int shards, UnaryOperator<NodeConfig> settings) {
     Plan plan =
         Plan.draw(seed, new Settings(3, 2, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
-    RouterConfig patient = plan.routerConfig().with(RouterConfig.DEADLINE, 5_000);
+    RouterConfig patient =
+        routerSettings.apply(plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
     world =
         new SimWorld(

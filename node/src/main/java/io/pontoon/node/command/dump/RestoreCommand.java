@@ -16,6 +16,9 @@ import io.pontoon.node.command.Execution;
  * checked to the last byte, as Redis does with {@code sanitize-dump-payload yes}.
  */
 public final class RestoreCommand {
+  /** How much longer than its payload a value may well be. */
+  private static final int COMPRESSION = 16;
+
   private static final int FIRST_OPTION = 3;
 
   private final Execution x;
@@ -142,8 +145,9 @@ public final class RestoreCommand {
   private String read(ValueBuilder builder) {
     Args args = x.args;
     int count = args.length(2) - ValueWriter.FOOTER;
-    RdbInput in = new RdbInput(args.array(), args.offset(2), count, x.limits.stringMax());
-    String tooLong = "ERR value exceeds maximum allowed size (" + x.limits.stringMax() + " bytes)";
+    x.announce((long) count * COMPRESSION);
+    RdbInput in = new RdbInput(args.array(), args.offset(2), count, x.limits.unpackedMax());
+    String tooLong = x.limits.tooLongToRestore();
     if (!x.settings().extendedCommands()) {
       in.restrict();
     }

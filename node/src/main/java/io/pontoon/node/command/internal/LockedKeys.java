@@ -16,7 +16,6 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -99,8 +98,7 @@ public final class LockedKeys {
   }
 
   private void await(Execution x, CommandSpec spec, int flags, long loop, long id) {
-    byte[] to = new byte[CommandCodec.sizeBound(x.args)];
-    byte[] encoded = Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, x.args));
+    byte[] encoded = x.large().encode(spec, flags, x.args, id);
     x.blocked.hear(loop);
     boolean revised =
         spec == compound.block() && x.args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
@@ -234,9 +232,8 @@ public final class LockedKeys {
       long seed) {
     List<Long> heard = x.blocked.takeHeard();
     byte[] encoded = command.encoded();
-    CommandSpec spec = compound.command(encoded, 0);
+    CommandSpec spec = x.large().decode(x, encoded);
     int flags = CommandCodec.flags(encoded, 0);
-    CommandCodec.readArgs(encoded, 0, encoded.length, x.args);
     x.reply.truncate(0);
     x.reply.protocol((flags & CommandCodec.RESP3) != 0);
     byte[] moved = redirects.of(spec, x.args, flags);

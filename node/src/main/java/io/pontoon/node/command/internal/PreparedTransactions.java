@@ -206,9 +206,8 @@ public final class PreparedTransactions {
   }
 
   private static byte[] encoded(Execution x) {
-    byte[] to = new byte[CommandCodec.sizeBound(x.args)];
     int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
-    return java.util.Arrays.copyOf(to, CommandCodec.write(to, 0, x.spec().id(), flags, x.args));
+    return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
   static Id id(Args args) {
@@ -262,7 +261,7 @@ public final class PreparedTransactions {
     long ahead = x.unixAhead();
     int room = x.result.room();
     byte[] command = part.command();
-    CommandCodec.readArgs(command, 0, command.length, x.args);
+    x.large().decode(x, command);
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);

@@ -72,7 +72,8 @@ final class KeyPattern {
       return null;
     }
     if (field == null) {
-      byte[] value = new byte[x.keyspace.valueLength(entry)];
+      // Of a string that is too long to be sorted, only as much as makes the caller say so.
+      byte[] value = new byte[Math.min(x.keyspace.valueLength(entry), x.limits.transientMax() + 1)];
       x.keyspace.readValue(entry, 0, value, 0, value.length);
       return value;
     }

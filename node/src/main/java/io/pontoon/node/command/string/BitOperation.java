@@ -68,6 +68,7 @@ final class BitOperation {
 
   private static void write(Execution x, Kind kind, int length, boolean overwritesSource) {
     Args args = x.args;
+    x.announcePass((long) length * args.count());
     if (overwritesSource) {
       x.keyspace.setExpireAt(x.find(1), NO_EXPIRY);
       x.changes.changed(1);

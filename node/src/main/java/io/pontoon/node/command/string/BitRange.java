@@ -79,6 +79,7 @@ final class BitRange {
   /** How many bits are 1. */
   long count() {
     byte[] piece = x.scratch.bytes(PIECE);
+    x.announcePass((to - from) / 8);
     long ones = 0;
     for (long bit = from; bit < to; bit = (bit >> 3) + PIECE << 3) {
       int length = read(bit, piece, false);

@@ -11,6 +11,7 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.ReplySink;
@@ -55,7 +56,7 @@ public final class Transactions {
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NO_RESULTS = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final String TOO_LARGE =
-      "ERR the transaction is larger than 16 MiB, the most that one may bring";
+      "ERR the commands of the transaction that have no keys are larger than 16 MiB together";
   private static final String OF_ALL_KEYS =
       Failure.execAborted(
               "a command concerns all groups, and what changes something cannot be repeated safely"
@@ -129,6 +130,10 @@ public final class Transactions {
     boolean isScript = ScriptCatalog.isInvocation(spec);
     boolean beside = spec.route() == CommandSpec.Route.ROUTER && !isScript;
     int database = transaction.database(client.state().database) << CommandCodec.DATABASE_SHIFT;
+    long bytes = (long) transaction.bytes() + CommandCodec.sizeBound(command);
+    if (bytes > client.clusterClient().large().largeFrom() && !makeRoom(request, bytes)) {
+      return;
+    }
     boolean added =
         beside
             ? transaction.addBeside(spec, command)
@@ -142,6 +147,23 @@ public final class Transactions {
       transaction.select(ArgumentNumbers.database(command));
     }
     request.answer(QUEUED);
+  }
+
+  /** For a command of a large transaction. Returns false when it has been answered instead. */
+  private static boolean makeRoom(Request request, long bytes) {
+    Transaction transaction = request.client().transaction();
+    ClusterClient cluster = request.client().clusterClient();
+    if (transaction.isAborted()) {
+      request.answer(QUEUED); // it will never be executed
+      return false;
+    }
+    String refusal = cluster.sizeRefusal(bytes);
+    refusal = refusal != null ? refusal : transaction.reserve(cluster.large(), bytes);
+    if (refusal != null) {
+      transaction.abort();
+      request.fail(refusal);
+    }
+    return refusal == null;
   }
 
   private static void multi(Request request) {
@@ -337,6 +359,9 @@ public final class Transactions {
       routing.runAcross(queued);
     } else {
       routing.runInstead(queued);
+    }
+    if (args.isShared()) {
+      args.forget();
     }
   }
 

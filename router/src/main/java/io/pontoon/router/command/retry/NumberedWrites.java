@@ -3,6 +3,7 @@ package io.pontoon.router.command.retry;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.UploadHeader;
 import io.pontoon.common.command.WriteNumber;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -42,8 +43,6 @@ public final class NumberedWrites {
 
   private static final String NOT_OPEN =
       "NOSESSION the last CLIENT SESSION has failed; not executed: say it again, or RESET";
-  private static final String TOO_LARGE =
-      "ERR the command is larger than 16 MiB, the most that one command may bring";
 
   private final Routing routing;
   private final BlockingCommands blocking;
@@ -211,7 +210,7 @@ public final class NumberedWrites {
     }
     WriteNumber write = new WriteNumber(numbers.connection(), number, digest);
     if (!NumberedWrite.write(compound, numbers.key(), write, spec, command, args)) {
-      request.fail(TOO_LARGE);
+      request.fail(UploadHeader.TOO_LARGE);
     } else if (across) {
       routing.runAcross(request.with(compound.once(), args));
     } else if (BlockingCommands.waits(spec, command)) {

@@ -1,0 +1,294 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.codec.Varint;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Uploads.Upload;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The uploaded command that a group is executing, if any. Commands take their arguments from the
+ * heap, so it is copied there for that time. The value of a SET is the exception: it goes from the
+ * upload straight into the keyspace, whatever the size of the heap.
+ */
+@NullMarked
+public final class LargeCommand {
+  /** A key must fit one block of a snapshot. */
+  private static final int KEY_MAX = 15 << 20;
+
+  /** Heap that an argument takes beside its bytes; in a transaction's part most are locked keys. */
+  private static final int ARGUMENT_COST = 24;
+
+  private static final int PART_ARGUMENT_COST = 256;
+  private static final int ELEMENT_COPIES = 2;
+  private static final int SET_ARGUMENTS_MAX = 8;
+  static final int LONG_WORK = 2 << 20;
+  private static final int VARINT_MAX = 5;
+  private static final byte[] NOTHING = {};
+
+  private final CommandTable table;
+  private final CompoundCommand compound;
+  private final Uploads uploads;
+  private final CommandSpec run;
+
+  private LongConsumer beforeLongWork = bytes -> {};
+  private boolean announced;
+  private @Nullable Upload upload;
+  private byte[] reference = NOTHING;
+  private byte[] array = NOTHING;
+
+  /** The argument that was left in the upload, and where it is there; -1 for none. */
+  private int value = -1;
+
+  private int valueAt;
+  private int valueLength;
+
+  public LargeCommand(CommandTable table, Uploads uploads) {
+    this.table = table;
+    this.compound = new CompoundCommand(table);
+    this.uploads = uploads;
+    this.run = table.internal("run_upload");
+  }
+
+  public void beforeLongWork(LongConsumer listener) {
+    beforeLongWork = listener;
+  }
+
+  /** A command is about to work on so many bytes; if they are many, other nodes are told. */
+  public void announce(long bytes) {
+    if (bytes >= LONG_WORK) {
+      announced = true;
+      beforeLongWork.accept(bytes);
+    }
+  }
+
+  /** What was announced is done, and its heap is free. */
+  public void announceEnd() {
+    if (announced) {
+      announced = false;
+      beforeLongWork.accept(0);
+    }
+  }
+
+  Uploads uploads() {
+    return uploads;
+  }
+
+  /** Whether commands of this row stand for an uploaded one. */
+  public boolean isReference(CommandSpec spec) {
+    return spec == run;
+  }
+
+  /** The epoch of the map by which the command of a reference was routed. */
+  public static long epoch(Args reference) {
+    return ByteBuffer.wrap(reference.array()).getLong(reference.offset(1));
+  }
+
+  /** Why a command that begins to arrive could not be executed; null if it may be. */
+  @Nullable String refusal(UploadHeader header, int id) {
+    CommandSpec spec = table.byId(id);
+    boolean isSet = valueArgument(spec) >= 0 && header.arguments() <= SET_ARGUMENTS_MAX;
+    return isSet ? null : heapRefusal(spec, header.length(), header.arguments());
+  }
+
+  private @Nullable String heapRefusal(@Nullable CommandSpec spec, long length, int arguments) {
+    int cost = spec == compound.part() ? PART_ARGUMENT_COST : ARGUMENT_COST;
+    long needed = length + (long) cost * arguments;
+    return needed <= uploads.limits().heapMax()
+        ? null
+        : "OOM the command needs "
+            + needed
+            + " bytes of a node's heap, and may take two fifths of it ("
+            + uploads.limits().heapMax()
+            + " bytes); raise the nodes' -Xmx in PONTOON_JAVA_OPTS; not executed";
+  }
+
+  /** The argument that a command stores as a string without reading it; -1 for none. */
+  private static int valueArgument(@Nullable CommandSpec spec) {
+    return switch (spec == null ? "" : spec.name()) {
+      case "set", "setnx", "getset" -> 1;
+      case "setex", "psetex" -> 2;
+      default -> -1;
+    };
+  }
+
+  /**
+   * Replaces the reference in {@code x.args} by the arguments of its command, until {@link #end}.
+   * Returns that command's row; null when it cannot be executed, and the error is the reply.
+   *
+   * @param flags of the reference
+   */
+  public @Nullable CommandSpec begin(Execution x, int flags) {
+    Upload found = uploads.complete(Uploads.id(x.args));
+    if (found == null) {
+      return run;
+    }
+    end(x);
+    reference = copy(run, flags, x.args);
+    upload = found;
+    announce(found.bytes.length());
+    try {
+      String refusal = read(found, x.args);
+      if (refusal == null) {
+        return compound.command(array, 0);
+      }
+      x.reply.error(refusal);
+    } catch (IllegalArgumentException damaged) {
+      x.reply.error("ERR a large command has arrived damaged; not executed");
+    }
+    return null;
+  }
+
+  /** Reads and checks the command, as a leader checks smaller ones before they enter the log. */
+  private @Nullable String read(Upload from, Args into) {
+    int length = from.bytes.length();
+    byte[] head = new byte[Math.min(length, 3 + VARINT_MAX)];
+    from.bytes.read(0, head, 0, head.length);
+    CommandSpec spec = compound.command(head, 0);
+    if (spec == null || spec.route() == CommandSpec.Route.ROUTER || spec == run) {
+      throw new IllegalArgumentException("not a command for nodes");
+    }
+    int count = length(from, 3);
+    value = count <= SET_ARGUMENTS_MAX && valueArgument(spec) < count ? valueArgument(spec) : -1;
+    int cut = value < 0 ? length : findValue(from, count);
+    int behind = value < 0 ? length : valueAt + valueLength;
+    String refusal = heapRefusal(spec, cut + length - behind, count);
+    if (refusal != null) {
+      return refusal;
+    }
+    if (value >= 0 && valueLength > uploads.limits().stringMax()) {
+      return Errors.STRING_TOO_LONG;
+    }
+    int gap = value < 0 ? 0 : 1; // the length of an empty argument
+    array = new byte[cut + gap + length - behind];
+    from.bytes.read(0, array, 0, cut);
+    from.bytes.read(behind, array, cut + gap, length - behind);
+    if (CommandCodec.readArgs(array, 0, array.length, into) != array.length) {
+      throw new IllegalArgumentException("bytes after the command");
+    }
+    if (spec.isInternal()) {
+      compound.check(spec, into, new Args());
+    }
+    refusal = heapRefusal(spec, array.length + ELEMENT_COPIES * longestElement(spec, into), count);
+    return refusal != null ? refusal : keyRefusal(spec, into);
+  }
+
+  /** Collections copy an element on the heap when they store it, and when they split its page. */
+  private long longestElement(CommandSpec spec, Args args) {
+    long longest = 0;
+    if (compound.is(spec)) {
+      for (int i = compound.firstCommand(args); i < args.count(); i++) {
+        if (args.length(i) > longest && args.length(i) >= LONG_WORK) {
+          Args held = CompoundCommand.held(args, i);
+          longest = Math.max(longest, longestElement(compound.command(args, i), held));
+        }
+      }
+    } else if (!spec.group().equals("string")) {
+      boolean packsAll = spec.group().equals("stream");
+      for (int i = 0; i < args.count(); i++) {
+        longest = packsAll ? longest + args.length(i) : Math.max(longest, args.length(i));
+      }
+    }
+    return longest;
+  }
+
+  private static @Nullable String keyRefusal(CommandSpec spec, Args into) {
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, into); keys.next(); ) {
+      if (into.length(keys.index()) > KEY_MAX) {
+        return "ERR a key is longer than 15 MiB, the longest that can be stored; not executed";
+      }
+    }
+    return null;
+  }
+
+  /** Locates the {@link #value} argument; returns where its length begins. */
+  private int findValue(Upload in, int count) {
+    int at = 3 + Varint.size(count);
+    for (int i = 0; i < value; i++) {
+      int length = length(in, at);
+      at += Varint.size(length) + length;
+    }
+    valueLength = length(in, at);
+    valueAt = at + Varint.size(valueLength);
+    return at;
+  }
+
+  /** Reads a length, which must not be more than the bytes behind it. */
+  private static int length(Upload in, int at) {
+    int left = in.bytes.length() - at;
+    byte[] encoded = new byte[VARINT_MAX];
+    in.bytes.read(at, encoded, 0, Math.min(left, VARINT_MAX));
+    return Varint.readLength(encoded, 0, left);
+  }
+
+  /** Whether argument {@code i} is empty only because its bytes were left in the upload. */
+  boolean isValue(Args args, int i) {
+    return i == value && args.array() == array;
+  }
+
+  /** Sets the key in argument {@code key} to the value that was left in the upload. */
+  void store(Keyspace keyspace, Args args, int key, long expireAt) {
+    if (upload != null) {
+      keyspace.putString(args.bytes(key), upload.bytes, valueAt, valueLength, expireAt);
+    }
+  }
+
+  /**
+   * Encodes the current command to be executed later, see {@link #decode}. An uploaded one is kept,
+   * and its reference is returned.
+   *
+   * @param waiting the id under which it will wait for locks; 0 for a prepared part
+   */
+  public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
+    if (upload == null || args.array() != array) {
+      return copy(spec, flags, args);
+    }
+    upload.reference = reference;
+    upload.waiting = waiting;
+    return reference;
+  }
+
+  private static byte[] copy(CommandSpec spec, int flags, Args args) {
+    byte[] to = new byte[CommandCodec.sizeBound(args)];
+    return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
+  }
+
+  /** Fills {@code x.args} with what {@link #encode} has returned; returns the command's row. */
+  public CommandSpec decode(Execution x, byte[] encoded) {
+    announce(encoded.length);
+    CommandCodec.readArgs(encoded, 0, encoded.length, x.args);
+    CommandSpec spec = compound.command(encoded, 0);
+    CommandSpec loaded = spec == run ? begin(x, CommandCodec.flags(encoded, 0)) : spec;
+    if (loaded == null || loaded == run) {
+      throw new IllegalStateException("an upload that was kept cannot be executed");
+    }
+    return loaded;
+  }
+
+  /**
+   * The command is done: frees its upload, unless that is kept. Returns whether there was one; its
+   * arguments are then gone from the executions that {@code x} holds.
+   */
+  public boolean end(Execution x) {
+    if (upload == null) {
+      return false;
+    }
+    uploads.drop(upload.id);
+    upload = null;
+    x.forgetArguments(array);
+    array = NOTHING;
+    value = -1;
+    return true;
+  }
+}

@@ -1,0 +1,54 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.UploadHeader;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How large a group's commands, strings and replies may be, in bytes. A leader derives them from
+ * its node's memory and puts them into the log, so that all replicas refuse the same commands.
+ *
+ * @param stringMax length of a string value
+ * @param replyMax length of a reply of many elements, which grows on the heap
+ * @param heapMax heap for one uploaded command, or for a reply of one long element
+ * @param uploadsMax all uploads of the group together
+ */
+@NullMarked
+public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsMax) {
+  /** Of a group whose log has none: {@link Limits} apply as built, and nothing is uploaded. */
+  public static final SizeLimits NONE = new SizeLimits(0, 0, 0, 0);
+
+  public static final int BYTES = 3 * Integer.BYTES + Long.BYTES;
+
+  /** Redis's default {@code proto-max-bulk-len}. */
+  private static final int STRING_MAX = 512 << 20;
+
+  /** What cluster version 5 allows whatever the memory. */
+  static final int STRING_MIN = 64 << 20;
+
+  private static final int REPLY_MIN = 66 << 20;
+  private static final int REPLY_MAX = 1 << 30;
+
+  /** The limits for a node with this heap and this {@code memory.max}, which is 0 for none. */
+  public static SizeLimits of(long heap, long dataMax) {
+    long half = dataMax == 0 ? Long.MAX_VALUE : dataMax / 2;
+    return new SizeLimits(
+        Math.clamp(half, STRING_MIN, STRING_MAX),
+        Math.clamp(heap / 4, REPLY_MIN, REPLY_MAX),
+        Math.clamp(heap / 5 * 2, 1, UploadHeader.COMMAND_MAX),
+        half);
+  }
+
+  public boolean isNone() {
+    return stringMax == 0;
+  }
+
+  public byte[] encode() {
+    ByteBuffer to = ByteBuffer.allocate(BYTES);
+    return to.putInt(stringMax).putInt(replyMax).putInt(heapMax).putLong(uploadsMax).array();
+  }
+
+  public static SizeLimits read(ByteBuffer from) {
+    return new SizeLimits(from.getInt(), from.getInt(), from.getInt(), from.getLong());
+  }
+}

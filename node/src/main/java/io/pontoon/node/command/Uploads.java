@@ -1,0 +1,269 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.store.NativeBytes;
+import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands that reach a group in pieces, one log entry each; see {@link UploadHeader}. They lie
+ * outside the heap and have no effect until one entry executes the whole command. Part of the
+ * group's replicated state.
+ *
+ * <p>An upload is freed when it has been executed, when its router drops it, or when no piece has
+ * come for a while. A command that waits for a lock, or that is a prepared part of a transaction,
+ * is kept here, and the waiting command or the part holds only a short reference to it.
+ */
+@NullMarked
+public final class Uploads {
+  /** An upload without a new piece for this long is abandoned, ms of the log's time. */
+  public static final long IDLE_MILLIS = 15_000;
+
+  private static final int COUNT_MAX = 1_000;
+
+  /** The reply to a piece of an upload that the group does not have. */
+  private static final int UNKNOWN = -1;
+
+  private static final String TOO_MANY =
+      "BUSY large commands under way take half of memory.max; not executed, try again";
+
+  /** One command. Its first {@link #filled} bytes never change. */
+  static final class Upload {
+    final long id;
+    final NativeBytes bytes;
+    int filled;
+    long usedAt;
+
+    /** The {@code run_upload} command that stands for it while it is kept; else empty. */
+    byte[] reference = {};
+
+    /** The id under which it waits for locks; 0 for none. */
+    long waiting;
+
+    Upload(long id, int length) {
+      this.id = id;
+      this.bytes = new NativeBytes(length);
+    }
+  }
+
+  /** The first {@code length} bytes of an upload, for a snapshot, which must release them. */
+  public record Content(NativeBytes bytes, int length) {}
+
+  private final Map<Long, Upload> uploads = new LinkedHashMap<>();
+  private SizeLimits limits = SizeLimits.NONE;
+  private long bytes;
+
+  /** While a snapshot is loaded: how many bytes each upload has yet to get, in their order. */
+  private final Map<Upload, Integer> loading = new LinkedHashMap<>();
+
+  public static void bind(Binder binder, CommandTable table) {
+    binder.bind(table.internal("upload"), x -> x.large().uploads().add(x));
+    binder.bind(
+        table.internal("drop_upload"),
+        x -> {
+          x.large().uploads().drop(id(x.args));
+          x.reply.ok();
+        });
+    // The state machine puts the uploaded command in its place, if it has it.
+    binder.bind(
+        table.internal("run_upload"),
+        x -> x.reply.error("TRYAGAIN the pieces of a large command have expired; not executed"));
+  }
+
+  /** The id in argument 0. */
+  static long id(Args args) {
+    return ByteBuffer.wrap(args.array()).getLong(args.offset(0));
+  }
+
+  public SizeLimits limits() {
+    return limits;
+  }
+
+  public void limits(SizeLimits changed) {
+    limits = changed;
+  }
+
+  /** Bytes of all uploads, each at its full length. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Adds a piece if it is the next one. Replies how many bytes of the command are here. */
+  private void add(Execution x) {
+    UploadHeader header = UploadHeader.read(x.args);
+    Upload upload = uploads.get(header.id());
+    if (upload == null && header.offset() == 0) {
+      String refusal = refusal(header, x);
+      if (refusal != null) {
+        x.reply.error(refusal);
+        return;
+      }
+      upload = put(header.id(), header.length());
+    }
+    if (upload == null || upload.bytes.length() != header.length()) {
+      x.reply.integer(UNKNOWN);
+      return;
+    }
+    if (header.offset() == upload.filled) {
+      upload.bytes.write(upload.filled, x.args.array(), x.args.offset(1), x.args.length(1));
+      upload.filled += x.args.length(1);
+    }
+    upload.usedAt = x.now;
+    x.reply.integer(upload.filled);
+  }
+
+  private @Nullable String refusal(UploadHeader header, Execution x) {
+    if (limits.isNone()) {
+      return "TRYAGAIN the group is not ready for large commands yet; not executed";
+    }
+    if (header.length() > limits.uploadsMax()) {
+      return "OOM the command is larger than half of the nodes' memory.max ("
+          + limits.uploadsMax()
+          + " bytes); not executed";
+    }
+    String tooLarge = x.large().refusal(header, CommandCodec.id(x.args.array(), x.args.offset(1)));
+    if (tooLarge != null) {
+      return tooLarge;
+    }
+    boolean full = bytes + header.length() > limits.uploadsMax() || uploads.size() >= COUNT_MAX;
+    return full ? TOO_MANY : null;
+  }
+
+  private Upload put(long id, int length) {
+    Upload upload = new Upload(id, length);
+    uploads.put(id, upload);
+    bytes += length;
+    return upload;
+  }
+
+  /** Null unless all its pieces are here. */
+  @Nullable Upload complete(long id) {
+    Upload upload = uploads.get(id);
+    return upload != null && upload.filled == upload.bytes.length() ? upload : null;
+  }
+
+  /** Frees an upload, unless a waiting command or a part refers to it. */
+  void drop(long id) {
+    Upload upload = uploads.get(id);
+    if (upload != null && upload.reference.length == 0) {
+      remove(upload);
+    }
+  }
+
+  private void remove(Upload upload) {
+    uploads.remove(upload.id);
+    bytes -= upload.bytes.length();
+    upload.bytes.release();
+  }
+
+  /** Whether {@link #expire} would free an abandoned upload at this time of the log. */
+  public boolean hasAbandoned(long now) {
+    return !uploads.isEmpty() && uploads.values().stream().anyMatch(each -> isIdle(each, now));
+  }
+
+  private static boolean isIdle(Upload upload, long now) {
+    return upload.reference.length == 0 && now - upload.usedAt >= IDLE_MILLIS;
+  }
+
+  /** After each entry: frees what is abandoned, and what nothing refers to any more. */
+  public void expire(long now, Transactions transactions, BlockedCommands blocked) {
+    if (uploads.isEmpty()) {
+      return;
+    }
+    for (Upload upload : List.copyOf(uploads.values())) {
+      if (isIdle(upload, now)
+          || (upload.reference.length > 0 && !isReferred(upload, transactions, blocked))) {
+        remove(upload);
+      }
+    }
+  }
+
+  private static boolean isReferred(
+      Upload upload, Transactions transactions, BlockedCommands blocked) {
+    BlockedCommands.Command waiting = upload.waiting == 0 ? null : blocked.find(upload.waiting);
+    return (waiting != null && waiting.reply() == null)
+        || transactions.parts().stream()
+            .anyMatch(part -> Arrays.equals(part.command(), upload.reference));
+  }
+
+  /** Encodes all but the uploads' bytes, for snapshots and digests; empty before any limits. */
+  public byte[] write() {
+    if (limits.isNone()) {
+      return new byte[0];
+    }
+    int size = SizeLimits.BYTES;
+    for (Upload upload : uploads.values()) {
+      size += 3 * Long.BYTES + 3 * Integer.BYTES + upload.reference.length;
+    }
+    ByteBuffer to = ByteBuffer.allocate(size).put(limits.encode());
+    for (Upload upload : uploads.values()) {
+      to.putLong(upload.id).putInt(upload.bytes.length()).putInt(upload.filled);
+      to.putLong(upload.usedAt).putLong(upload.waiting);
+      to.putInt(upload.reference.length).put(upload.reference);
+    }
+    return to.array();
+  }
+
+  /** The bytes that {@link #write} leaves out, in the order in which {@link #load} takes them. */
+  public List<Content> contents() {
+    List<Content> contents = new ArrayList<>();
+    uploads.values().forEach(each -> contents.add(new Content(each.bytes.retain(), each.filled)));
+    return contents;
+  }
+
+  /** Replaces everything by what {@link #write} encoded; {@link #load} must follow. */
+  public void read(byte[] encoded) {
+    clear();
+    ByteBuffer from = ByteBuffer.wrap(encoded);
+    limits = from.hasRemaining() ? SizeLimits.read(from) : SizeLimits.NONE;
+    while (from.hasRemaining()) {
+      Upload upload = put(from.getLong(), from.getInt());
+      loading.put(upload, from.getInt());
+      upload.usedAt = from.getLong();
+      upload.waiting = from.getLong();
+      upload.reference = new byte[from.getInt()];
+      from.get(upload.reference);
+    }
+  }
+
+  /**
+   * Takes the next bytes of the {@link #contents}, all of one upload.
+   *
+   * @throws IllegalArgumentException when no upload lacks so many
+   */
+  public void load(byte[] from, int offset, int count) {
+    Upload upload = loading.keySet().stream().findFirst().orElse(null);
+    int missing = upload == null ? 0 : loading.getOrDefault(upload, 0);
+    if (upload == null || count > missing) {
+      throw new IllegalArgumentException("damaged snapshot: a piece of no upload");
+    }
+    upload.bytes.write(upload.filled, from, offset, count);
+    upload.filled += count;
+    if (count == missing) {
+      loading.remove(upload);
+    } else {
+      loading.put(upload, missing - count);
+    }
+  }
+
+  /** Whether all bytes that {@link #read} has announced were loaded. */
+  public boolean isLoaded() {
+    return loading.isEmpty();
+  }
+
+  /** Frees all uploads. */
+  public void clear() {
+    loading.clear();
+    List.copyOf(uploads.values()).forEach(this::remove);
+  }
+}

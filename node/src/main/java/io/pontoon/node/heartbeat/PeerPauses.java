@@ -1,0 +1,62 @@
+package io.pontoon.node.heartbeat;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The lanes of other nodes that have announced a pause: they are about to execute a large command
+ * and will send nothing meanwhile. Their silence starts no election until the pause is over. This
+ * only delays elections, so it cannot affect safety. Thread-safe.
+ */
+@NullMarked
+public final class PeerPauses {
+  /** No pause counts for longer, whatever was announced. */
+  private static final int MILLIS_MAX = 10_000;
+
+  /** A command of many small elements is executed at about this rate on a busy machine. */
+  private static final int BYTES_A_MILLI = 2_000;
+
+  /**
+   * The body of a {@code PAUSE} frame.
+   *
+   * @param lane any number that tells the sender's lanes apart
+   * @param millis how long it may be silent; 0 when the pause is over
+   */
+  public record Pause(long lane, int millis) {
+    /** For work on so many bytes. */
+    public static Pause of(long lane, long bytes) {
+      return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI));
+    }
+  }
+
+  private record Lane(int node, long lane) {}
+
+  /** When each pause ends at the latest, in monotonic nanoseconds. */
+  private final Map<Lane, Long> until = new ConcurrentHashMap<>();
+
+  public void onPause(int node, Pause pause, long now) {
+    until.values().removeIf(end -> now - end >= 0);
+    Lane lane = new Lane(node, pause.lane());
+    if (pause.millis() > 0) {
+      until.put(lane, now + Math.min(pause.millis(), MILLIS_MAX) * 1_000_000L);
+    } else {
+      until.remove(lane);
+    }
+  }
+
+  /** A connection from the node broke: it may be dead rather than busy. */
+  public void onBroken(int node) {
+    until.keySet().removeIf(lane -> lane.node() == node);
+  }
+
+  public boolean isEmpty() {
+    return until.isEmpty();
+  }
+
+  public boolean isPaused(int node, long now) {
+    return !until.isEmpty()
+        && until.entrySet().stream()
+            .anyMatch(each -> each.getKey().node() == node && now - each.getValue() < 0);
+  }
+}

@@ -1,0 +1,59 @@
+package io.pontoon.node.lane;
+
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.node.heartbeat.PeerPauses;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a lane does around work on megabytes. It tells the other nodes that it will be silent, see
+ * {@link PeerPauses}. And it lets one lane of the process at a time fill the heap: the size limits
+ * leave room for one large command, and apply cannot refuse a second, or replicas would differ.
+ */
+@NullMarked
+final class LanePause {
+  private static final long HEAP_TURN_FROM = 16 << 20;
+  private static final ReentrantLock HEAP_TURN = new ReentrantLock();
+
+  private final LaneContext parts;
+  private boolean hasTurn;
+
+  /** The group whose command began the announced pause, and stands for this lane; else -1. */
+  private int group = -1;
+
+  LanePause(LaneContext parts) {
+    this.parts = parts;
+  }
+
+  /** A command of this group is about to work on so many bytes. */
+  void begin(int of, long bytes) {
+    group = group < 0 ? of : group;
+    announce(bytes);
+    if (bytes >= HEAP_TURN_FROM && !hasTurn) {
+      HEAP_TURN.lock();
+      hasTurn = true;
+    }
+  }
+
+  /** The command has given back its heap. */
+  void endTurn() {
+    if (hasTurn) {
+      hasTurn = false;
+      HEAP_TURN.unlock();
+    }
+  }
+
+  /** The lane has sent its messages again. */
+  void end() {
+    if (group >= 0) {
+      endTurn();
+      announce(0);
+      group = -1;
+    }
+  }
+
+  private void announce(long bytes) {
+    PeerPauses.Pause pause = PeerPauses.Pause.of(group, bytes);
+    parts.links().sendAll(() -> Frame.of(parts.allocator(), Frame.PAUSE, pause));
+  }
+}

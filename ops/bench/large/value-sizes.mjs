@@ -1,0 +1,46 @@
+#!/usr/bin/env node
+// SET and GET of 100 MB and 512 MB, and a MULTI of 100 MB in commands of 1 KB. The scale is ignored.
+// SIZES="100" selects sizes. A plain socket is used, since a client library would take longer than the server.
+import { createConnection } from "node:net";
+import { address, connect, expect, measure } from "./support.mjs";
+
+const MB = 1 << 20;
+const client = connect();
+const socket = createConnection(address);
+
+/** Sends the buffers, and resolves when a reply of the expected length has come, or an error. */
+function exchange(buffers, expected) {
+  return new Promise((resolve, reject) => {
+    let received = 0;
+    socket.removeAllListeners("data").on("data", (bytes) => {
+      const error = bytes.indexOf("-"); // no value has one
+      received += bytes.length;
+      if (error >= 0) reject(new Error(bytes.toString("latin1", error, error + 300)));
+      else if (received >= expected) resolve(expect(received, expected));
+    });
+    buffers.forEach((each) => socket.write(each));
+  });
+}
+
+const bulk = (text) => `$${text.length}\r\n${text}\r\n`;
+const command = (...words) => `*${words.length}\r\n${words.map(bulk).join("")}`;
+
+const rounds = process.env.ROUNDS;
+process.env.ROUNDS = rounds ?? "3";
+const count = 100_000;
+const sets = Array.from({ length: count }, (_, i) => command("SET", `multi:${i}`, "x".repeat(1024)));
+const transaction = Buffer.from(command("MULTI") + sets.join("") + command("EXEC"));
+const replies = "+OK\r\n".length + count * "+QUEUED\r\n+OK\r\n".length + `*${count}\r\n`.length;
+await measure("MULTI of 100 MB", { run: () => exchange([transaction], replies) });
+await client.flushall();
+
+for (const megabytes of (process.env.SIZES ?? "100 512").split(" ").map(Number)) {
+  process.env.ROUNDS = rounds ?? "2";
+  const value = Buffer.alloc(megabytes * MB, "x");
+  const head = `$${value.length}\r\n`;
+  const set = [`*3\r\n${bulk("SET")}${bulk("large")}${head}`, value, "\r\n"];
+  await measure(`SET of ${megabytes} MB`, { prepare: () => client.del("large"), run: () => exchange(set, 5) });
+  await measure(`GET of ${megabytes} MB`, { run: () => exchange([command("GET", "large")], head.length + value.length + 2) });
+}
+socket.destroy();
+client.disconnect();

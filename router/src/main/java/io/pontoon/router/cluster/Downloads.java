@@ -1,0 +1,175 @@
+package io.pontoon.router.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.protocol.LongReply;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link LongReply long replies} that one loop fetches from nodes. Each waits until the router
+ * has heap for it, and comes a few pieces at a time, so that other replies pass between them.
+ */
+@NullMarked
+final class Downloads {
+  private static final int WINDOW = 4 * LongReply.PIECE_BYTES;
+
+  /** A reply that waits for heap is asked for so often, or its node would free it. */
+  private static final long KEEP_NANOS = 1_000_000_000L;
+
+  /** For so many deadlines at most it waits for heap. */
+  private static final int WAITS_DEADLINES = 6;
+
+  private static final byte[] NOT_YET = {};
+
+  private final ClusterClient cluster;
+  private final List<Download> downloads = new ArrayList<>();
+
+  private static final class Download {
+    final LongReply reply;
+    final ReplySource source;
+    final ReplySink sink;
+    final long began;
+    long heardAt;
+    long keptAt;
+    byte[] bytes = NOT_YET;
+    int asked;
+    int received;
+
+    Download(LongReply reply, ReplySource source, ReplySink sink, long now) {
+      this.reply = reply;
+      this.source = source;
+      this.sink = sink;
+      this.began = now;
+      this.heardAt = now;
+      this.keptAt = now;
+    }
+
+    /** Replies of many elements may be copied while they are combined with others. */
+    long heap() {
+      return (long) reply.length() * (reply.isString() || sink.passesOn() ? 1 : LargeLimits.COPIES);
+    }
+  }
+
+  Downloads(ClusterClient cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Fetches a reply from the replica whose batch is being delivered. */
+  void add(LongReply reply, ReplySink sink, long now) {
+    Download download = new Download(reply, cluster.replySource().copy(), sink, now);
+    downloads.add(download);
+    begin(download, now);
+  }
+
+  private void begin(Download download, long now) {
+    LargeLimits limits = cluster.large();
+    if (limits.take(download.heap())) {
+      download.bytes = new byte[download.reply.length()];
+      download.heardAt = cluster.now();
+      ask(download);
+    } else if (!limits.couldTake(download.heap())
+        || now - download.began > WAITS_DEADLINES * cluster.deadline()) {
+      fail(download, limits.refusal(download.heap()));
+    } else if (now - download.keptAt > KEEP_NANOS) {
+      download.keptAt = now;
+      fetch(download, 0, 0);
+    }
+  }
+
+  private void ask(Download download) {
+    int end = (int) Math.min(download.bytes.length, (long) download.received + WINDOW);
+    while (download.asked < end) {
+      int count = Math.min(LongReply.PIECE_BYTES, download.bytes.length - download.asked);
+      fetch(download, download.asked, count);
+      download.asked += count;
+    }
+  }
+
+  private void fetch(Download download, int offset, int count) {
+    NodeLink node = cluster.nodes().find(download.source.node());
+    if (node != null) {
+      node.fetch(download.source.group(), download.reply.id(), offset, count);
+    }
+  }
+
+  /** Takes the body of a {@code REPLY_PIECE} frame. */
+  void onPiece(int node, ByteBuf body, long now) {
+    Download download = find(node, body.readLong());
+    int offset = body.readInt();
+    int count = body.readableBytes();
+    if (download == null) {
+      return;
+    }
+    if (offset == LongReply.GONE) {
+      lost(download);
+    } else if (offset == download.received && count > 0 && count <= download.asked - offset) {
+      body.readBytes(download.bytes, offset, count);
+      download.received += count;
+      download.heardAt = now;
+      ask(download);
+      if (download.received == download.bytes.length) {
+        deliver(download);
+      }
+    }
+  }
+
+  private @Nullable Download find(int node, long id) {
+    for (Download each : downloads) {
+      if (each.source.node() == node && each.reply.id() == id) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  private void deliver(Download download) {
+    end(download);
+    cluster.replySource().resume(download.source);
+    download.sink.onReply(download.bytes, 0, download.bytes.length);
+    cluster.replySource().end();
+  }
+
+  private void end(Download download) {
+    downloads.remove(download);
+    fetch(download, LongReply.GONE, 0);
+    if (download.bytes.length > 0) { // by then the client's connection counts it
+      cluster.later(() -> cluster.large().giveBack(download.heap()));
+    }
+  }
+
+  private void lost(Download download) {
+    fail(download, "TRYAGAIN the reply to this read was lost on its way; ask again");
+  }
+
+  private void fail(Download download, String ofRead) {
+    end(download);
+    download.sink.onError(
+        Failure.of(
+            download.reply.ofWrite()
+                ? "INDETERMINATE the command was executed, but its reply of "
+                    + download.reply.length()
+                    + " bytes was lost or does not fit the router's heap (-Xmx)"
+                : ofRead));
+  }
+
+  void onNodeDown(int node) {
+    downloads.stream().filter(each -> each.source.node() == node).toList().forEach(this::lost);
+  }
+
+  /** Returns whether any reply is still being fetched. */
+  boolean onTimer(long now) {
+    if (downloads.isEmpty()) {
+      return false;
+    }
+    for (Download each : List.copyOf(downloads)) {
+      if (each.bytes.length == 0) {
+        begin(each, now);
+      } else if (now - each.heardAt > cluster.deadline()) {
+        lost(each);
+      }
+    }
+    return !downloads.isEmpty();
+  }
+}

@@ -1,0 +1,241 @@
+package io.pontoon.router.cluster;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.resp.Args;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one large command to a group in pieces, and then has the group execute it; see {@link
+ * UploadHeader}. Each piece is an ordinary write with its own deadline, so it follows a new leader,
+ * and other clients' commands pass between the pieces. Until the last step nothing is executed.
+ *
+ * <p>Commands added to the link later overtake it. Whoever needs an order must wait for its reply.
+ */
+@NullMarked
+final class Upload {
+  /** Pieces are added while the link has fewer bytes than so many without a reply. */
+  private static final int WINDOW = 4;
+
+  private static final int PIECE = CommandTable.standard().internal("upload").id();
+  private static final int RUN = CommandTable.standard().internal("run_upload").id();
+  private static final int DROP = CommandTable.standard().internal("drop_upload").id();
+
+  private final ClusterClient cluster;
+  private final GroupLink link;
+  private final long id;
+  private final int command;
+  private final int flags;
+  private final Args args;
+  private final ReplySink sink;
+  private final CommandPieces pieces;
+  private final long epoch;
+  private final long began;
+  private final byte[] buffer;
+  private final Args piece = new Args();
+
+  /** Until when it follows a moved slot; null before it has met one. */
+  private final @Nullable Long followsUntil;
+
+  private int sent;
+  private int stored;
+  private int inFlight;
+
+  /** Whether a piece was not stored, so that those behind it must be sent again. */
+  private boolean gap;
+
+  private boolean over;
+
+  Upload(
+      ClusterClient cluster,
+      GroupLink link,
+      long id,
+      MovedCommand.Large command,
+      ReplySink sink,
+      @Nullable Long followsUntil) {
+    this.cluster = cluster;
+    this.link = link;
+    this.id = id;
+    this.command = command.id();
+    this.flags = command.flags();
+    this.args = command.args();
+    this.sink = sink;
+    this.followsUntil = followsUntil;
+    this.pieces = new CommandPieces(this.command, flags, args);
+    this.epoch = cluster.epoch();
+    this.began = cluster.now();
+    this.buffer = new byte[UploadHeader.BYTES + cluster.large().pieceBytes()];
+  }
+
+  /** Sends the first pieces; returns false, and nothing is done, when too much waits already. */
+  boolean begin() {
+    return sendPiece();
+  }
+
+  private boolean sendPiece() {
+    int count = Math.min(buffer.length - UploadHeader.BYTES, pieces.length() - sent);
+    new UploadHeader(id, pieces.length(), args.count(), sent).write(buffer);
+    pieces.copy(sent, count, buffer, UploadHeader.BYTES);
+    piece.reset(buffer);
+    piece.add(0, UploadHeader.BYTES);
+    piece.add(UploadHeader.BYTES, count);
+    if (!link.add(PIECE, 0, true, null, piece, new Stored(sent + count), cluster.now())) {
+      return false;
+    }
+    sent += count;
+    inFlight++;
+    return true;
+  }
+
+  /** A piece has its reply. */
+  private void proceed() {
+    if (sink.isCancelled()) {
+      fail(Failure.of("TRYAGAIN the command was cancelled; not executed"));
+    }
+    if (over || (gap && inFlight > 0)) {
+      return;
+    }
+    if (gap) {
+      gap = false;
+      sent = stored;
+    }
+    boolean added = true;
+    if (stored == pieces.length() && inFlight == 0) {
+      int plain = flags & ~CommandCodec.ORDERED_READ;
+      added = link.add(RUN, plain, true, null, numbers(id, epoch), new Result(), cluster.now());
+    }
+    long window = (long) WINDOW * cluster.large().pieceBytes();
+    while (added && sent < pieces.length() && (inFlight == 0 || link.waitingBytes() < window)) {
+      added = sendPiece();
+    }
+    if (!added && inFlight == 0) {
+      fail(Failure.busy(link.group()));
+    }
+  }
+
+  private static Args numbers(long... values) {
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * values.length);
+    Args numbers = new Args();
+    numbers.reset(bytes.array());
+    for (long value : values) {
+      numbers.add(bytes.position(), Long.BYTES);
+      bytes.putLong(value);
+    }
+    return numbers;
+  }
+
+  private void fail(Failure failure) {
+    if (!over) {
+      over = true;
+      drop();
+      sink.onError(failure);
+    }
+  }
+
+  /** If this does not reach the group, it frees the pieces after a while. */
+  private void drop() {
+    link.add(DROP, 0, true, null, numbers(id), new Dropped(), cluster.now());
+  }
+
+  /** The group's reply to a piece: how many bytes it has, or -1. */
+  private final class Stored implements ReplySink {
+    private final int end;
+
+    Stored(int end) {
+      this.end = end;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
+      } else if (from[offset + 1] == '-') {
+        onError(Failure.of("TRYAGAIN the pieces of a large command have expired; not executed"));
+      } else {
+        stored = Math.max(stored, (int) ReplyScan.number(from, offset));
+        gap |= stored < end;
+        inFlight--;
+        proceed();
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      inFlight--;
+      fail(failure.isIndeterminate() ? Failure.silent(link.group()) : failure);
+    }
+
+    /** It came back behind a command whose slot has moved. */
+    @Override
+    public void onMoved() {
+      gap = true;
+      inFlight--;
+      proceed();
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+
+  /** The reply to the command itself. */
+  private final class Result implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      fail(failure);
+    }
+
+    @Override
+    public @Nullable ReplySink onOverdue(Failure failure) {
+      return sink.onOverdue(failure);
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink.isForClient();
+    }
+
+    @Override
+    public void onMoved() {
+      long now = cluster.now();
+      long until = followsUntil != null ? followsUntil : now + (now - began) + cluster.deadline();
+      if (now - until >= 0) {
+        fail(Failure.SLOTS_MOVED);
+      } else {
+        drop();
+        cluster.reroute(new MovedCommand.Large(command, flags, args).moved(until, sink), now);
+      }
+    }
+  }
+
+  private final class Dropped implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      // nobody waits for it
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      // the pieces expire
+    }
+
+    @Override
+    public void onMoved() {
+      drop();
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+}

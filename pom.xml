@@ -24,6 +24,7 @@
     <!-- Every version of the build stands here and nowhere else. -->
     <netty.version>4.2.21.Final</netty.version>
     <protostuff.version>1.8.0</protostuff.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <caffeine.version>3.3.1</caffeine.version>
     <atomix.version>8.1.8</atomix.version>
     <kryo.version>5.7.1</kryo.version>
@@ -97,6 +98,8 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Peer messages off the data path and stored metadata. -->
       <dependency><groupId>io.protostuff</groupId><artifactId>protostuff-core</artifactId><version>${protostuff.version}</version></dependency>
+      <!-- XXH3, the hash of DIGEST and XADD IDMPAUTO. -->
+      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
       <!-- The router's caches. -->
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <!-- Membership by gossip: the SWIM of Atomix as Camunda went on with it. Newer releases, from 8.3 on, have code in it whose licence is not open. -->

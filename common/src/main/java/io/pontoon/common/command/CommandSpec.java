@@ -146,12 +146,18 @@ public record CommandSpec(
       if (!flags.contains("variable_flags")) {
         return flags;
       }
+      if (command.name().equals("delex")) {
+        return List.of(args.count() > 1 ? "RW" : "RM", "delete");
+      }
       boolean isBitField = command.group().equals("bitmap");
-      // There are two rows of that kind. SET also reads, with GET among its options.
+      boolean compares = false;
+      // SET also reads, with GET among its options.
       for (int i = 2; !isBitField && i < args.count(); i++) {
         if (args.is(i, "GET")) {
           return List.of("RW", "access", "update");
         }
+        compares |=
+            args.is(i, "IFEQ") || args.is(i, "IFNE") || args.is(i, "IFDEQ") || args.is(i, "IFDNE");
       }
       // BITFIELD only reads when nothing but GET follows.
       int at = 1;
@@ -159,7 +165,7 @@ public record CommandSpec(
         at += 3;
       }
       return !isBitField
-          ? List.of("OW", "update")
+          ? List.of(compares ? "RW" : "OW", "update")
           : at == args.count() ? List.of("RO", "access") : List.of("RW", "access", "update");
     }
 

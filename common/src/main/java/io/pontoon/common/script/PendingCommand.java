@@ -11,6 +11,7 @@ import io.pontoon.common.lua.vm.NumberText;
 import io.pontoon.common.lua.vm.Values;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.DoubleText;
+import io.pontoon.common.topology.ClusterVersion;
 
 /** The command of the latest {@code redis.call} or {@code redis.pcall}. */
 final class PendingCommand {
@@ -24,6 +25,9 @@ final class PendingCommand {
 
   /** Whether an error is raised, as by {@code redis.call}, and not returned. */
   boolean raises;
+
+  /** Commands that need a later cluster version are unknown. */
+  int clusterVersion = ClusterVersion.CURRENT;
 
   /** Suspends the run, unless Redis would refuse the command without trying it. */
   Object begin(Arguments words, boolean raising) {
@@ -102,6 +106,6 @@ final class PendingCommand {
       }
     }
     CommandSpec named = CommandTable.standard().find(bytes, 0, texts[0].length());
-    spec = named == null ? null : named.refine(args);
+    spec = named == null || named.clusterVersion() > clusterVersion ? null : named.refine(args);
   }
 }

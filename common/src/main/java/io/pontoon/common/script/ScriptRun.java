@@ -128,6 +128,11 @@ public final class ScriptRun {
     context.permissions = permissions;
   }
 
+  /** Makes the commands of later cluster versions unknown, as they are to older builds. */
+  public void clusterVersion(int version) {
+    context.command.clusterVersion = version;
+  }
+
   /** Whether its user may run {@link #command}. */
   public boolean isPermitted() {
     return context.isPermitted();

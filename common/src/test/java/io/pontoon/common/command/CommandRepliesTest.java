@@ -66,7 +66,7 @@ class CommandRepliesTest {
   void countListAndKeys() {
     assertEquals(":" + TABLE.all().size(), reply(false, "command|count", "COUNT"));
     assertEquals(
-        "*3 $4 incr $6 incrby $11 incrbyfloat",
+        "*4 $4 incr $6 incrby $11 incrbyfloat $6 increx",
         reply(false, "command|list", "LIST", "FILTERBY", "PATTERN", "INCR*"));
     assertEquals(
         "*2 $1 a $1 b", reply(false, "command|getkeys", "GETKEYS", "mset", "a", "1", "b", "2"));

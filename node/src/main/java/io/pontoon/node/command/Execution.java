@@ -66,6 +66,7 @@ public final class Execution {
   private GroupSettings settings;
   private LargeCommand large;
   private Execution nested;
+  private boolean isNested;
 
   /** {@code reply}: the replica empties it between commands or batches, before it holds 1 GiB. */
   public Execution(
@@ -176,6 +177,14 @@ public final class Execution {
     }
   }
 
+  /**
+   * Whether options that came with cluster version 6 are accepted. In older log entries they stay
+   * errors. A read on its own changes nothing, so it always accepts them.
+   */
+  public boolean acceptsNewOptions() {
+    return settings.extendedCommands() || reads && !isNested;
+  }
+
   /** Whether some router is told of changed keys. */
   public boolean isFollowed() {
     return !events.mailboxes().forEvents().isEmpty()
@@ -200,6 +209,7 @@ public final class Execution {
   public Execution nested() {
     if (nested == null) {
       nested = new Execution(keyspace, reply, limits, watches, blocked, transactions);
+      nested.isNested = true;
       nested.counts = counts;
       nested.events = events;
       nested.fetched = fetched;

@@ -143,7 +143,10 @@ public final class KeyspaceEvents {
         }
         case "set", "setex", "psetex", "setnx", "getset", "mset", "msetnx" ->
             changed.forEach(argument -> set(key(argument)));
+        case "msetex" -> changed.forEach(argument -> setWithOthers(key(argument)));
         case "del",
+            "delex",
+            "delifeq",
             "unlink",
             "delete",
             "getdel",
@@ -167,6 +170,7 @@ public final class KeyspaceEvents {
       case "incr", "decr", "decrby" -> "incrby";
       case "bitop" -> "set";
       case "pfmerge" -> "pfadd";
+      case "xdelex", "xackdel" -> "xdel";
       case "hmset", "hsetnx", "hsetex" -> "hset";
       case "lpushx", "rpushx" -> command.substring(0, command.length() - 1);
       case "blpop", "brpop", "bzpopmin", "bzpopmax" -> command.substring(1);
@@ -175,6 +179,7 @@ public final class KeyspaceEvents {
       case "sort" -> "sortstore";
       case "georadius", "georadiusbymember" -> "georadiusstore";
       case "bitfield",
+          "increx",
           "zadd",
           "zincrby",
           "geoadd",
@@ -228,9 +233,25 @@ public final class KeyspaceEvents {
     }
   }
 
+  /** MSETEX reports the expiry first. */
+  private void setWithOthers(Key key) {
+    addIfNew(key);
+    int options = 1 + 2 * Integer.parseInt(x.args.text(0));
+    if (!exists(key) || expires(key) && !hasKeepTtl(options)) {
+      add(EventClass.GENERIC, "expire", key);
+    }
+    add(EventClass.STRING, "set", key);
+    if (!exists(key)) {
+      add(EventClass.EXPIRED, "expired", key);
+    }
+  }
+
   private boolean keepsExpiry() {
-    return x.spec().name().equals("set")
-        && IntStream.range(2, x.args.count()).anyMatch(i -> x.args.is(i, "KEEPTTL"));
+    return x.spec().name().equals("set") && hasKeepTtl(2);
+  }
+
+  private boolean hasKeepTtl(int from) {
+    return IntStream.range(from, x.args.count()).anyMatch(i -> x.args.is(i, "KEEPTTL"));
   }
 
   private void expiryChanged(Key key) {
@@ -264,7 +285,10 @@ public final class KeyspaceEvents {
   }
 
   private void addNamed() {
-    named.forEach(each -> add(eventClass(), each.event, key(each.argument)));
+    for (Named each : named) {
+      boolean isGeneric = each.event.equals("expire") || each.event.equals("persist");
+      add(isGeneric ? EventClass.GENERIC : eventClass(), each.event, key(each.argument));
+    }
     named.clear();
   }
 

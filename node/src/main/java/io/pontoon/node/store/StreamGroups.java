@@ -146,8 +146,11 @@ public final class StreamGroups {
     return length;
   }
 
-  /** The name of the consumer with this number. */
+  /** The name of the consumer with this number; empty for that of a released entry. */
   public byte[] nameOf(StreamGroup group, int consumer) {
+    if (consumer == StreamPending.NOBODY) {
+      return new byte[0];
+    }
     key.clear().number(group.number).number(consumer);
     if (!records.find(stream.handle(), StreamRecords.NAMES, key)) {
       throw new IllegalStateException("consumer " + consumer + " of a group is missing");
@@ -242,18 +245,14 @@ public final class StreamGroups {
       StreamConsumer consumer, StreamId id, long deliveredAt, long deliveries, long chance) {
     key.clear().number(consumer.group).id(id);
     int length = key.length();
-    int before = consumer.number;
     boolean there = records.find(stream.handle(), StreamRecords.PENDING, key);
-    if (there) {
-      before = readPending().consumer();
-    }
+    StreamPending before = there ? readPending() : null;
     key.number(consumer.number).number(deliveredAt).number(deliveries);
     stream.putFound(StreamRecords.PENDING, key, length, there, chance);
-    if (there && before != consumer.number) {
-      key.clear().number(consumer.group).number(before).id(id);
-      stream.remove(StreamRecords.OF_CONSUMER, key);
+    if (there && !consumer.has(before)) {
+      stream.remove(StreamRecords.OF_CONSUMER, ofOwner(consumer.group, before));
     }
-    if (!there || before != consumer.number) {
+    if (!there || !consumer.has(before)) {
       key.clear().number(consumer.group).number(consumer.number).id(id);
       stream.put(StreamRecords.OF_CONSUMER, key, key.length(), false, chance);
     }
@@ -266,9 +265,56 @@ public final class StreamGroups {
       return false;
     }
     stream.remove(StreamRecords.PENDING, of(group, id));
-    key.clear().number(group.number).number(pending.consumer()).id(id);
-    stream.remove(StreamRecords.OF_CONSUMER, key);
+    stream.remove(StreamRecords.OF_CONSUMER, ofOwner(group.number, pending));
     return true;
+  }
+
+  private OrderedBytes ofOwner(int group, StreamPending pending) {
+    key.clear().number(group).number(pending.consumer());
+    return (pending.isReleased() ? key.number(pending.deliveredAt()) : key).id(pending.id());
+  }
+
+  /** Makes an entry pending for no consumer, after all that were released before. */
+  public void release(StreamGroup group, StreamId id, long deliveries, long seed) {
+    acknowledge(group, id);
+    long position = 0;
+    long released = released(group);
+    if (released > 0) {
+      records.seek(stream.handle(), firstReleased(group) + released - 1);
+      position = records.found().skip(key.length()).nextNumber() + 1;
+    }
+    int length = of(group, id).length();
+    key.number(StreamPending.NOBODY).number(position).number(deliveries);
+    stream.put(StreamRecords.PENDING, key, length, false, seed);
+    ofOwner(group.number, new StreamPending(id, StreamPending.NOBODY, position, deliveries));
+    stream.put(StreamRecords.OF_CONSUMER, key, key.length(), false, seed);
+  }
+
+  /** How many of a group's pending entries are released. */
+  public long released(StreamGroup group) {
+    return rank(StreamRecords.OF_CONSUMER, key.clear().number(group.number + 1))
+        - firstReleased(group);
+  }
+
+  private long firstReleased(StreamGroup group) {
+    key.clear().number(group.number).number(StreamPending.NOBODY);
+    return rank(StreamRecords.OF_CONSUMER, key);
+  }
+
+  /** Visits released entries, the earliest first; the visitor must not change the stream. */
+  public void visitReleased(StreamGroup group, Predicate<StreamId> visitor) {
+    records.visit(
+        stream.handle(),
+        firstReleased(group),
+        () -> {
+          OrderedBytes record = records.found();
+          if (records.kind() != StreamRecords.OF_CONSUMER || record.nextNumber() != group.number) {
+            return false;
+          }
+          record.nextNumber();
+          record.nextNumber();
+          return visitor.test(record.nextId());
+        });
   }
 
   /** Shows what is pending in a group, from an id on; the visitor must not change the stream. */
@@ -278,7 +324,9 @@ public final class StreamGroups {
         rank(StreamRecords.PENDING, of(group, from)),
         () -> {
           OrderedBytes record = records.found();
-          return record.nextNumber() == group.number && visitor.test(readPending());
+          return records.kind() == StreamRecords.PENDING
+              && record.nextNumber() == group.number
+              && visitor.test(readPending());
         });
   }
 

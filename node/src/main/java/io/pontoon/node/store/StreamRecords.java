@@ -21,11 +21,23 @@ final class StreamRecords {
   /** By group and consumer: its name. */
   static final int NAMES = 3;
 
-  /** By group, consumer and id: nothing more. */
+  /** By group, consumer and id; for a released entry by group, no consumer, position and id. */
   static final int OF_CONSUMER = 4;
 
   /** By group and id: the consumer, and when and how often it got the entry. */
   static final int PENDING = 5;
+
+  /** One record: the limits and counters of {@link StreamProducers}. */
+  static final int IDEMPOTENCE = 6;
+
+  /** By producer and idempotent id: the entry's id. */
+  static final int MESSAGES = 7;
+
+  /** By producer, entry and idempotent id: nothing more. */
+  static final int OF_PRODUCER = 8;
+
+  /** By entry, producer and idempotent id: nothing more. */
+  static final int BY_AGE = 9;
 
   private final Keyspace keyspace;
   private final ScoredMembers members = new ScoredMembers();

@@ -59,6 +59,7 @@ public final class Streams {
   private final StreamEntries entries = new StreamEntries();
   private final StreamRecords records;
   private final StreamGroups groups;
+  private final StreamProducers producers;
   private final PackedBuffer buffer = new PackedBuffer();
   private final OrderedBytes key = new OrderedBytes();
   private long stream;
@@ -67,6 +68,7 @@ public final class Streams {
     this.keyspace = keyspace;
     this.records = new StreamRecords(keyspace);
     this.groups = new StreamGroups(this, records);
+    this.producers = new StreamProducers(this, records);
   }
 
   /** Opens the stream that a key holds. */
@@ -91,6 +93,11 @@ public final class Streams {
   /** The groups of the stream that is open. */
   public StreamGroups groups() {
     return groups;
+  }
+
+  /** The idempotent producers of the stream that is open. */
+  public StreamProducers producers() {
+    return producers;
   }
 
   /** The handle of the stream that is open. */

@@ -49,6 +49,8 @@ class SameAsRedisTest {
       Set.of(
           "client|no-touch", "client|setinfo", "cluster|myshardid", "waitaof", "zrank", "zrevrank");
 
+  private static final String NEWER = "(0|7[.]4|8|9)[.].*";
+
   private static RedisServer redis;
 
   @BeforeAll
@@ -172,7 +174,7 @@ class SameAsRedisTest {
    * Commands that this Redis does not have, or that do something else there, say so by their age.
    */
   private static boolean isOurs(CommandSpec row) {
-    return row.since().matches("(0|7[.]4|8)[.].*");
+    return row.since().matches(NEWER);
   }
 
   /** name, arity, flags, first, last, step, ACL categories, tips, key specifications. */
@@ -311,10 +313,29 @@ class SameAsRedisTest {
   private static String field(List<byte[]> map, String name) {
     for (int i = 0; i < map.size(); i += 2) {
       if (Replies.text(map.get(i)).toLowerCase(Locale.ROOT).equals(name)) {
-        return Replies.show(map.get(i + 1));
+        return name.equals("arguments") ? known(map.get(i + 1)) : Replies.show(map.get(i + 1));
       }
     }
     return "";
+  }
+
+  /** A list of arguments, without those of later releases. */
+  private static String known(byte[] arguments) {
+    List<String> known = new ArrayList<>();
+    for (byte[] argument : Replies.elements(arguments)) {
+      List<byte[]> map = Replies.elements(argument);
+      List<String> fields = new ArrayList<>();
+      boolean isNewer = false;
+      for (int i = 0; i < map.size(); i += 2) {
+        String name = Replies.text(map.get(i));
+        fields.add(name + "=" + field(map, name));
+        isNewer |= name.equals("since") && Replies.text(map.get(i + 1)).matches(NEWER);
+      }
+      if (!isNewer) {
+        known.add(fields.toString());
+      }
+    }
+    return known.toString();
   }
 
   private static byte[] ascii(String text) {

@@ -76,7 +76,7 @@ class UndoProperties {
       String key = "k" + random.nextInt(4);
       String other = "k" + random.nextInt(4);
       String item = "i" + random.nextInt(40);
-      switch (random.nextInt(38)) {
+      switch (random.nextInt(40)) {
         case 0, 1, 2 -> store.run("hset", key, item, LONG, item + "b", item);
         case 3, 4, 5 -> store.run("rpush", key, item + LONG, LONG, item);
         case 6 -> store.run("hdel", key, item, item + "b");
@@ -108,6 +108,15 @@ class UndoProperties {
           store.run("xtrim", key, "maxlen", "" + random.nextInt(30));
         }
         case 36 -> restore(store, key, other);
+        case 38 -> {
+          String id = store.run("xadd", key, "idmp", "p", item, "*", item, LONG).split(" ", 2)[1];
+          store.run("xnack", key, "g", "fail", "ids", "1", id, "force");
+        }
+        case 39 -> {
+          store.run("xreadgroup", "group", "g", item, "claim", "0", "streams", key, ">");
+          store.run("xtrim", key, "maxlen", "" + random.nextInt(30), "delref");
+          store.run("xcfgset", key, "idmp-maxsize", "" + (1 + random.nextInt(2)));
+        }
         default -> {
           store.run("pexpire", key, "100000");
           if (random.nextInt(4) == 0) {

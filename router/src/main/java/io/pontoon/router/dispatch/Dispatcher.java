@@ -30,7 +30,9 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Transaction;
 import io.pontoon.router.request.WriteSession;
 import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.status.HotKeys;
 import io.pontoon.router.status.RouterFacts;
+import io.pontoon.router.status.Statistics;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,7 @@ import java.util.List;
 public final class Dispatcher implements CommandDispatcher {
   private final CommandTable table;
   private final RouterLoop loop;
+  private final Statistics statistics;
   private final Redirects redirects;
   private final Gate gate;
   private final HandlerTable handlers;
@@ -68,6 +71,7 @@ public final class Dispatcher implements CommandDispatcher {
   public Dispatcher(RouterLoop loop, RouterFacts facts, Randomness randomness) {
     this.table = facts.table();
     this.loop = loop;
+    this.statistics = facts.statistics();
     this.readingForms = new ReadingForms(table);
     this.large = new LargeCommands(loop);
     this.compound = new CompoundCommand(table);
@@ -182,6 +186,9 @@ public final class Dispatcher implements CommandDispatcher {
       return;
     }
     reply.excerpt.take(upperCase, args);
+    if (statistics.hotKeys.get() instanceof HotKeys hotKeys) {
+      reply.sample = hotKeys.sample(named, args, loop.now());
+    }
     if (!loop.clients().monitors().isEmpty()) {
       loop.clients().monitors().show(client, named, upperCase, args);
     }

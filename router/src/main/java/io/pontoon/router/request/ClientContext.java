@@ -315,6 +315,9 @@ public final class ClientContext {
       pipelineLimit.took(took, pendingReply.ahead);
     }
     loop.counters().count(pendingReply.command, took, failed);
+    if (pendingReply.sample != null) {
+      pendingReply.sample.complete(took, length);
+    }
     loop.slowCommands()
         .answered(pendingReply.command, pendingReply.excerpt, state, took, loop.now());
     if (failed) {

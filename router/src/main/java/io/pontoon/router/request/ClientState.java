@@ -239,7 +239,7 @@ public final class ClientState {
         .append(" fd=0 name=")
         .append(name);
     line.append(" age=")
-        .append((now - connectedNanos) / 1_000_000_000L)
+        .append(ageSeconds(now))
         .append(" idle=")
         .append((now - lastNanos) / 1_000_000_000L);
     line.append(" flags=")
@@ -273,5 +273,10 @@ public final class ClientState {
         .append(consistency.maxLagMillis());
     lastRead.describe(line);
     return line.toString();
+  }
+
+  /** {@code now}: monotonic nanoseconds. */
+  public long ageSeconds(long now) {
+    return (now - connectedNanos) / 1_000_000_000L;
   }
 }

@@ -5,6 +5,7 @@ import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.status.CommandExcerpt;
+import io.pontoon.router.status.HotKeys;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -44,6 +45,9 @@ public final class PendingReply implements ReplySink {
 
   /** Empty for a command that was refused. */
   public final CommandExcerpt excerpt = new CommandExcerpt();
+
+  /** Null unless HOTKEYS counts the command. */
+  public HotKeys.Sample sample;
 
   /** When the command arrived, monotonic nanoseconds. */
   public long since;

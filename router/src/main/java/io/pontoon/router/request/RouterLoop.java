@@ -247,6 +247,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     pendingReply.rendering = null;
     pendingReply.delay = null;
     pendingReply.excerpt.clear();
+    pendingReply.sample = null;
     pendingReply.owner = null;
     pendingReply.next = null;
     if (pooled < REPLIES_POOLED) {

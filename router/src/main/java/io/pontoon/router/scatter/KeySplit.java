@@ -4,11 +4,13 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.RouteTable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The keys of one command, by group. The parts are numbered in the order of their first keys. */
@@ -65,13 +67,32 @@ public final class KeySplit {
     return partOfKey;
   }
 
+  /** Whether this MSETEX has all its pairs, and sets each whatever the other keys hold. */
+  boolean hasIndependentPairs() {
+    int options = 1 + 2 * partOfKey.length;
+    return options <= args.count()
+        && args.is(0, Integer.toString(partOfKey.length))
+        && IntStream.range(options, args.count())
+            .noneMatch(i -> args.is(i, "NX") || args.is(i, "XX"));
+  }
+
+  /** The MSETEX of one part: the number of its pairs, these, and all options. */
+  Args pairsOf(int part) {
+    Args pairs = argsOf(part);
+    List<byte[]> words = new ArrayList<>();
+    words.add(Integer.toString(pairs.count() / 2).getBytes(StandardCharsets.US_ASCII));
+    IntStream.range(0, pairs.count()).forEach(i -> words.add(pairs.bytes(i)));
+    IntStream.range(1 + 2 * partOfKey.length, args.count()).forEach(i -> words.add(args.bytes(i)));
+    return Args.of(words);
+  }
+
   /** The arguments of one part: its keys, each with the values that follow it. */
   Args argsOf(int part) {
     Args some = new Args();
     some.reset(args.array());
     cursor.reset(spec, args);
     for (int key = 0; cursor.next(); key++) {
-      for (int word = 0; partOfKey[key] == part && word < spec.keyStep(); word++) {
+      for (int word = 0; partOfKey[key] == part && word < cursor.spec().step(); word++) {
         some.add(args.offset(cursor.index() + word), args.length(cursor.index() + word));
       }
     }

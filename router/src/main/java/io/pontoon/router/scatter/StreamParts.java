@@ -1,5 +1,6 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
@@ -18,8 +19,20 @@ public final class StreamParts {
 
   /** Which argument is the option BLOCK; -1 when none is. */
   public static int block(Args args) {
+    return option(args, "BLOCK");
+  }
+
+  /** The minimum idle time of the option CLAIM, ms; -1 without one. */
+  public static long claimMillis(Args args) {
+    int claim = option(args, "CLAIM");
+    return claim < 0 || claim + 1 == args.count()
+        ? -1
+        : ArgumentNumbers.number(args, claim + 1).orElse(-1);
+  }
+
+  private static int option(Args args, String name) {
     for (int i = 0; i < args.count() && !args.is(i, "STREAMS"); i++) {
-      if (args.is(i, "BLOCK")) {
+      if (args.is(i, name)) {
         return i;
       }
       i += args.is(i, "GROUP") ? 2 : args.is(i, "COUNT") ? 1 : 0;

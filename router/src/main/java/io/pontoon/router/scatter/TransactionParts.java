@@ -262,6 +262,11 @@ public final class TransactionParts {
       commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.across() == Across.STREAMS) {
       commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
+    } else if (spec.across() == Across.PAIRS_WITH_OPTIONS && split.hasIndependentPairs()) {
+      for (int i = 0; i < of.size(); i++) {
+        fits &= of.get(i).commands.add(spec, split.pairsOf(i));
+      }
+      commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && isOfNewKeys(spec)) {
       for (int i = 0; i < of.size(); i++) {

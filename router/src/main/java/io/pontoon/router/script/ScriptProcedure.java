@@ -120,6 +120,7 @@ public final class ScriptProcedure implements Procedure {
       this.plannedBefore = planner.heapBytes();
       this.script = invocation.start(permit.memoryMax(), seed);
       script.permit(caller.permissions());
+      script.clusterVersion(planner.clusterVersion());
     }
 
     private long steps() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
@@ -22,6 +23,9 @@ public final class Statistics {
 
   public final SlowLog slowLog = new SlowLog();
   public final LatencyMonitor latency = new LatencyMonitor();
+
+  /** The current or last session of HOTKEYS; holds null when there is none. */
+  public final AtomicReference<HotKeys> hotKeys = new AtomicReference<>();
 
   public final NodeHistory history = new NodeHistory();
   private final CommandTable table;

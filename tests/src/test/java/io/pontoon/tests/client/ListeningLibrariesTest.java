@@ -34,7 +34,8 @@ import org.springframework.session.events.AbstractSessionEvent;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.UnifiedJedis;
-import redis.clients.jedis.csc.DefaultCache;
+import redis.clients.jedis.csc.CacheConfig;
+import redis.clients.jedis.csc.CacheFactory;
 
 /** Libraries that rest on invalidations and keyspace events, as their manuals use them. */
 @ForEachGroupCount
@@ -43,18 +44,6 @@ import redis.clients.jedis.csc.DefaultCache;
 @Tag("integration")
 @Tag("long")
 class ListeningLibrariesTest {
-  /** By default Jedis caches only with a server that calls itself 7.4 or later. */
-  private static final class AnyVersionCache extends DefaultCache {
-    AnyVersionCache() {
-      super(1000);
-    }
-
-    @Override
-    public boolean compatibilityMode() {
-      return true;
-    }
-  }
-
   @Test
   void jedisReadsFromItsCacheUntilAKeyChanges(Target target) {
     try (RespConnection other = target.connect();
@@ -65,7 +54,7 @@ class ListeningLibrariesTest {
                     .resp3()
                     .timeoutMillis(RespConnection.ANSWER_WITHIN_MILLIS)
                     .build(),
-                new AnyVersionCache())) {
+                CacheFactory.getCache(CacheConfig.builder().maxSize(1000).build()))) {
       for (int i = 0; i < 100; i++) {
         String value = Integer.toString(i);
         jedis.set("own", value);

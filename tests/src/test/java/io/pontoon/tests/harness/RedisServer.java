@@ -3,9 +3,11 @@ package io.pontoon.tests.harness;
 import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real redis-server: what ours is compared with, and the control that shows that the suites can
@@ -20,9 +22,29 @@ public final class RedisServer implements Target {
 
   /** Started and answering. Skips the test where redis-server is not installed. */
   public RedisServer(String... settings) {
+    this(Path.of(Places.tool("redis-server")), settings);
+  }
+
+  /**
+   * Another release, such as {@code redis-8.8} or {@code valkey-9.1}: the program {@code
+   * RELEASE/bin/redis-server} in the directory that {@code PONTOON_TEST_SERVERS} names. Skips the
+   * test where it is missing.
+   */
+  public static RedisServer ofRelease(String release, String... settings) {
+    String home = System.getProperty("user.home") + "/.cache/pontoon/servers";
+    Path program =
+        Path.of(
+            System.getenv().getOrDefault("PONTOON_TEST_SERVERS", home),
+            release,
+            "bin/redis-server");
+    Assumptions.assumeTrue(
+        Files.isExecutable(program), "needs " + release + ", which .ci/run installs: " + program);
+    return new RedisServer(program, settings);
+  }
+
+  private RedisServer(Path program, String... settings) {
     command.addAll(
-        List.of(
-            Places.tool("redis-server"), "--port", Integer.toString(port), "--bind", "127.0.0.1"));
+        List.of(program.toString(), "--port", Integer.toString(port), "--bind", "127.0.0.1"));
     command.addAll(List.of("--dir", dir.toString(), "--save", "", "--loglevel", "notice"));
     command.addAll(List.of(settings));
     start();

@@ -22,6 +22,7 @@ public final class CollectionScan {
   private int pattern = -1;
   private long count = ScanCommands.COUNT_DEFAULT;
   private int written;
+  private boolean namesOnly;
 
   private CollectionScan(Execution x) {
     this.x = x;
@@ -34,7 +35,7 @@ public final class CollectionScan {
     long cursor = x.parser.number;
     long collection = x.use(0, type);
     CollectionScan scan = new CollectionScan(x);
-    if (collection == WRONG_TYPE || collection != ABSENT && !scan.readOptions()) {
+    if (collection == WRONG_TYPE || collection != ABSENT && !scan.readOptions(type)) {
       return;
     }
     int begin = x.reply.length();
@@ -52,7 +53,7 @@ public final class CollectionScan {
     }
   }
 
-  private boolean readOptions() {
+  private boolean readOptions(ValueType type) {
     Args args = x.args;
     for (int i = 2; i < args.count(); i += 2) {
       if (i + 1 < args.count() && args.is(i, "COUNT")) {
@@ -62,6 +63,11 @@ public final class CollectionScan {
         count = x.parser.number;
       } else if (i + 1 < args.count() && args.is(i, "MATCH")) {
         pattern = ScanCommands.isStar(args, i + 1) ? -1 : i + 1;
+      } else if (type != ValueType.SET
+          && args.is(i, type == ValueType.HASH ? "NOVALUES" : "NOSCORES")
+          && x.acceptsNewOptions()) {
+        namesOnly = true;
+        i--; // it has no operand
       } else {
         count = 0;
       }
@@ -71,6 +77,11 @@ public final class CollectionScan {
       }
     }
     return true;
+  }
+
+  /** Whether values and scores are left out. */
+  public boolean namesOnly() {
+    return namesOnly;
   }
 
   /** Whether elements are chosen by their names. */

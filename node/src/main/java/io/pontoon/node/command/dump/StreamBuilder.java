@@ -7,6 +7,8 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.StreamConsumer;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamId;
+import io.pontoon.node.store.StreamProducers.Message;
+import io.pontoon.node.store.StreamProducers.State;
 import io.pontoon.node.store.Streams;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,7 @@ final class StreamBuilder implements StreamVisitor {
 
   private StreamGroup group;
   private StreamConsumer consumer;
+  private State limits = State.DEFAULT;
 
   /** What is pending in the group, until its consumer is known. */
   private final Map<StreamId, Delivery> pending = new LinkedHashMap<>();
@@ -101,15 +104,36 @@ final class StreamBuilder implements StreamVisitor {
     stream.groups().deliver(consumer, id, delivery.at, delivery.count, x.seed);
   }
 
-  /** An entry without an owner goes to the consumer with the empty name. */
   @Override
   public void released(long millis, long sequence) {
-    byte[] name = {};
-    consumer = stream.groups().find(group, name, 0, 0);
-    if (consumer == null) {
-      consumer = stream.groups().create(group, name, x.now, StreamConsumer.NEVER, x.seed);
+    StreamId id = new StreamId(millis, sequence);
+    Delivery delivery = pending.remove(id);
+    check(delivery != null);
+    stream.groups().release(group, id, delivery.count, x.seed);
+  }
+
+  @Override
+  public void idempotence(long durationSeconds, long maxSize) {
+    limits = State.DEFAULT.withLimits(durationSeconds, maxSize);
+    check(durationSeconds > 0 && durationSeconds <= State.SECONDS_MAX);
+    check(maxSize > 0 && maxSize <= State.SIZE_MAX);
+  }
+
+  @Override
+  public void idempotentId(byte[] producer, byte[] id, long millis, long sequence) {
+    counting.accept(producer.length + id.length);
+    Message message = new Message(producer, id, new StreamId(millis, sequence));
+    stream.producers().add(message, limits.maxSize(), x.seed);
+    stream.producers().put(limits, x.seed);
+  }
+
+  /** Redis writes this state for every stream; it is stored only for one that has used it. */
+  @Override
+  public void idempotenceCounts(long added, long duplicates) {
+    State state = limits.plus(added, duplicates);
+    if (!state.equals(State.DEFAULT)) {
+      stream.producers().put(state, x.seed);
     }
-    owned(millis, sequence);
   }
 
   /** Nothing may be pending for nobody. */

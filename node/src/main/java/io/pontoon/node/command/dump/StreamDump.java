@@ -1,15 +1,21 @@
 package io.pontoon.node.command.dump;
 
 import io.pontoon.common.rdb.StreamWriter;
+import io.pontoon.common.rdb.TargetSpecific;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.store.StreamConsumer;
 import io.pontoon.node.store.StreamEntries;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.StreamId;
+import io.pontoon.node.store.StreamProducers;
+import io.pontoon.node.store.StreamProducers.Message;
 import io.pontoon.node.store.Streams;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /** Writes a stream as {@link ValueDump} does with other values. */
@@ -23,9 +29,19 @@ final class StreamDump {
 
   private boolean isWhole = true;
 
+  /** Whether the format of Redis 8.8 is written, with released entries and producers. */
+  private boolean isExtended;
+
   private StreamDump(Streams stream, ValueWriter writer, long unixAhead, IntPredicate fits) {
     this.stream = stream;
-    this.writer = new StreamWriter(writer);
+    List<StreamGroup> groups = new ArrayList<>();
+    stream.groups().visit(groups::add);
+    if (stream.producers().isUsed()
+        || groups.stream().anyMatch(each -> stream.groups().released(each) > 0)) {
+      writer.note(TargetSpecific.STREAM_EXTENSIONS);
+      isExtended = writer.target().hasStreamExtensions();
+    }
+    this.writer = new StreamWriter(writer, isExtended);
     this.unixAhead = unixAhead;
     this.fits = fits;
   }
@@ -80,6 +96,39 @@ final class StreamDump {
         group(group);
       }
     }
+    if (isExtended && isWhole) {
+      producers();
+    }
+  }
+
+  private void producers() {
+    SortedMap<ByteBuffer, List<Message>> byProducer = new TreeMap<>();
+    long[] bytes = {0};
+    stream
+        .producers()
+        .visit(
+            StreamId.MIN,
+            each -> {
+              ByteBuffer name = ByteBuffer.wrap(each.producer());
+              byProducer.computeIfAbsent(name, none -> new ArrayList<>()).add(each);
+              bytes[0] += each.idempotentId().length;
+              return fits((int) Math.min(bytes[0], Integer.MAX_VALUE));
+            });
+    StreamProducers.State state = stream.producers().state();
+    writer.number(state.seconds());
+    writer.number(state.maxSize());
+    writer.number(byProducer.size());
+    for (List<Message> messages : byProducer.values()) {
+      writer.name(messages.getFirst().producer());
+      writer.number(messages.size());
+      for (Message message : messages) {
+        writer.name(message.idempotentId());
+        writer.id(message.entry().millis(), message.entry().sequence());
+      }
+    }
+    writer.number(state.added());
+    writer.number(state.duplicates());
+    fits(0);
   }
 
   private long unix(long logTime) {
@@ -97,24 +146,47 @@ final class StreamDump {
         StreamId.MIN,
         pending -> {
           writer.rawId(pending.id().millis(), pending.id().sequence());
-          writer.time(unix(pending.deliveredAt()));
+          writer.time(pending.isReleased() ? 0 : unix(pending.deliveredAt()));
           writer.number(pending.deliveries());
           return fits(0);
         });
     List<StreamConsumer> consumers = new ArrayList<>();
     groups.visit(group, consumers::add);
-    writer.number(consumers.size());
+    // In the older format every pending entry needs an owner: the consumer with the empty name.
+    long orphans = isExtended ? 0 : groups.released(group);
+    boolean addsOwner = orphans > 0 && groups.find(group, new byte[0], 0, 0) == null;
+    writer.number(consumers.size() + (addsOwner ? 1 : 0));
+    if (addsOwner) {
+      writer.name(new byte[0]);
+      writer.time(0);
+      released(group, 0);
+    }
     for (StreamConsumer consumer : consumers) {
       writer.name(consumer.name());
       writer.time(unix(consumer.seenAt));
-      writer.number(groups.pending(consumer));
-      groups.visitPending(
-          consumer,
-          StreamId.MIN,
-          id -> {
-            writer.rawId(id.millis(), id.sequence());
-            return fits(0);
-          });
+      if (isExtended) {
+        writer.time(consumer.activeAt == StreamConsumer.NEVER ? -1 : unix(consumer.activeAt));
+      }
+      if (orphans > 0 && consumer.name().length == 0) {
+        released(group, groups.pending(consumer));
+      } else {
+        writer.number(groups.pending(consumer));
+      }
+      groups.visitPending(consumer, StreamId.MIN, this::rawId);
     }
+    if (isExtended) {
+      released(group, 0);
+    }
+  }
+
+  /** Begins a list of ids with the released ones; so many others follow. */
+  private void released(StreamGroup group, long others) {
+    writer.number(stream.groups().released(group) + others);
+    stream.groups().visitReleased(group, this::rawId);
+  }
+
+  private boolean rawId(StreamId id) {
+    writer.rawId(id.millis(), id.sequence());
+    return fits(0);
   }
 }

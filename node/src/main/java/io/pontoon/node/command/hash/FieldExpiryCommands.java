@@ -193,7 +193,7 @@ public final class FieldExpiryCommands {
       return;
     }
     for (int i = 0; i < options.fields(); i++) {
-      if (!options.maySet(find(x, hash, options.field(i)))) {
+      if (!options.maySetKey(hash != ABSENT) || !options.maySet(find(x, hash, options.field(i)))) {
         x.reply.integer(0);
         return;
       }

@@ -68,6 +68,11 @@ final class FieldOptions {
     return (given & KEEPTTL) != 0;
   }
 
+  /** Whether NX or XX of Valkey's HSETEX, which are about the key, let it proceed. */
+  boolean maySetKey(boolean there) {
+    return (given & (there ? NX : XX)) == 0;
+  }
+
   /** Whether HSETEX may set fields, given that one of them is there or not. */
   boolean maySet(boolean there) {
     return (given & (there ? FNX : FXX)) == 0;
@@ -183,6 +188,12 @@ final class FieldOptions {
       int set = last == KEEPTTL ? args.is(next, "FNX") ? FNX : args.is(next, "FXX") ? FXX : 0 : 0;
       if (args.is(next, "FIELDS")) {
         next = readFields(next, "ERR invalid number of fields");
+      } else if (last == KEEPTTL && (condition(next) & (NX | XX)) != 0 && x.acceptsNewOptions()) {
+        given |= condition(next++);
+        if ((given & (NX | XX)) == (NX | XX)) {
+          x.reply.error(Errors.SYNTAX);
+          return false;
+        }
       } else if (set != 0) {
         if ((given & (FNX | FXX)) != 0) {
           x.reply.error("ERR Only one of FXX or FNX arguments can be specified");

@@ -281,7 +281,9 @@ public final class HashCommands {
                 count,
                 field ->
                     !matches(x, scan, field)
-                        || scan.wrote(2, x.result.name(field) && x.result.value(field))));
+                        || (scan.namesOnly()
+                            ? scan.wrote(1, x.result.name(field))
+                            : scan.wrote(2, x.result.name(field) && x.result.value(field)))));
   }
 
   private static boolean matches(Execution x, CollectionScan scan, Hashes field) {

@@ -14,6 +14,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.LockTable;
@@ -89,6 +90,9 @@ final class AppliedScript {
     boolean resp3 = x.reply.resp3();
     ScriptRun run = invocation.start(MEMORY, random.nextLong());
     run.permit(permissions);
+    if (!x.acceptsNewOptions()) {
+      run.clusterVersion(ClusterVersion.EXTENDED_COMMANDS - 1);
+    }
     ScriptRefusal refusal = finish(run, permissions);
     if (refusal == ScriptRefusal.OVER_BUDGET) {
       scope.group().overrun();

@@ -25,6 +25,12 @@ import java.nio.ByteBuffer;
  * nobody ever sees what may not come to be.
  */
 public final class PreparedTransactions {
+  /**
+   * In the flags of a stored part: it was tried with the options of cluster version 6. A part that
+   * commits after an upgrade must not execute a command whose client got a syntax error.
+   */
+  private static final int TRIED_EXTENDED = CommandCodec.ROUGHLY;
+
   private static final String TOO_MANY =
       "BUSY too many transactions are under way in this group; not executed";
 
@@ -207,6 +213,7 @@ public final class PreparedTransactions {
 
   private static byte[] encoded(Execution x) {
     int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
+    flags |= x.settings().extendedCommands() ? TRIED_EXTENDED : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -261,17 +268,22 @@ public final class PreparedTransactions {
     long ahead = x.unixAhead();
     int room = x.result.room();
     byte[] command = part.command();
-    x.large().decode(x, command);
+    // Only cluster version 6 has uploads, and their references carry no flag for it.
+    boolean wasUploaded = x.large().decode(x, command).id() != CommandCodec.id(command, 0);
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
     x.events.invalidateInTrial(isTried);
+    boolean extended = x.settings().extendedCommands();
+    x.settings()
+        .extendedCommands(wasUploaded || (CommandCodec.flags(command, 0) & TRIED_EXTENDED) != 0);
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
     } else {
       runAll(x, part.id());
     }
+    x.settings().extendedCommands(extended);
     x.events.invalidateInTrial(false);
     boolean same = wanted && x.result.isAlike();
     final byte[] replies =

@@ -141,6 +141,7 @@ public final class ValueCommands {
               values, x.reply, x.limits, watches, new BlockedCommands(), new Transactions());
       FetchedKeys fetched = new FetchedKeys();
       on.on(fetched);
+      on.settings().extendedCommands(x.settings().extendedCommands());
       on.events(EventBuffer.recording());
       on.now = x.now;
       on.seed = x.seed;

@@ -11,6 +11,7 @@ import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.StreamPending;
 import io.pontoon.node.store.Streams;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,27 @@ final class StreamClaims {
   static void bind(Binder binder) {
     binder.bind("xclaim", x -> new StreamClaims(x).claim());
     binder.bind("xautoclaim", x -> new StreamClaims(x).autoClaim());
+  }
+
+  /**
+   * What XREADGROUP CLAIM takes: released entries in the order of their release, then those that
+   * have been idle for longest. Null when the error is the reply.
+   */
+  static List<StreamPending> idlest(
+      Execution x, Streams stream, StreamGroup group, long minIdle, long most) {
+    StreamGroups groups = stream.groups();
+    if (!x.mayLookAt(groups.pending(group))) {
+      return null;
+    }
+    List<StreamPending> idle = new ArrayList<>();
+    groups.visitPending(
+        group,
+        StreamId.MIN,
+        pending -> (minIdle > 0 && !pending.isIdleFor(minIdle, x.now)) || idle.add(pending));
+    idle.sort(
+        Comparator.comparing((StreamPending pending) -> !pending.isReleased())
+            .thenComparingLong(StreamPending::deliveredAt));
+    return idle.stream().filter(pending -> stream.has(pending.id())).limit(most).toList();
   }
 
   private boolean readIdle() {
@@ -163,12 +185,12 @@ final class StreamClaims {
   }
 
   private boolean isIdle(StreamPending pending) {
-    return idle == 0 || x.now - pending.deliveredAt() >= idle;
+    return idle == 0 || pending.isIdleFor(idle, x.now);
   }
 
   /** Writes an entry that the consumer gets; false when the error is the reply. */
   private boolean take(StreamId id, long before) {
-    long now = deliveries >= 0 ? deliveries : onlyIds ? before : before + 1;
+    long now = deliveries >= 0 ? deliveries : onlyIds ? before : oneMore(x, before);
     claimed.put(id, new StreamPending(id, 0, deliveredAt, now));
     written++;
     if (onlyIds) {
@@ -178,6 +200,11 @@ final class StreamClaims {
     boolean[] fits = {true};
     stream.visit(id, id, entry -> fits[0] = StreamCommands.replyEntry(x, entry));
     return fits[0];
+  }
+
+  /** The delivery count after another delivery. XNACK FATAL sets the largest, which stays. */
+  static long oneMore(Execution x, long deliveries) {
+    return deliveries == Long.MAX_VALUE && x.acceptsNewOptions() ? deliveries : deliveries + 1;
   }
 
   private void note() {

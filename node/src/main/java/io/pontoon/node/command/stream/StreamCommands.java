@@ -29,6 +29,9 @@ public final class StreamCommands {
     binder.bind("xtrim", StreamCommands::trim);
     binder.bind("xsetid", StreamCommands::setId);
     StreamGroupCommands.bind(binder);
+    binder.bind("xnack", StreamRelease::run);
+    StreamDeletes.bind(binder);
+    StreamIdempotence.bind(binder);
     StreamClaims.bind(binder);
     StreamInfo.bind(binder);
   }
@@ -47,6 +50,10 @@ public final class StreamCommands {
       if (wanted == null) {
         return;
       }
+      if (trim.message() != null && !trim.isReplay()) {
+        x.reply.error("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+        return;
+      }
     }
     if (!trim.isSound(x, true)) {
       return;
@@ -60,6 +67,13 @@ public final class StreamCommands {
       x.reply.error("ERR The ID specified in XADD must be greater than 0-0");
       return;
     }
+    add(x, trim, wanted, isOpen);
+  }
+
+  /** {@code wanted}: null for {@code *}; {@code isOpen}: only its milliseconds are given. */
+  private static void add(Execution x, StreamTrim trim, StreamId wanted, boolean isOpen) {
+    Args args = x.args;
+    int first = trim.end() + 1;
     long entry = x.use(0, STREAM);
     if (entry == WRONG_TYPE) {
       return;
@@ -70,6 +84,13 @@ public final class StreamCommands {
     }
     Streams streams = x.keyspace.streams();
     StreamId last = entry == ABSENT ? StreamId.MIN : streams.open(entry).lastId();
+    StreamIdempotence message = trim.message();
+    if (message != null) {
+      message.fieldsAt(first);
+      if (entry != ABSENT && !trim.isReplay() && message.replyIfDuplicate(streams)) {
+        return;
+      }
+    }
     StreamId id = nextId(x, wanted, isOpen, last);
     if (id == null) {
       return;
@@ -77,11 +98,14 @@ public final class StreamCommands {
     if (entry == ABSENT) {
       streams.create(args.array(), args.offset(0), args.length(0));
     }
-    streams.begin(strings / 2);
-    for (int i = idAt + 1; i < args.count(); i++) {
+    streams.begin((args.count() - first) / 2);
+    for (int i = first; i < args.count(); i++) {
       streams.give(args.array(), args.offset(i), args.length(i));
     }
     streams.append(id, x.seed);
+    if (message != null) {
+      message.remember(streams, id);
+    }
     if (trim.apply(streams) > 0) {
       x.changes.event("xtrim", 0);
     }
@@ -175,6 +199,10 @@ public final class StreamCommands {
   /** Writes an entry: its id and its fields; false when the error is the reply. */
   static boolean replyEntry(Execution x, StreamEntries entry) {
     x.reply.array(2);
+    return replyIdAndFields(x, entry);
+  }
+
+  static boolean replyIdAndFields(Execution x, StreamEntries entry) {
     x.reply.bulk(entry.id().toString());
     x.reply.array(2 * entry.fields());
     for (int i = 0; i < 2 * entry.fields(); i++) {
@@ -204,12 +232,7 @@ public final class StreamCommands {
     Streams stream = x.keyspace.streams().open(entry);
     long removed = 0;
     for (StreamId id : ids) {
-      if (stream.remove(id)) {
-        removed++;
-        if (id.isAfter(stream.deletedId())) {
-          stream.deletedId(id);
-        }
-      }
+      removed += delete(stream, id) ? 1 : 0;
     }
     if (removed > 0) {
       x.changes.changed(0);
@@ -217,9 +240,22 @@ public final class StreamCommands {
     x.reply.integer(removed);
   }
 
+  /** Deletes an entry by its id; returns whether it was there. */
+  static boolean delete(Streams stream, StreamId id) {
+    boolean removed = stream.remove(id);
+    if (removed && id.isAfter(stream.deletedId())) {
+      stream.deletedId(id);
+    }
+    return removed;
+  }
+
   /** The ids that arguments are from {@code first} on; null when the error is the reply. */
   static StreamId[] ids(Execution x, int first) {
-    StreamId[] ids = new StreamId[x.args.count() - first];
+    return ids(x, first, x.args.count() - first);
+  }
+
+  static StreamId[] ids(Execution x, int first, int count) {
+    StreamId[] ids = new StreamId[count];
     for (int i = 0; i < ids.length; i++) {
       ids[i] = StreamIds.parse(x, first + i, 0);
       if (ids[i] == null) {

@@ -339,7 +339,7 @@ final class StreamGroupCommands {
           group,
           from,
           pending -> {
-            if (!pending.id().isAfter(to) && x.now - pending.deliveredAt() >= idle) {
+            if (!pending.id().isAfter(to) && pending.isIdleFor(idle, x.now)) {
               found.add(pending);
             }
             return !pending.id().isAfter(to) && found.size() < count;
@@ -370,7 +370,7 @@ final class StreamGroupCommands {
       x.reply.array(4);
       x.reply.bulk(pending.id().toString());
       x.reply.bulk(name);
-      x.reply.integer(Math.max(0, x.now - pending.deliveredAt()));
+      x.reply.integer(pending.isReleased() ? -1 : Math.max(0, x.now - pending.deliveredAt()));
       x.reply.integer(pending.deliveries());
     }
   }

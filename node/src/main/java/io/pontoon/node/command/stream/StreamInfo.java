@@ -12,9 +12,13 @@ import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.StreamPending;
+import io.pontoon.node.store.StreamProducers;
 import io.pontoon.node.store.Streams;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** XINFO: what Redis tells about a stream, its groups and their consumers. */
 final class StreamInfo {
@@ -53,7 +57,8 @@ final class StreamInfo {
       return;
     }
     long count = options == 3 && x.parser.number >= 0 ? x.parser.number : COUNT;
-    x.reply.map(full ? 9 : 10);
+    boolean hasProducers = stream.producers().isUsed();
+    x.reply.map((full ? 9 : 10) + (hasProducers ? 6 : 0));
     number(x, "length", stream.length());
     number(x, "radix-tree-keys", stream.length() == 0 ? 0 : stream.parts());
     number(x, "radix-tree-nodes", stream.length() == 0 ? 1 : stream.parts() + 1);
@@ -61,6 +66,9 @@ final class StreamInfo {
     text(x, "max-deleted-entry-id", stream.deletedId());
     number(x, "entries-added", stream.added());
     text(x, "recorded-first-entry-id", stream.firstId());
+    if (hasProducers) {
+      producers(x, stream.producers());
+    }
     if (full) {
       full(x, stream, count == 0 ? Long.MAX_VALUE : count);
       return;
@@ -71,6 +79,26 @@ final class StreamInfo {
       x.reply.bulk("last-entry");
       replyEdge(x, stream, true);
     }
+  }
+
+  /** Shown only for streams that use the feature, so other replies keep their form. */
+  private static void producers(Execution x, StreamProducers producers) {
+    StreamProducers.State state = producers.state();
+    Set<ByteBuffer> names = new TreeSet<>();
+    long[] ids = {0};
+    producers.visit(
+        state.oldestAt(x.toUnix(x.now)),
+        message -> {
+          names.add(ByteBuffer.wrap(message.producer()));
+          ids[0]++;
+          return true;
+        });
+    number(x, "idmp-duration", state.seconds());
+    number(x, "idmp-maxsize", state.maxSize());
+    number(x, "pids-tracked", names.size());
+    number(x, "iids-tracked", ids[0]);
+    number(x, "iids-added", state.added());
+    number(x, "iids-duplicates", state.duplicates());
   }
 
   private static void number(Execution x, String name, long value) {
@@ -197,12 +225,16 @@ final class StreamInfo {
     if (!x.result.fits(group.name().length)) {
       return false;
     }
-    x.reply.map(7);
+    long released = groups.released(group);
+    x.reply.map(released > 0 ? 8 : 7);
     x.reply.bulk("name");
     x.reply.bulk(group.name());
     text(x, "last-delivered-id", group.lastId);
     read(x, lag, group);
     number(x, "pel-count", groups.pending(group));
+    if (released > 0) {
+      number(x, "nacked-count", released);
+    }
     List<StreamPending> pending = new ArrayList<>();
     groups.visitPending(group, StreamId.MIN, each -> pending.add(each) && pending.size() < count);
     x.reply.bulk("pending");
@@ -215,7 +247,7 @@ final class StreamInfo {
       x.reply.array(4);
       x.reply.bulk(each.id().toString());
       x.reply.bulk(name);
-      x.reply.integer(x.toUnix(each.deliveredAt()));
+      x.reply.integer(each.isReleased() ? 0 : x.toUnix(each.deliveredAt()));
       x.reply.integer(each.deliveries());
     }
     List<StreamConsumer> consumers = all(groups, group);

@@ -10,6 +10,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.StreamConsumer;
+import io.pontoon.node.store.StreamEntries;
 import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.StreamId;
@@ -34,18 +35,24 @@ public final class StreamReads {
     private StreamGroup group;
     private StreamLag lag;
 
-    /** What was delivered, and how often before: 0 for new entries. */
+    /** Whether the command has named this stream before: then it claims nothing again. */
+    private boolean isRepeated;
+
+    /** What is delivered, and how often it has been then. */
     private final List<StreamId> delivered = new ArrayList<>();
 
     private final List<Long> deliveries = new ArrayList<>();
+
+    /** How many of the first that were delivered are claimed from the pending list. */
+    private int claimed;
 
     Part(int key) {
       this.key = key;
     }
 
-    void deliver(StreamId id, long before) {
+    void deliver(StreamId id, long count) {
       delivered.add(id);
-      deliveries.add(before + 1);
+      deliveries.add(count);
     }
   }
 
@@ -55,6 +62,10 @@ public final class StreamReads {
   private long count;
   private boolean waits;
   private boolean withoutAck;
+
+  /** The argument of CLAIM; -1 without that option. */
+  private long minIdle = -1;
+
   private int group = -1;
   private int streams = -1;
 
@@ -126,6 +137,11 @@ public final class StreamReads {
         }
         count = Math.max(0, x.parser.number);
         i += 2;
+      } else if (more > 0 && args.is(i, "CLAIM") && x.acceptsNewOptions()) {
+        if (!readMinIdle(i + 1)) {
+          return false;
+        }
+        i += 2;
       } else if (more > 0 && args.is(i, "STREAMS")) {
         streams = i + 1;
       } else if (more > 1 && args.is(i, "GROUP")) {
@@ -145,6 +161,19 @@ public final class StreamReads {
       }
     }
     return isWhole();
+  }
+
+  private boolean readMinIdle(int i) {
+    if (!byGroup) {
+      return fail(
+          "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+    }
+    if (!x.parser.isInteger(
+        i, Long.MIN_VALUE, "ERR min-idle-time is not an integer or out of range")) {
+      return false;
+    }
+    minIdle = x.parser.number;
+    return minIdle >= 0 || fail("ERR min-idle-time must be a positive integer");
   }
 
   private boolean isWhole() {
@@ -190,6 +219,7 @@ public final class StreamReads {
     for (Part other : others) {
       if (x.parser.sameArgument(other.key, part.key)) {
         part.group = other.group; // goes on where that one ends
+        part.isRepeated = true;
         return true;
       }
     }
@@ -210,14 +240,24 @@ public final class StreamReads {
   }
 
   private StreamId id(int i, long entry) {
-    if (args.is(i, "$")) {
+    boolean wantsLast = args.is(i, "+") && x.acceptsNewOptions();
+    if (wantsLast || args.is(i, "$")) {
       if (!byGroup) {
-        return entry == ABSENT ? StreamId.MIN : x.keyspace.streams().open(entry).lastId();
+        Streams stream = entry == ABSENT ? null : x.keyspace.streams().open(entry);
+        if (wantsLast) {
+          boolean isEmpty = stream == null || stream.length() == 0;
+          return isEmpty ? StreamId.MIN : stream.lastEntryId().previous();
+        }
+        return stream == null ? StreamId.MIN : stream.lastId();
       }
       fail(
-          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history"
+          "ERR The "
+              + args.text(i)
+              + " ID is meaningless in the context of XREADGROUP: you want to read the history"
               + " of this consumer by specifying a proper ID, or use the > ID to get new messages."
-              + " The $ ID would just return an empty result set.");
+              + " The "
+              + args.text(i)
+              + " ID would just return an empty result set.");
       return null;
     }
     if (args.is(i, ">")) {
@@ -240,7 +280,7 @@ public final class StreamReads {
     boolean hasEnd = false;
     StringBuilder ids = new StringBuilder();
     for (Part part : parts) {
-      hasEnd |= args.is(part.key + parts.size(), "$");
+      hasEnd |= args.is(part.key + parts.size(), "$") || args.is(part.key + parts.size(), "+");
       ids.append(part.behind);
     }
     if (!hasEnd) {
@@ -301,7 +341,16 @@ public final class StreamReads {
       return begin(part) && readAgain(part, stream) ? 1 : -1;
     }
     StreamId last = part.group.lastId;
-    if (!stream.lastId().isAfter(last)) {
+    long most = count == 0 ? Long.MAX_VALUE : count;
+    List<StreamPending> idle =
+        minIdle < 0 || part.isRepeated
+            ? List.of()
+            : StreamClaims.idlest(x, stream, part.group, minIdle, most);
+    if (idle == null) {
+      return -1;
+    }
+    boolean hasNew = stream.lastId().isAfter(last) && idle.size() < most;
+    if (!hasNew && idle.isEmpty()) {
       return 0;
     }
     int before = x.reply.length();
@@ -309,24 +358,51 @@ public final class StreamReads {
     if (!begin(part)) {
       return -1;
     }
-    long most = count == 0 ? Long.MAX_VALUE : count;
     int start = x.reply.length();
     boolean[] fits = {true};
-    stream.visit(
-        last.next(),
-        StreamId.MAX,
-        entry -> {
-          StreamId id = entry.id();
-          part.lag.read(part.group, id);
-          part.deliver(id, 0);
-          fits[0] = StreamCommands.replyEntry(x, entry);
-          return fits[0] && part.delivered.size() < most;
-        });
+    for (StreamPending pending : idle) {
+      long since = pending.isReleased() ? x.unixBegan() : pending.deliveredAt();
+      part.deliver(pending.id(), StreamClaims.oneMore(x, pending.deliveries()));
+      stream.visit(
+          pending.id(),
+          pending.id(),
+          entry -> fits[0] = replyEntry(entry, Math.max(0, x.now - since), pending.deliveries()));
+      if (!fits[0]) {
+        return -1;
+      }
+    }
+    part.claimed = idle.size();
+    if (hasNew) {
+      stream.visit(
+          last.next(),
+          StreamId.MAX,
+          entry -> {
+            StreamId id = entry.id();
+            part.lag.read(part.group, id);
+            part.deliver(id, 1);
+            fits[0] = replyEntry(entry, 0, 0);
+            return fits[0] && part.delivered.size() < most;
+          });
+    }
     if (part.delivered.isEmpty()) {
       x.reply.truncate(before); // all that was new has been deleted
       return 0;
     }
     return fits[0] && bringCount(part.delivered.size(), start) ? 1 : -1;
+  }
+
+  /** With CLAIM each entry also has its idle time and its earlier deliveries. */
+  private boolean replyEntry(StreamEntries entry, long idleMillis, long deliveries) {
+    if (minIdle < 0) {
+      return StreamCommands.replyEntry(x, entry);
+    }
+    x.reply.array(4);
+    if (!StreamCommands.replyIdAndFields(x, entry)) {
+      return false;
+    }
+    x.reply.integer(idleMillis);
+    x.reply.integer(deliveries);
+    return true;
   }
 
   private boolean bringCount(int entries, int start) {
@@ -368,7 +444,7 @@ public final class StreamReads {
       }
       if (there[0]) {
         StreamPending pending = stream.groups().pending(part.group, id);
-        part.deliver(id, pending.deliveries());
+        part.deliver(id, StreamClaims.oneMore(x, pending.deliveries()));
       } else {
         x.reply.array(2);
         x.reply.bulk(id.toString());
@@ -393,7 +469,9 @@ public final class StreamReads {
     StreamGroups groups = stream.groups();
     StreamConsumer consumer = consumer(part.group);
     boolean isNew = part.behind.equals(NEW);
-    boolean gets = isNew && !withoutAck && !part.delivered.isEmpty();
+    // NOACK applies to new entries only.
+    int pending = isNew && withoutAck ? part.claimed : part.delivered.size();
+    boolean gets = isNew && pending > 0;
     boolean isKnown = consumer != null;
     if (!isKnown) {
       consumer =
@@ -412,11 +490,8 @@ public final class StreamReads {
     if (isNew && !part.delivered.isEmpty()) {
       groups.put(part.group, x.seed);
     }
-    if (gets || !isNew) {
-      for (int i = 0; i < part.delivered.size(); i++) {
-        StreamId id = part.delivered.get(i);
-        groups.deliver(consumer, id, x.now, part.deliveries.get(i), x.seed);
-      }
+    for (int i = 0; i < pending; i++) {
+      groups.deliver(consumer, part.delivered.get(i), x.now, part.deliveries.get(i), x.seed);
     }
   }
 }

@@ -3,15 +3,18 @@ package io.pontoon.node.command.stream;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.stream.StreamReferences.Policy;
 import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The options of XADD and XTRIM: which entries a stream is to lose from its beginning. */
 final class StreamTrim {
   /** How many of Redis's nodes a command removes that need not be exact and names no limit. */
   private static final long LIMIT_NODES = 100;
 
-  private final long usualLimit;
+  private final int nodeEntries;
 
   private enum By {
     NOTHING,
@@ -26,9 +29,14 @@ final class StreamTrim {
   private long limit = -1;
   private boolean onlyToThere;
   private int end;
+  private boolean isReplay;
+
+  // Null when not given.
+  private Policy policy;
+  private StreamIdempotence message;
 
   private StreamTrim(int nodeEntries) {
-    usualLimit = LIMIT_NODES * nodeEntries;
+    this.nodeEntries = nodeEntries;
   }
 
   /**
@@ -75,11 +83,44 @@ final class StreamTrim {
       onlyToThere = true;
       return i + 1;
     }
-    if (!adds) {
+    int next = x.acceptsNewOptions() ? newOption(x, i, adds) : i;
+    if (next == i && !adds) {
       x.reply.error(Errors.SYNTAX);
       return -1;
     }
-    return i;
+    return next;
+  }
+
+  /** As {@link #option}, for those of Redis 8. */
+  private int newOption(Execution x, int i, boolean adds) {
+    if (policy == null && Policy.at(x.args, i) != null) {
+      policy = Policy.at(x.args, i);
+      return i + 1;
+    }
+    if (adds && x.args.is(i, "REPLAY")) {
+      isReplay = true;
+      return i + 1;
+    }
+    int length = adds ? StreamIdempotence.optionLength(x.args, i) : 0;
+    if (length == 0) {
+      return i;
+    }
+    if (message != null) {
+      x.reply.error("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+      return -1;
+    }
+    message = StreamIdempotence.parse(x, i);
+    return message == null ? -1 : i + length;
+  }
+
+  /** The option IDMP or IDMPAUTO; null when there is none. */
+  StreamIdempotence message() {
+    return message;
+  }
+
+  /** Whether an import repeats another server's XADD, which had IDMP and has chosen the id. */
+  boolean isReplay() {
+    return isReplay;
   }
 
   private int threshold(Execution x, int i) {
@@ -137,12 +178,54 @@ final class StreamTrim {
     if (by == By.NOTHING) {
       return 0;
     }
+    long most =
+        isExact || limit == 0 ? Long.MAX_VALUE : limit < 0 ? LIMIT_NODES * nodeEntries : limit;
+    if (policy != null && policy != Policy.KEEPREF) {
+      return removeOneByOne(stream, most);
+    }
     long count = by == By.ID ? stream.countBefore(least) : Math.max(0, stream.length() - lengthMax);
     if (!isExact) {
-      long most = limit < 0 ? usualLimit : limit == 0 ? Long.MAX_VALUE : limit;
       count = stream.wholeSteps(count, most);
     }
     stream.removeFirst(count);
     return count;
+  }
+
+  /**
+   * Trims under DELREF or ACKED. Like Redis it goes node by node, and stops after the first node
+   * that MAXLEN would not remove whole, even if entries of it had to stay.
+   */
+  private long removeOneByOne(Streams stream, long most) {
+    StreamReferences references = new StreamReferences(stream, policy);
+    StreamId last = references.lastDeletable();
+    long before = stream.length();
+    long size = nodeEntries - Long.remainderUnsigned(stream.added() - before, nodeEntries);
+    StreamId from = StreamId.MIN;
+    boolean more = true;
+    while (more && (by == By.ID || stream.length() > lengthMax)) {
+      List<StreamId> node = ids(stream, from, size);
+      if (node.isEmpty() || before - stream.length() + node.size() > most) {
+        break;
+      }
+      more = by == By.ID || stream.length() - node.size() >= lengthMax;
+      for (StreamId id : node) {
+        if (id.isAfter(last) || (by == By.ID ? !least.isAfter(id) : stream.length() <= lengthMax)) {
+          return before - stream.length();
+        }
+        if (references.release(id)) {
+          stream.remove(id);
+        }
+      }
+      from = node.getLast().next();
+      more &= !from.isZero();
+      size = nodeEntries;
+    }
+    return before - stream.length();
+  }
+
+  private static List<StreamId> ids(Streams stream, StreamId from, long count) {
+    List<StreamId> ids = new ArrayList<>();
+    stream.visit(from, StreamId.MAX, entry -> ids.add(entry.id()) && ids.size() < count);
+    return ids;
   }
 }

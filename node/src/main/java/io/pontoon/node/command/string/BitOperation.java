@@ -25,24 +25,41 @@ final class BitOperation {
     AND,
     OR,
     XOR,
-    NOT
+    NOT,
+    /** Bits of the first source that no other has. */
+    DIFF,
+    /** Bits of the other sources that the first lacks. */
+    DIFF1,
+    /** Bits of the first source that another has too. */
+    ANDOR,
+    /** Bits that exactly one source has. */
+    ONE;
+
+    /** Whether the first source is combined with the OR of all others. */
+    boolean setsFirstApart() {
+      return this == DIFF || this == DIFF1 || this == ANDOR;
+    }
   }
 
   private BitOperation() {}
 
-  /** BITOP AND | OR | XOR | NOT destination key [key …]. */
+  /** BITOP operation destination key [key …]. */
   static void run(Execution x) {
     Kind kind = null;
     for (Kind each : Kind.values()) {
       kind = x.args.is(0, each.name()) ? each : kind;
     }
-    if (kind == null) {
+    if (kind == null || (kind.setsFirstApart() || kind == Kind.ONE) && !x.acceptsNewOptions()) {
       x.reply.error(Errors.SYNTAX);
       return;
     }
     int count = x.args.count() - FIRST_SOURCE;
     if (kind == Kind.NOT && count != 1) {
       x.reply.error("ERR BITOP NOT must be called with a single source key.");
+      return;
+    }
+    if (kind.setsFirstApart() && count < 2) {
+      x.reply.error("ERR BITOP " + kind + " must be called with at least two source keys.");
       return;
     }
     int length = 0;
@@ -83,13 +100,24 @@ final class BitOperation {
     // Handles are good until something changes: what is written has its length already.
     byte[] result = new byte[Math.min(length, PIECE)];
     byte[] piece = new byte[result.length];
+    byte[] repeated = new byte[kind == Kind.ONE ? result.length : 0];
+    int first = kind.setsFirstApart() ? 1 : 0;
     for (int from = 0; from < length; from += PIECE) {
       int size = Math.min(PIECE, length - from);
-      for (int i = 0; i < count; i++) {
-        read(x, FIRST_SOURCE + i, from, i == 0 ? result : piece, size);
-        if (i > 0) {
-          combine(kind, result, piece, size);
+      Arrays.fill(repeated, (byte) 0);
+      read(x, FIRST_SOURCE + first, from, result, size);
+      for (int i = first + 1; i < count; i++) {
+        read(x, FIRST_SOURCE + i, from, piece, size);
+        for (int at = 0; kind == Kind.ONE && at < size; at++) {
+          repeated[at] |= (byte) (result[at] & piece[at]);
         }
+        combine(kind.setsFirstApart() ? Kind.OR : kind, result, piece, size);
+      }
+      if (kind.setsFirstApart()) {
+        read(x, FIRST_SOURCE, from, piece, size);
+        combine(kind, result, piece, size);
+      } else if (kind == Kind.ONE) {
+        combine(Kind.DIFF1, result, repeated, size);
       }
       for (int i = 0; kind == Kind.NOT && i < size; i++) {
         result[i] = (byte) ~result[i];
@@ -111,7 +139,17 @@ final class BitOperation {
 
   private static void combine(Kind kind, byte[] result, byte[] other, int size) {
     switch (kind) {
-      case AND -> {
+      case DIFF -> {
+        for (int i = 0; i < size; i++) {
+          result[i] = (byte) (other[i] & ~result[i]);
+        }
+      }
+      case DIFF1 -> {
+        for (int i = 0; i < size; i++) {
+          result[i] &= (byte) ~other[i];
+        }
+      }
+      case AND, ANDOR -> {
         for (int i = 0; i < size; i++) {
           result[i] &= other[i];
         }

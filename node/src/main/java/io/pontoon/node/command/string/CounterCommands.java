@@ -22,6 +22,7 @@ public final class CounterCommands {
     binder.bind("incrby", CounterCommands::incrBy);
     binder.bind("decrby", CounterCommands::decrBy);
     binder.bind("incrbyfloat", CounterCommands::incrByFloat);
+    binder.bind("increx", BoundedIncrement::run);
   }
 
   private static void incrBy(Execution x) {

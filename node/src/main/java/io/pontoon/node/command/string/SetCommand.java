@@ -11,7 +11,7 @@ import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 
-/** SET and GETEX, which read their options alike: https://redis.io/docs/latest/commands/set/. */
+/** SET, MSETEX and GETEX, which share options: https://redis.io/docs/latest/commands/set/. */
 final class SetCommand {
   private static final int NX = 1;
   private static final int XX = 2;
@@ -22,8 +22,10 @@ final class SetCommand {
   private static final int PX = 64;
   private static final int EXAT = 128;
   private static final int PXAT = 256;
+  private static final int IF_VALUE = 512;
   private static final int TIMES = EX | PX | EXAT | PXAT;
   private static final int SYNTAX_ERROR = -1;
+  private static final String INVALID_COUNT = "ERR invalid numkeys value";
 
   private SetCommand() {}
 
@@ -33,7 +35,8 @@ final class SetCommand {
       x.reply.ok();
       return;
     }
-    long parsed = options(x.args, 2, NX | XX | GET | KEEPTTL | TIMES);
+    int conditions = NX | XX | (x.acceptsNewOptions() ? IF_VALUE : 0);
+    long parsed = options(x.args, 2, conditions | GET | KEEPTTL | TIMES);
     if (parsed == SYNTAX_ERROR && takesPositionalExpiry(x)) {
       parsed = 2L << 32 | EX;
     }
@@ -46,12 +49,22 @@ final class SetCommand {
     if (expireAt == Deadlines.INVALID) {
       return;
     }
-    long entry = (options & GET) != 0 ? x.find(0, STRING) : x.find(0);
+    long entry = (options & (GET | IF_VALUE)) != 0 ? x.find(0, STRING) : x.find(0);
+    if (entry == WRONG_TYPE) {
+      return;
+    }
+    boolean refused = isRefused(options, entry);
+    if (!refused && (options & IF_VALUE) != 0) {
+      int operand = lastOperand(x.args);
+      ValueCondition condition = ValueCondition.at(x.args, operand - 1);
+      if (!condition.accepts(x, entry, operand)) {
+        return;
+      }
+      refused = !condition.holds(x, entry, operand);
+    }
     if ((options & GET) != 0 && !x.result.value(entry)) {
       return;
     }
-    boolean refused =
-        (options & NX) != 0 && entry != ABSENT || (options & XX) != 0 && entry == ABSENT;
     if (!refused) {
       x.changes.put(
           0,
@@ -65,6 +78,58 @@ final class SetCommand {
         x.reply.ok();
       }
     }
+  }
+
+  private static boolean isRefused(int options, long entry) {
+    return (options & (entry == ABSENT ? XX : NX)) != 0;
+  }
+
+  /** The argument that the last {@link ValueCondition} of a SET compares with. */
+  private static int lastOperand(Args args) {
+    int operand = 0;
+    for (int i = 2; i < args.count(); i++) {
+      int option = option(args, i);
+      i += (option & (TIMES | IF_VALUE)) != 0 ? 1 : 0;
+      operand = option == IF_VALUE ? i : operand;
+    }
+    return operand;
+  }
+
+  /** MSETEX numkeys key value [key value …] [options]. */
+  static void mSetEx(Execution x) {
+    if (!x.parser.isInteger(0, 1, INVALID_COUNT)) {
+      return;
+    }
+    if (x.parser.number > (x.args.count() - 1) / 2) {
+      boolean isCount = x.parser.number <= Integer.MAX_VALUE;
+      x.reply.error(isCount ? "ERR wrong number of key-value pairs" : INVALID_COUNT);
+      return;
+    }
+    int end = 1 + 2 * (int) x.parser.number;
+    long parsed = options(x.args, end, NX | XX | KEEPTTL | TIMES);
+    int options = (int) parsed;
+    if (options == SYNTAX_ERROR) {
+      x.reply.error(Errors.SYNTAX);
+      return;
+    }
+    long expireAt =
+        (options & TIMES) == 0
+            ? x.settings().defaultExpireAt(x.now)
+            : expireAt(x, (int) (parsed >>> 32));
+    if (expireAt == Deadlines.INVALID) {
+      return;
+    }
+    for (int key = 1; (options & (NX | XX)) != 0 && key < end; key += 2) {
+      if (isRefused(options, x.find(key))) {
+        x.reply.integer(0);
+        return;
+      }
+    }
+    for (int key = 1; key < end; key += 2) {
+      long kept = (options & KEEPTTL) != 0 ? x.find(key) : ABSENT;
+      x.changes.put(key, key + 1, kept == ABSENT ? expireAt : x.keyspace.expireAt(kept));
+    }
+    x.reply.integer(1);
   }
 
   /** {@code SET key value seconds}. */
@@ -114,12 +179,19 @@ final class SetCommand {
   private static long options(Args args, int i, int allowed) {
     int options = 0;
     int time = 0;
+    ValueCondition condition = null;
     for (; i < args.count(); i++) {
       int option = option(args, i) & allowed;
       if (option == 0 || (options & clashes(option)) != 0) {
         return SYNTAX_ERROR;
       }
-      if ((option & TIMES) != 0) {
+      if (option == IF_VALUE) {
+        ValueCondition earlier = condition;
+        condition = ValueCondition.at(args, i);
+        if (++i == args.count() || earlier != null && earlier != condition) {
+          return SYNTAX_ERROR;
+        }
+      } else if ((option & TIMES) != 0) {
         if (++i == args.count()) {
           return SYNTAX_ERROR;
         }
@@ -150,7 +222,17 @@ final class SetCommand {
     } else if (args.is(i, "PERSIST")) {
       return PERSIST;
     }
-    return 0;
+    return ValueCondition.at(args, i) == null ? 0 : IF_VALUE;
+  }
+
+  /** Whether argument {@code i} is EX, PX, EXAT or PXAT. */
+  static boolean isTimeOption(Args args, int i) {
+    return (option(args, i) & TIMES) != 0;
+  }
+
+  /** The expiry that this argument gives after such an option, or {@link Deadlines#INVALID}. */
+  static long expireAt(Execution x, int argument) {
+    return expireAt(x, option(x.args, argument - 1), argument);
   }
 
   /**
@@ -161,6 +243,7 @@ final class SetCommand {
     return switch (option) {
       case NX -> XX;
       case XX -> NX;
+      case IF_VALUE -> NX | XX;
       case GET -> 0;
       default -> (TIMES | KEEPTTL | PERSIST) & ~option;
     };

@@ -25,7 +25,9 @@ public final class StringCommands {
     binder.bind("mget", StringCommands::mGet);
     binder.bind("mset", StringCommands::mSet);
     binder.bind("msetnx", StringCommands::mSetNx);
+    binder.bind("msetex", SetCommand::mSetEx);
     binder.bind("strlen", StringCommands::strLen);
+    ValueCondition.bind(binder);
   }
 
   private static void get(Execution x) {

@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Which places lie in a circle or a box: GEOSEARCH, GEORADIUS and their like. */
+/** Which places lie in a circle, a box or a polygon: GEOSEARCH, GEORADIUS and their like. */
 final class GeoSearch {
   private enum Form {
     /** key longitude latitude radius unit. */
@@ -27,6 +27,7 @@ final class GeoSearch {
   }
 
   private static final int NO_KEY = -1;
+  private static final int EDGES_PER_ELEMENT = 64;
   private static final byte[] NONE = {};
 
   /** What a place that was found takes on the heap beside its name. */
@@ -47,6 +48,9 @@ final class GeoSearch {
   private double width = -1;
   private double height;
   private boolean isCircle;
+
+  /** Null unless BYPOLYGON is given. */
+  private GeoPolygon polygon;
 
   private boolean withDistance;
   private boolean withHash;
@@ -238,6 +242,14 @@ final class GeoSearch {
     if (searches && width < 0 && args.is(i, "BYBOX") && behind > 2) {
       return readBox(i + 1) ? 4 : 0;
     }
+    boolean mayBePolygon = searches && width < 0 && !hasCenter && x.acceptsNewOptions();
+    if (mayBePolygon && args.is(i, "BYPOLYGON") && behind > 1) {
+      polygon = GeoPolygon.parse(x, i + 1);
+      hasCenter = true;
+      width = 0;
+      unit = 1;
+      return polygon == null ? 0 : 2 + 2 * polygon.size();
+    }
     x.reply.error(Errors.SYNTAX);
     return 0;
   }
@@ -276,10 +288,14 @@ final class GeoSearch {
   /** Null when the error is the reply. */
   private List<Place> search() {
     SortedSets sets = x.keyspace.sortedSets();
-    GeoArea area = new GeoArea(center[0], center[1], isCircle, width, height);
+    GeoArea area =
+        polygon != null
+            ? polygon.enclosingCircle()
+            : new GeoArea(center[0], center[1], isCircle, width, height);
     List<Place> places = new ArrayList<>();
     long most = takesAny ? count : Long.MAX_VALUE;
     long[] bytes = {0};
+    long[] tested = {0};
     for (GeoArea.Range range : area.cover()) {
       if (places.size() < most && bytes[0] <= x.limits.transientMax()) {
         sets.visit(
@@ -291,13 +307,16 @@ final class GeoSearch {
                 return false;
               }
               double distance = area.distanceOf(Geohash.longitude(score), Geohash.latitude(score));
-              if (!Double.isNaN(distance)) {
+              tested[0]++;
+              if (!Double.isNaN(distance) && isInPolygon(score)) {
                 byte[] name = new byte[member.length()];
                 member.read(name, 0);
                 places.add(new Place(name, score, distance));
                 bytes[0] += OVERHEAD + name.length;
               }
-              return places.size() < most && bytes[0] <= x.limits.transientMax();
+              return places.size() < most
+                  && bytes[0] <= x.limits.transientMax()
+                  && edgeWork(tested[0]) <= x.limits.elementsMax();
             });
       }
     }
@@ -305,7 +324,16 @@ final class GeoSearch {
       x.reply.error("ERR too many places lie there, use COUNT with ANY or a smaller area");
       return null;
     }
-    return places;
+    return polygon == null || x.mayLookAt(edgeWork(tested[0])) ? places : null;
+  }
+
+  private boolean isInPolygon(double score) {
+    return polygon == null || polygon.contains(Geohash.longitude(score), Geohash.latitude(score));
+  }
+
+  /** The work of testing so many places against the polygon's edges, in elements looked at. */
+  private long edgeWork(long places) {
+    return polygon == null ? 0 : places * polygon.size() / EDGES_PER_ELEMENT;
   }
 
   private void reply(List<Place> places) {

@@ -33,7 +33,9 @@ public final class SortedSetAlgebra {
   private enum Aggregate {
     SUM,
     MIN,
-    MAX
+    MAX,
+    /** The sum of the weights of the sets that have the member; scores are ignored. */
+    COUNT
   }
 
   /** Is shown members of the result one by one; false ends it. */
@@ -98,8 +100,12 @@ public final class SortedSetAlgebra {
       return found;
     }
 
+    double product() {
+      return aggregate == Aggregate.COUNT ? weight : weight * score;
+    }
+
     double weighted() {
-      double weighted = weight * score;
+      double weighted = product();
       return Double.isNaN(weighted) ? 0 : weighted;
     }
 
@@ -259,7 +265,7 @@ public final class SortedSetAlgebra {
     }
     if (option.equals("AGGREGATE") && rest > 1) {
       for (Aggregate each : Aggregate.values()) {
-        if (args.is(i + 1, each.name())) {
+        if (args.is(i + 1, each.name()) && (each != Aggregate.COUNT || x.acceptsNewOptions())) {
           aggregate = each;
           return 2;
         }
@@ -320,14 +326,14 @@ public final class SortedSetAlgebra {
       if (kind == Kind.INTERSECTION && !there || kind == Kind.DIFFERENCE && there) {
         return Double.NaN;
       }
-      combined = there ? aggregate(combined, other.weight * other.score) : combined;
+      combined = there ? aggregate(combined, other.product()) : combined;
     }
     return combined;
   }
 
   private double aggregate(double one, double other) {
     return switch (aggregate) {
-      case SUM -> Double.isNaN(one + other) ? 0 : one + other;
+      case SUM, COUNT -> Double.isNaN(one + other) ? 0 : one + other;
       case MIN -> other < one ? other : one;
       case MAX -> other > one ? other : one;
     };

@@ -323,7 +323,11 @@ public final class SortedSetCommands {
                 set,
                 cursor,
                 count,
-                member -> !matches(x, scan, member) || scan.wrote(2, writeScanned(x, member))));
+                member ->
+                    !matches(x, scan, member)
+                        || (scan.namesOnly()
+                            ? scan.wrote(1, x.result.member(member))
+                            : scan.wrote(2, writeScanned(x, member)))));
   }
 
   /** The score is a string in both protocols. */

@@ -41,11 +41,15 @@ public final class BlockingCommands {
   /** A timer cannot be cancelled: for so long at most it keeps a command that has its reply. */
   private static final long TIMER_MILLIS = 5_000;
 
+  private static final long CLAIM_RETRY_MILLIS_MIN = 50;
+  private static final long CLAIM_RETRY_MILLIS_MAX = 1_000;
+
   private final RouterLoop loop;
   private final Routing routing;
   private final Randomness randomness;
   private final CompoundCommand compound;
   private final CommandSpec await;
+  private final CommandSpec awaitGroup;
   private final LateCommands late;
   private final CommandTable table;
   private final PutBacks putBacks;
@@ -76,6 +80,7 @@ public final class BlockingCommands {
     this.randomness = randomness;
     this.compound = new CompoundCommand(table);
     this.await = table.internal("await");
+    this.awaitGroup = table.internal("await_group");
     this.late = new LateCommands(table, loop, randomness);
     this.putBacks = new PutBacks(table, loop);
     this.startQueue = new StartQueue(loop);
@@ -335,6 +340,18 @@ public final class BlockingCommands {
         timed = true;
         afterTimeout(pendingReply.since, timeout, this::isOpen, () -> end(null));
       }
+      retryIfClaiming();
+    }
+
+    /** No write announces that a pending entry has become idle, so XREADGROUP CLAIM asks again. */
+    private void retryIfClaiming() {
+      boolean readsStreams = spec.across() == Across.STREAMS || spec == awaitGroup;
+      long minIdle = readsStreams ? StreamParts.claimMillis(command) : -1;
+      if (minIdle >= 0) {
+        GroupWait current = wait;
+        long millis = Math.clamp(minIdle / 8, CLAIM_RETRY_MILLIS_MIN, CLAIM_RETRY_MILLIS_MAX);
+        afterTimeout(loop.now(), millis, current::isOpen, current::end);
+      }
     }
 
     @Override
@@ -359,6 +376,11 @@ public final class BlockingCommands {
 
     @Override
     public void ended() {
+      if (!ends) { // see retryIfClaiming
+        stopWaiting();
+        sendAnew();
+        return;
+      }
       count(-1);
       endMove();
       client.waitedInVain(pendingReply);

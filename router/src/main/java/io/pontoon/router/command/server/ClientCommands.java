@@ -204,7 +204,7 @@ final class ClientCommands {
       Args args, ClientContext caller, RouterFacts facts, RespWriter to, ReplySink sink) {
     Predicate<String> isUser = name -> facts.access().users().current().find(name) != null;
     Predicate<ClientState> wanted =
-        filter(() -> ClientFilter.ofKill(args, caller.state(), isUser), to);
+        filter(() -> ClientFilter.ofKill(args, caller.state(), isUser, caller.now()), to);
     boolean counts = args.count() > 2;
     if (wanted != null) {
       caller

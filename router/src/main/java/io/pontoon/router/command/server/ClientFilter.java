@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -37,22 +38,23 @@ final class ClientFilter {
   }
 
   /** All conditions must hold; of several of one kind the last counts. */
-  static Predicate<ClientState> ofKill(Args args, ClientState caller, Predicate<String> isUser) {
+  static Predicate<ClientState> ofKill(
+      Args args, ClientState caller, Predicate<String> isUser, long now) {
     if (args.count() == 2) {
-      return condition("addr", args, 1, caller, isUser);
+      return condition("addr", args, 1, caller, isUser, now);
     }
     Map<String, Predicate<ClientState>> conditions = new HashMap<>();
     conditions.put("skipme", client -> client != caller);
     for (int i = 1; i < args.count(); i += 2) {
       require(i + 1 < args.count(), SYNTAX);
       String kind = args.text(i).toLowerCase(Locale.ROOT);
-      conditions.put(kind, condition(kind, args, i + 1, caller, isUser));
+      conditions.put(kind, condition(kind, args, i + 1, caller, isUser, now));
     }
     return conditions.values().stream().reduce(client -> true, Predicate::and);
   }
 
   private static Predicate<ClientState> condition(
-      String kind, Args args, int i, ClientState caller, Predicate<String> isUser) {
+      String kind, Args args, int i, ClientState caller, Predicate<String> isUser, long now) {
     String value = args.text(i);
     return switch (kind) {
       case "addr" -> client -> client.address().equals(value);
@@ -66,6 +68,12 @@ final class ClientFilter {
       case "user" -> {
         require(isUser.test(value), "ERR No such user '" + value + "'");
         yield client -> client.userName().equals(value);
+      }
+      case "maxage" -> {
+        OptionalLong seconds = ArgumentNumbers.number(args, i);
+        require(seconds.isPresent(), "ERR maxage is not an integer or out of range");
+        require(seconds.getAsLong() > 0, "ERR maxage should be greater than 0");
+        yield client -> client.ageSeconds(now) >= seconds.getAsLong();
       }
       case "skipme" -> {
         require(args.is(i, "YES") || args.is(i, "NO"), SYNTAX);

@@ -60,6 +60,7 @@ public final class RouterCommands {
     new RaftCommands(facts, loop, routing).register(handlers, local);
     new AclCommands(facts).register(local);
     new ServerCommands(facts).register(local);
+    new HotKeysCommands(facts).register(local);
     ClientCommands.register(local, facts);
     local.bindRest(
         CommandReplies::answers,

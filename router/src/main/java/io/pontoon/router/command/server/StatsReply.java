@@ -26,8 +26,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StatsReply {
   private static final List<String> SETS =
-      List.of("set", "setex", "psetex", "setnx", "getset", "mset", "msetnx");
-  private static final List<String> DELETES = List.of("del", "delete", "unlink", "getdel");
+      List.of("set", "setex", "psetex", "setnx", "getset", "mset", "msetnx", "msetex");
+  private static final List<String> DELETES =
+      List.of("del", "delete", "unlink", "getdel", "delex", "delifeq");
 
   private final RouterFacts facts;
 

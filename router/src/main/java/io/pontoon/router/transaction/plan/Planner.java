@@ -54,6 +54,10 @@ public final class Planner {
     this.routes = routes;
   }
 
+  public int clusterVersion() {
+    return routes.map().version();
+  }
+
   /**
    * Plans a command that groups carry out.
    *

@@ -1,0 +1,247 @@
+package io.pontoon.tests.model;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.harness.ForEachGroupCount;
+import io.pontoon.tests.harness.RedisServer;
+import io.pontoon.tests.harness.Target;
+import io.pontoon.tests.harness.TargetExtension;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The commands of Redis 8.8 and Valkey 9.1 give the same replies and keyspace events as there. */
+@ForEachGroupCount
+@ExtendWith(TargetExtension.class)
+@ResourceLock(TargetExtension.LOCK)
+@Tag("integration")
+class NewerConformanceTest {
+  private static final int PIPELINE = 20;
+
+  /** An idle time, which is followed by a delivery count. */
+  private static final Pattern IDLE = Pattern.compile("\n:([0-9]+)(?=\r\n:[0-9]+\r\n)");
+
+  @ParameterizedTest(name = "{0}, RESP{1}")
+  @CsvSource({"redis-8.8, 3, 200", "valkey-9.1, 2, 40"})
+  void randomCommandsAnswerAlike(String release, int protocol, int count, Target target) {
+    compareRandom(release, protocol, protocol, count, target);
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{0}, RESP{1}")
+  @CsvSource({"redis-8.8, 2, 4000", "redis-8.8, 3, 4000", "valkey-9.1, 3, 1000"})
+  void manyRandomCommandsAnswerAlike(String release, int protocol, int count, Target target) {
+    compareRandom(
+        release, protocol, Long.getLong("conformance.seed", 10) + protocol, count, target);
+  }
+
+  private static void compareRandom(
+      String release, int protocol, long seed, int count, Target target) {
+    NewerCommands commands = new NewerCommands(seed, release.startsWith("valkey"));
+    try (Pair pair = new Pair(release, protocol, target)) {
+      for (int i = 0; i < count; i += PIPELINE) {
+        pair.compare(
+            Stream.generate(commands::next).limit(PIPELINE).flatMap(List::stream).toList());
+      }
+    }
+  }
+
+  @Test
+  void dumpsCarryReleasedEntriesAndProducersBothWays(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+      pair.compare(
+          """
+          XADD s 9000000000000-0 f 0; XCFGSET s IDMP-MAXSIZE 2; XADD s IDMP p 1 * f 1;
+          XADD s IDMP p 2 * f 2; XADD s IDMPAUTO q * f 3 g 4; XGROUP CREATE s g 0;
+          XREADGROUP GROUP g c STREAMS s >; XNACK s g FAIL IDS 2 9000000000000-2 9000000000000-1
+          """);
+      pair.swapDumps("s");
+      pair.compare(
+          """
+          XADD s IDMP p 1 * f 1; XADD s IDMP p 3 * f 3; XADD s IDMP p 1 * f 1; XPENDING s g;
+          XADD s IDMPAUTO q * g 4 f 3; XINFO STREAM s;
+          XREADGROUP GROUP g d CLAIM 5000000 STREAMS s >
+          """);
+    }
+  }
+
+  @Test
+  void trimmingThatSparesPendingEntriesGoesNodeByNode(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+      for (String trim : List.of("200", "100", "~ 0 LIMIT 105", "~ 0 LIMIT 110", "~ 0 LIMIT 50")) {
+        pair.compare(
+            "DEL s; EVAL for\ti=1,250\tdo\tredis.call('XADD',KEYS[1],i,'f','v')end 1 s;"
+                + "XGROUP CREATE s g 0; XREADGROUP GROUP g c COUNT 90 STREAMS s >;"
+                + ("XGROUP SETID s g $; XTRIM s MAXLEN " + trim + " ACKED; XRANGE s - +"));
+      }
+    }
+  }
+
+  @Test
+  void aBlockedReaderClaimsAnEntryThatBecomesIdle(Target target) {
+    try (RespConnection client = target.connect()) {
+      for (String streams : List.of("s >", "s t u > > >")) {
+        client.call("FLUSHALL");
+        for (String key : List.of("s", "t", "u")) {
+          client.call("XGROUP", "CREATE", key, "g", "0", "MKSTREAM");
+        }
+        client.call("XADD", "s", "7-7", "f", "v");
+        client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
+        String read = "XREADGROUP GROUP g d BLOCK %d CLAIM %d STREAMS " + streams;
+        String reply = client.call(read.formatted(0, 120).split(" ")).toString();
+        assertTrue(reply.contains("7-7"), reply);
+        client.send(read.formatted(70, 900_000).split(" "));
+        assertEquals("*-1\r\n", new String(client.readRaw(), ISO_8859_1));
+      }
+    }
+  }
+
+  @Test
+  void hotKeysRanksKeysByTraffic(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+      pair.compare(
+          """
+          HOTKEYS GET; HOTKEYS STOP; HOTKEYS START; HOTKEYS START METRICS 2 CPU CPU;
+          HOTKEYS START METRICS 1 NET COUNT 65; HOTKEYS START METRICS 1 NET COUNT 2;
+          HOTKEYS START METRICS 1 CPU; HOTKEYS RESET; SET a 1; GET a; GET a; GET b; MGET b c d;
+          HOTKEYS STOP; GET b; GET b; GET b; HOTKEYS STOP
+          """);
+      List<String> ranks = new ArrayList<>();
+      for (Side side : List.of(pair.theirs, pair.ours)) {
+        String report = side.exchange(NewerCommands.parse("HOTKEYS GET")).getFirst();
+        ranks.add(report.substring(report.indexOf("by-net-bytes")));
+      }
+      assertEquals(ranks.getFirst(), ranks.getLast());
+      pair.compare("HOTKEYS RESET; HOTKEYS GET");
+    }
+  }
+
+  /** One server with a client, and another that hears its keyspace events. */
+  private record Side(RespConnection client, RespConnection listener) {
+    Side(Target server, int protocol) {
+      this(server.connect(), server.connect());
+      client.call("HELLO", "" + protocol);
+      client.call("FLUSHALL");
+      client.call("CONFIG", "SET", "notify-keyspace-events", "EAn");
+      listener.call("PSUBSCRIBE", "__keyevent*");
+    }
+
+    /** The replies, then all events by key: those of different groups may pass each other. */
+    List<String> exchange(List<List<String>> commands) {
+      List<String> heard = new ArrayList<>();
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      commands.forEach(command -> bytes.writeBytes(RespConnection.encode(command)));
+      client.send(bytes.toByteArray());
+      boolean hasIdleTimes = false;
+      for (List<String> command : commands) {
+        String reply = new String(client.readRaw(), ISO_8859_1);
+        hasIdleTimes |= command.contains("XPENDING") || command.contains("XREADGROUP");
+        heard.add(hasIdleTimes ? roundIdleTimes(reply) : reply);
+        hasIdleTimes &= reply.equals("+QUEUED\r\n");
+      }
+      client.call("PUBLISH", "__keyevent", "no more");
+      Map<String, String> events = new TreeMap<>();
+      for (List<Reply> event = listener.read().parts();
+          !event.get(3).text().equals("no more");
+          event = listener.read().parts()) {
+        events.merge(
+            event.get(3).text(),
+            event.get(2).text().split(":", 2)[1],
+            (all, next) -> all + " " + next);
+      }
+      heard.add(events.toString());
+      return heard;
+    }
+
+    /** A released entry has been idle since 1970. */
+    private static String roundIdleTimes(String reply) {
+      return IDLE.matcher(reply)
+          .replaceAll(
+              idle ->
+                  "\n:"
+                      + Math.min(Long.parseLong(idle.group(1)) / NewerCommands.IDLE_UNIT, 150_000));
+    }
+
+    String dump(String key) {
+      client.send("DUMP", key);
+      String reply = new String(client.readRaw(), ISO_8859_1);
+      return reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
+    }
+
+    void restore(String key, String payload) {
+      List<String> restore = List.of("RESTORE", key, "0", payload, "REPLACE");
+      assertEquals("+OK\r\n", exchange(List.of(restore)).getFirst());
+    }
+
+    void close() {
+      client.call("CONFIG", "SET", "notify-keyspace-events", "");
+      client.close();
+      listener.close();
+    }
+  }
+
+  private static final class Pair implements AutoCloseable {
+    private final RedisServer server;
+    private final Side theirs;
+    private final Side ours;
+    private final Deque<String> history = new ArrayDeque<>();
+
+    Pair(String release, int protocol, Target target) {
+      server = RedisServer.ofRelease(release);
+      theirs = new Side(server, protocol);
+      ours = new Side(target, protocol);
+    }
+
+    void compare(String line) {
+      compare(NewerCommands.parse(line));
+    }
+
+    void compare(List<List<String>> commands) {
+      List<String> expected = theirs.exchange(commands);
+      List<String> actual = ours.exchange(commands);
+      for (int i = 0; i < commands.size(); i++) {
+        history.addFirst(shorten(commands.get(i)));
+        assertEquals(shorten(expected.get(i)), shorten(actual.get(i)), this::recent);
+      }
+      assertEquals(expected.getLast(), actual.getLast(), this::recent);
+    }
+
+    private String recent() {
+      return "newest first:\n" + String.join("\n", history.stream().limit(40).toList());
+    }
+
+    private static String shorten(Object text) {
+      return text.toString().replace("v".repeat(1000), "…").replace("\r\n", " ");
+    }
+
+    /** Each side restores the key as the other has dumped it. */
+    void swapDumps(String key) {
+      String fromTheirs = theirs.dump(key);
+      theirs.restore(key, ours.dump(key));
+      ours.restore(key, fromTheirs);
+    }
+
+    @Override
+    public void close() {
+      theirs.close();
+      server.close();
+      ours.close();
+    }
+  }
+}

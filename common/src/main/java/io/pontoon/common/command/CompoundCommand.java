@@ -120,6 +120,14 @@ public final class CompoundCommand {
     return spec == prepare && PartHeader.has(args, PartHeader.ALL_KEYS);
   }
 
+  /** Whether a command is such a part, and is {@link PartHeader#IN_PLACE}. */
+  public boolean isInPlace(CommandSpec spec, Args args) {
+    return spec == prepare
+        && args.length(0) > 0
+        && PartHeader.has(args, PartHeader.IN_PLACE)
+        && PartHeader.has(args, PartHeader.HOLDS);
+  }
+
   /** The row for a transaction that changes something, or nothing. */
   public CommandSpec transaction(boolean write) {
     return write ? transaction : ofReads;
@@ -352,14 +360,17 @@ public final class CompoundCommand {
       return;
     }
     boolean ofAllKeys = isOfAllKeys(spec, args);
+    boolean isSlice = isInPlace(spec, args);
     for (int i = firstCommand(args); i < args.count(); i++) {
       int at = args.offset(i);
       int end = at + args.length(i);
       CommandSpec command = args.length(i) < 4 ? null : command(args, i);
       if (command == null
           || CommandCodec.readArgs(args.array(), at, end, scratch) != end
-          || !(spec == withScripts && isOnlyWithScripts(command, scratch)
-              || mayHoldKeyed(spec, command, ofAllKeys))) {
+          || !(isSlice
+              ? ScriptRequest.is(command) && isOnlyWithScripts(command, scratch)
+              : spec == withScripts && isOnlyWithScripts(command, scratch)
+                  || mayHoldKeyed(spec, command, ofAllKeys))) {
         throw new IllegalArgumentException(
             "damaged batch: command " + (i - firstCommand(args)) + " within another");
       }

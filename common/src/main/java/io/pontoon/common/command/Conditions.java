@@ -22,6 +22,12 @@ public final class Conditions {
   /** In place of a digest: any reply but an error will do. */
   public static final long NO_ERROR = 1;
 
+  /**
+   * In place of a digest, in a trial: any reply will do, and it is returned too. Since cluster
+   * version 6.
+   */
+  public static final long RETURNED = 2;
+
   /** In place of the index of a command whose reply has changed: a key has expired meanwhile. */
   public static final int EXPIRED = -1;
 
@@ -70,12 +76,35 @@ public final class Conditions {
     return bytes.getLong(length(command));
   }
 
+  public boolean isReturned(int command) {
+    return bytes.getLong(length(command) + Long.BYTES) == RETURNED;
+  }
+
   /** Whether the command with this index may have this reply. */
   public boolean allows(int command, byte[] reply, int offset, int length) {
     long expected = bytes.getLong(length(command) + Long.BYTES);
+    if (expected < 0) {
+      return expected == digest(reply, offset, length);
+    }
     return expected == NO_ERROR
         ? reply[offset] != '-'
-        : expected == ANY_REPLY || expected == digest(reply, offset, length);
+        : expected <= RETURNED || expected == literal(reply, offset, length);
+  }
+
+  /**
+   * A cheaper stand-in for the {@link #digest} of a short reply: its length and its bytes without
+   * the line end. 0 for a long one. Since cluster version 6.
+   */
+  public static long literal(byte[] reply, int offset, int length) {
+    int content = length - 2;
+    if (content < 1 || content >= Long.BYTES) {
+      return 0;
+    }
+    long literal = content;
+    for (int i = 0; i < Long.BYTES - 1; i++) {
+      literal = literal << Byte.SIZE | (i < content ? reply[offset + i] & 0xff : 0);
+    }
+    return literal;
   }
 
   /** 63 bits of the reply's SHA-256; never one of the constants. */

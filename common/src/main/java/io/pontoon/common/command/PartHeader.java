@@ -42,6 +42,12 @@ public record PartHeader(
    */
   public static final int AS_HELD = 32;
 
+  /**
+   * With {@link #HOLDS}: it locks the group's undo journal too. Its planned commands, or a slice of
+   * its script, are executed at once and undone if the transaction aborts. Since cluster version 6.
+   */
+  public static final int IN_PLACE = 64;
+
   /** It shares none of its keys with readers: a command changes more than its row says. */
   public static final int EXCLUSIVE = 128;
 

@@ -17,7 +17,9 @@ public enum ScriptRefusal {
   /** It needs more steps or memory than a script gets at apply. */
   OVER_BUDGET,
   /** It calls what its user may not. The router runs it, and so has the denial in its log. */
-  DENIED;
+  DENIED,
+  /** It has spent much of its budget on keys of the group, which can run it in slices. */
+  TOO_LONG;
 
   private static final byte MARK = 16;
   private static final ScriptRefusal[] ALL = values();

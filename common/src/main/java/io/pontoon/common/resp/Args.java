@@ -1,5 +1,6 @@
 package io.pontoon.common.resp;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -155,5 +156,17 @@ public final class Args {
       }
     }
     return true;
+  }
+
+  /** Whether both have the same words. */
+  public boolean isSameAs(Args other) {
+    boolean isSame = count() == other.count();
+    for (int i = 0; isSame && i < count(); i++) {
+      int at = other.offset(i);
+      isSame =
+          Arrays.equals(
+              array(), offset(i), offset(i) + length(i), other.array(), at, at + other.length(i));
+    }
+    return isSame;
   }
 }

@@ -69,6 +69,9 @@ public final class ClusterVersion {
   /** From here on a script may use any key of its group, and a MULTI with scripts runs there. */
   public static final int GROUP_SCRIPTS = 6;
 
+  /** Long scripts change their keys in place over several log entries, and read in bulk. */
+  public static final int LONG_SCRIPTS = 6;
+
   /** From here on the settings may hold {@code default-expiry}. */
   public static final int DEFAULT_EXPIRY = 6;
 

@@ -115,6 +115,20 @@ public final class EventBuffer {
   }
 
   /**
+   * Moves what was added since the mark to a list, for a later {@link #addAll}. Invalidations stay:
+   * they do no harm if the change is undone, and must be out before its client is answered.
+   */
+  public void withhold(int mark, List<Notice> into) {
+    List<Notice> added = pending.subList(mark, pending.size());
+    added.stream().filter(each -> !(each instanceof Notice.Invalidated)).forEach(into::add);
+    added.removeIf(each -> !(each instanceof Notice.Invalidated));
+  }
+
+  public void addAll(List<Notice> withheld) {
+    pending.addAll(withheld);
+  }
+
+  /**
    * The events of class {@link EventClass#MISS} in the current batch. The replica empties the list.
    */
   public List<Notice> misses() {

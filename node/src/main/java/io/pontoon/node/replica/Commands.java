@@ -103,8 +103,11 @@ public final class Commands implements CommandRunner {
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);
     prepared =
         PreparedTransactions.bind(
-            binder, table, transactions, PlannedCommands.bind(binder, table, this));
-    ScriptCommands.bind(binder, table, this);
+            binder,
+            table,
+            transactions,
+            PlannedCommands.bind(binder, table, this),
+            ScriptCommands.bind(binder, table, this));
     SnapshotRead.bind(binder, table, transactions);
     SessionCommands.bind(binder, table, this);
     OutcomeCommands.bind(binder, table);

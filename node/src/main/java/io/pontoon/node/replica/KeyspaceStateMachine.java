@@ -199,7 +199,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.events = new EventBuffer(mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.sweep = new ExpirySweep(keyspace, slots.table()::serves);
-    keyspace.sparePages(transactions::hasStaged);
+    keyspace.sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
     this.evictor = new Evictor(keyspace, slots.table()::serves);
     this.runs = new RunState(table, transactions);
     this.large = new LargeCommand(table, uploads);
@@ -836,7 +836,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     session = 0;
     awaited = true;
     readSeed = mix(readSeed + now);
-    run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, locks);
+    // The keys of an open transaction no longer have their committed values.
+    boolean waits = locks || transactions.open() != null;
+    run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, waits);
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.
@@ -969,6 +971,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public boolean lacks(SizeLimits sizes) {
     return !sizes.isNone() && !sizes.equals(uploads.limits());
+  }
+
+  @Override
+  public boolean maySnapshot() {
+    return transactions.open() == null;
   }
 
   @Override

@@ -109,12 +109,15 @@ public final class OfflineReplica implements AutoCloseable {
     return slots;
   }
 
-  /** Commits those of its granted parts that are named; the others have changed no key. */
+  /** Commits those of its granted parts that are named; the others leave no change. */
   public void commit(Predicate<Transactions.Id> committed) {
     LogPayload.Builder entry = new LogPayload.Builder();
     for (Transactions.Part part : transactions().parts()) {
       if (part.isGranted() && committed.test(part.id())) {
         entry.addTransaction(TransactionEnd.encode(part.id(), TransactionEnd.COMMIT));
+      } else if (transactions().open() instanceof Transactions.Open open
+          && open.id().equals(part.id())) {
+        entry.addTransaction(TransactionEnd.encode(part.id(), TransactionEnd.ABORT));
       }
     }
     if (!entry.isEmpty()) {

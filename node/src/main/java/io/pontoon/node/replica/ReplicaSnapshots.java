@@ -35,6 +35,9 @@ public final class ReplicaSnapshots {
 
   private boolean wanted;
 
+  /** Whether the state allowed no snapshot at the last tick. */
+  private boolean postponed;
+
   /**
    * The newest snapshot cannot be read any more: it is not sent to followers, and a new one must
    * replace it.
@@ -75,6 +78,9 @@ public final class ReplicaSnapshots {
   /** So many more bytes of log would have to be read again after a restart. */
   void logged(int bytes) {
     loggedBytes += bytes;
+    if (postponed && replica.machine().maySnapshot()) {
+      beginIfDue(); // by the next tick it may be too late again
+    }
   }
 
   /** Bytes of entries that a restart would apply again, since the newest snapshot was begun. */
@@ -110,7 +116,13 @@ public final class ReplicaSnapshots {
         && replica.appliedIndex() > status.snapshot()) {
       replica.releaseLog();
     }
+    beginIfDue();
+  }
+
+  private void beginIfDue() {
+    postponed = !replica.machine().maySnapshot();
     if (underWay == null
+        && !postponed
         && areDue()
         && host.mayWriteSnapshot(replica.machine().usedBytes())
         && (replica.appliedIndex() > newest.index() || rotten)) {

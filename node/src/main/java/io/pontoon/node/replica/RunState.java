@@ -66,7 +66,10 @@ final class RunState {
       locked = new KeyHashes(0);
     }
     LockTable lockTable = transactions.locks();
-    allLocked = lockTable.isEverythingTaken();
+    allLocked = lockTable.isEverythingTaken() || transactions.open() != null;
+    if (allLocked) {
+      return;
+    }
     lockTable.forEachKey(
         key -> {
           int from = key.arrayOffset() + key.position();

@@ -121,6 +121,11 @@ public interface StateMachine {
   /** A little maintenance that is better done often than all at once. Has no visible effect. */
   void tidy();
 
+  /** Whether a {@link #snapshot} may begin now. If not, it may after a later entry. */
+  default boolean maySnapshot() {
+    return true;
+  }
+
   /** Begins a snapshot of the current state. Only one at a time. */
   SnapshotSource snapshot();
 

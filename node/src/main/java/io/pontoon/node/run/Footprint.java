@@ -62,7 +62,7 @@ public final class Footprint {
         }
       }
     }
-    return compound.isOfAllKeys(spec, args);
+    return compound.isOfAllKeys(spec, args) || compound.isInPlace(spec, args);
   }
 
   /** Whether it may access keys that it does not name. */

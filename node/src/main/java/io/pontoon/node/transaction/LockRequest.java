@@ -4,6 +4,8 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Database;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +17,9 @@ import java.util.Map;
  * <p>Not thread-safe: owned by the lane of its group.
  */
 public final class LockRequest {
+  /** Stands for the group's one undo journal that stays open between log entries. */
+  public static final byte[] JOURNAL = "open journal \u00ff".getBytes(StandardCharsets.ISO_8859_1);
+
   /** Whether the key is to be changed, by its name without a database. */
   private final Map<ByteBuffer, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
 
@@ -47,9 +52,21 @@ public final class LockRequest {
     }
   }
 
-  private void put(byte[] name, boolean changes) {
-    keys.put(ByteBuffer.wrap(name), changes);
+  private ByteBuffer put(byte[] name, boolean changes) {
+    ByteBuffer wrapped = ByteBuffer.wrap(name);
+    keys.put(wrapped, changes);
     bytes += name.length + 150;
+    return wrapped;
+  }
+
+  /** Adds a key to change that is not {@linkplain #covers covered}; returns its name. */
+  ByteBuffer addNew(byte[] key, int offset, int length) {
+    ByteBuffer name = name(key, offset, length);
+    return put(Arrays.copyOfRange(key, name.position(), name.limit()), true);
+  }
+
+  void addEverything() {
+    everything = true;
   }
 
   /** Whether the key is among them. */

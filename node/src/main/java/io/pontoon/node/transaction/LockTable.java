@@ -154,6 +154,17 @@ public final class LockTable {
     }
   }
 
+  /** Gives a key that nobody holds to one that holds others, ahead of those that wait for it. */
+  void holdToo(ByteBuffer name) {
+    locks.computeIfAbsent(name, none -> new Lock()).changing = true;
+  }
+
+  /** Likewise all keys; returns false if there is another holder. */
+  boolean holdEverythingToo() {
+    everythingHeld |= holders.size() == 1;
+    return everythingHeld;
+  }
+
   /** Takes back what {@link #hold} gave. */
   void release(long number, LockRequest request) {
     holders.remove(number);

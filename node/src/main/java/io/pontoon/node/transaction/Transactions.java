@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One group's parts of transactions over several groups. A part that was granted holds its keys
@@ -28,6 +29,9 @@ public final class Transactions {
   private static final int BYTES_MAX = 64 << 20;
   private static final int OUTCOMES_MAX = 100_000;
   private static final int STAGED_BITS = 16;
+
+  /** A part that {@linkplain #lock locks} more keys than these gets the whole group instead. */
+  private static final int LOCKED_KEYS_MAX = 32_768;
 
   /**
    * How long an abort is remembered: longer than any attempt takes that began before it. And for so
@@ -59,6 +63,11 @@ public final class Transactions {
       int byLoop = Long.compare(loop, other.loop);
       return byLoop != 0 ? byLoop : Long.compare(number, other.number);
     }
+  }
+
+  /** A transaction whose changes are in the keyspace already, and may still be undone. */
+  public interface Open {
+    Id id();
   }
 
   /** What has become of a transaction as far as one group knows. */
@@ -153,6 +162,8 @@ public final class Transactions {
 
   /** Slots that are to leave once their keys are free, and since when. */
   private final TreeMap<Integer, Long> closing = new TreeMap<>();
+
+  private @Nullable Open open;
 
   private int bytes;
 
@@ -296,6 +307,39 @@ public final class Transactions {
             part.holding());
     put(extended);
     return extended;
+  }
+
+  /**
+   * Gives one more key to a part that holds its own exclusively, ahead of those that wait for it.
+   * Returns false when another part is in the way.
+   */
+  public boolean lock(Part part, byte[] key, int offset, int length) {
+    LockRequest keys = part.keys();
+    if (keys.covers(key, offset, length)) {
+      return true;
+    }
+    if (keys.names().size() >= LOCKED_KEYS_MAX) {
+      if (locks.holdEverythingToo()) {
+        keys.addEverything();
+      }
+      return keys.isEverything();
+    }
+    if (locks.isHeld(key, offset, length)) {
+      return false;
+    }
+    bytes -= keys.bytes();
+    locks.holdToo(keys.addNew(key, offset, length));
+    bytes += keys.bytes();
+    return true;
+  }
+
+  /** The part that holds {@link LockRequest#JOURNAL}, once it has begun to use it. */
+  public @Nullable Open open() {
+    return open;
+  }
+
+  public void open(@Nullable Open transaction) {
+    open = transaction;
   }
 
   /** Remembers a part that holds its keys, in the place of what was known of it. */
@@ -558,6 +602,7 @@ public final class Transactions {
   /** Forgets everything. */
   public void clear() {
     locks = new LockTable();
+    open = null;
     parts.clear();
     unresolved.clear();
     waiting.clear();

@@ -112,7 +112,8 @@ public record Failure(Kind kind, String text) {
   public Failure ofExec() {
     return switch (kind) {
       case INDETERMINATE, NOSESSION -> this;
-      case ERR, TOO_LARGE -> execAborted(detail());
+      case ERR -> execAborted(detail());
+      case TOO_LARGE -> new Failure(kind, execAborted(detail()).text());
       default -> execAborted(text);
     };
   }

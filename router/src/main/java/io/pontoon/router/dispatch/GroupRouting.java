@@ -320,7 +320,7 @@ final class GroupRouting implements Routing {
       loop.cachedReads().wrote(spec, own.args());
       sink = loop.cachedReads().afterWrite(spec, own.args(), sink);
     }
-    lock(own.session(), spec, own.args(), sink);
+    lock(own.session(), spec, own.args(), scripts.orPlan(own, sink));
   }
 
   @Override

@@ -78,6 +78,20 @@ public final class ScanCursor {
         : new ScanCursor(args, groups, index, found >= 0 ? cursor & OWN : 0, isShort);
   }
 
+  /** The arguments of a SCAN with at least this COUNT. Those with an error keep it. */
+  public static Args withCount(Args args, long least) {
+    if (args.count() % 2 == 0 || count(args) >= least) {
+      return args;
+    }
+    List<byte[]> words = new ArrayList<>();
+    for (int i = 0; i < args.count(); i++) {
+      words.add(args.bytes(i));
+    }
+    words.add("COUNT".getBytes(StandardCharsets.US_ASCII));
+    words.add(Long.toString(least).getBytes(StandardCharsets.US_ASCII));
+    return Args.of(words);
+  }
+
   /** The groups reply with the error when it is not valid. */
   private static long count(Args args) {
     long count = COUNT_DEFAULT;

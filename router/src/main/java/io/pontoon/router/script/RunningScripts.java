@@ -75,8 +75,17 @@ public final class RunningScripts {
 
     void close() {
       longRuns.remove(this);
-      permit.release();
+      if (permit != null) {
+        permit.release();
+      }
     }
+  }
+
+  /** A long script that its group runs. It takes no memory here, and can be killed. */
+  Run inGroup(Invocation invocation, long now) {
+    Run run = new Run(invocation, now, null);
+    longRuns.add(run);
+    return run;
   }
 
   /** Null when too many run. */

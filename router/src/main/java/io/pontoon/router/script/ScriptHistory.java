@@ -23,6 +23,9 @@ final class ScriptHistory {
   private boolean hasFinished;
   private boolean hasExceededBudget;
 
+  /** Whether a group has last said that it can run it in slices. */
+  private boolean isLong;
+
   /** Refusals add to it, and each success takes one away. */
   private int strikes;
 
@@ -35,7 +38,8 @@ final class ScriptHistory {
 
   /** A lock or a denial says nothing about the next call. */
   void refused(ScriptRefusal refusal, long now) {
-    boolean isOverBudget = refusal == ScriptRefusal.OVER_BUDGET;
+    isLong = refusal == ScriptRefusal.TOO_LONG;
+    boolean isOverBudget = isLong || refusal == ScriptRefusal.OVER_BUDGET;
     if (isOverBudget || refusal == ScriptRefusal.NOT_LOCAL) {
       hasExceededBudget |= isOverBudget;
       strikes = Math.min(STRIKES_MAX, strikes + (isOverBudget ? STRIKES_OVER_BUDGET : 1));
@@ -45,6 +49,10 @@ final class ScriptHistory {
 
   boolean isAvoided(long now) {
     return strikes >= STRIKES_AVOIDED && now - refusedAt < AVOIDED_NANOS;
+  }
+
+  boolean isLong() {
+    return isLong;
   }
 
   boolean hasFinished() {

@@ -14,7 +14,9 @@ import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.scatter.ScanCursor;
 import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.router.transaction.plan.Prefetch;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -43,8 +45,19 @@ public final class ScriptProcedure implements Procedure {
   /** With more heap for its planned commands and its messages, a script counts as a large one. */
   private static final long SMALL_PLAN_BYTES = 2 << 20;
 
+  /**
+   * A script that has called SCAN so often is scanning everything. Its pages then grow to a size
+   * that {@code unpack} still takes; COUNT is only a hint.
+   */
+  private static final int SCANS_AS_GIVEN = 4;
+
+  private static final int SCAN_COUNT_MAX = 4096;
+
   private static final long RETRY_NANOS = 10_000_000;
   private static final String NOT_ALLOWED = "-ERR This Redis command is not allowed from script";
+  static final String KILLED = "ERR Script killed by user with SCRIPT KILL...";
+  static final String TOO_MANY_STEPS =
+      "ERR the script was stopped at its limit of " + STEPS_MAX + " steps; not executed";
   private static final String TOO_MANY =
       "BUSY too many scripts run in this router; wait, or call SCRIPT KILL; not executed";
 
@@ -86,11 +99,14 @@ public final class ScriptProcedure implements Procedure {
   }
 
   /** One run from the script's beginning. */
-  private final class Pass {
+  private final class Pass implements Lookahead.Origin {
     private final Planner planner;
     private final RunningScripts.Run permit;
     private final Consumer<byte[]> result;
     private final ScriptRun script;
+    private final long memoryMax;
+    private final Lookahead lookahead;
+    private final Runnable proceed = this::proceed;
 
     /** Whether Lua has the memory of a large script. */
     private final boolean beganLarge = isLarge;
@@ -102,6 +118,7 @@ public final class ScriptProcedure implements Procedure {
     private int database = firstDatabase;
     private long stepsOfCalls;
     private long messageBytes;
+    private long scans;
     private boolean isLong;
     private boolean mayGrow = invocation.allowsOom();
 
@@ -118,9 +135,26 @@ public final class ScriptProcedure implements Procedure {
       this.permit = permit;
       this.result = result;
       this.plannedBefore = planner.heapBytes();
-      this.script = invocation.start(permit.memoryMax(), seed);
-      script.permit(caller.permissions());
-      script.clusterVersion(planner.clusterVersion());
+      this.memoryMax = permit.memoryMax();
+      this.script = start();
+      this.lookahead = new Lookahead(planner, this);
+    }
+
+    @Override
+    public ScriptRun start() {
+      ScriptRun run = invocation.start(memoryMax, seed);
+      run.permit(caller.permissions());
+      run.clusterVersion(planner.clusterVersion());
+      return run;
+    }
+
+    @Override
+    public byte[] add(Prefetch to, CommandSpec spec, Args args, boolean resp3, boolean isUsed) {
+      boolean isPlanned =
+          spec.hasKeys()
+              && spec.route() != CommandSpec.Route.ROUTER
+              && invocation.refusal(spec, args) == null;
+      return isPlanned ? to.add(spec, flags(resp3), stored(spec, args), isUsed) : null;
     }
 
     private long steps() {
@@ -138,8 +172,8 @@ public final class ScriptProcedure implements Procedure {
       while (!waits) {
         waits = true;
         switch (steps() < end ? script.run(end - steps()) : ScriptRun.State.PAUSED) {
-          case CALL -> call(script.command(), script.args().copy());
-          case PAUSED -> planner.pause(this::proceed);
+          case CALL -> call(script.command(), script.args());
+          case PAUSED -> planner.pause(proceed);
           case OUT_OF_MEMORY -> outOfMemory();
           case DONE -> done();
         }
@@ -152,10 +186,9 @@ public final class ScriptProcedure implements Procedure {
       if (timeUp != null) {
         planner.cancel(timeUp);
       } else if (permit.isKilled()) {
-        planner.cancel("ERR Script killed by user with SCRIPT KILL...");
+        planner.cancel(KILLED);
       } else if (steps() > STEPS_MAX) {
-        planner.exceeded(
-            "ERR the script was stopped at its limit of " + STEPS_MAX + " steps; not executed");
+        planner.exceeded(TOO_MANY_STEPS);
         return false;
       } else if (!isLong && (awaitsLong || steps() > STEPS_LONG) && planner.detach()) {
         isLong = true;
@@ -165,7 +198,8 @@ public final class ScriptProcedure implements Procedure {
         }
       }
       if (!planner.isOver()
-          && planner.heapBytes() - plannedBefore + messageBytes > SMALL_PLAN_BYTES) {
+          && planner.heapBytes() - plannedBefore + messageBytes + lookahead.heapBytes()
+              > SMALL_PLAN_BYTES) {
         isLarge = true;
         if (!permit.becomeLarge()) {
           planner.retry(RETRY_NANOS, TOO_MANY);
@@ -218,25 +252,36 @@ public final class ScriptProcedure implements Procedure {
           planner.readsClock();
         }
         caller.runAtRouter(
-            spec, args, reply -> reply(script.resp3() ? reply : withoutFormat(reply)));
+            spec, args.copy(), reply -> reply(script.resp3() ? reply : withoutFormat(reply)));
       } else {
         replyLine(NOT_ALLOWED);
       }
     }
 
+    private int flags(boolean resp3) {
+      return (resp3 ? CommandCodec.RESP3 : 0)
+          | (mayGrow ? CommandCodec.ALLOW_OOM : 0)
+          | database << CommandCodec.DATABASE_SHIFT;
+    }
+
+    /** The arguments with the names by which nodes know the keys. */
+    private Args stored(CommandSpec spec, Args args) {
+      PrivateKeyspace keyspace = PrivateKeyspace.of(caller.permissions());
+      return keyNames.of(database, spec, keyspace == null ? args : keyspace.stored(spec, args));
+    }
+
     private void callOnKeys(CommandSpec spec, Args args) {
-      int flags =
-          (script.resp3() ? CommandCodec.RESP3 : 0)
-              | (mayGrow ? CommandCodec.ALLOW_OOM : 0)
-              | database << CommandCodec.DATABASE_SHIFT;
+      int flags = flags(script.resp3());
       if (spec.isWrite()) {
         mayGrow |= !invocation.needsMemory() && !spec.denyOom();
       } else {
         caller.reads(spec, args);
       }
       PrivateKeyspace keyspace = PrivateKeyspace.of(caller.permissions());
-      Args stored =
-          keyNames.of(database, spec, keyspace == null ? args : keyspace.stored(spec, args));
+      Args stored = stored(spec, args);
+      if (spec.across() == Across.SCAN && ++scans > SCANS_AS_GIVEN) {
+        stored = ScanCursor.withCount(stored, Math.min(SCAN_COUNT_MAX, 4 * scans * scans));
+      }
       caller.uses(spec, stored);
       planner.call(
           spec,
@@ -276,7 +321,11 @@ public final class ScriptProcedure implements Procedure {
 
     private void reply(byte[] reply) {
       stepsOfCalls += reply.length / BYTES_OF_STEP;
+      boolean looksAhead = lookahead.replied(script, reply, proceed);
       script.reply(reply, 0, reply.length);
+      if (looksAhead) {
+        return;
+      }
       if (proceeds) {
         waits = false;
       } else {

@@ -60,9 +60,30 @@ public final class ScriptRouting {
 
   /** The group that is to run it, or {@link #ROUTER}. */
   public int group(Invocation invocation, ScriptContext context) {
-    if (!mayTravel(invocation, context)) {
-      return ROUTER;
-    }
+    return mayTravel(invocation, context) ? groupOfKeys(invocation, context) : ROUTER;
+  }
+
+  /**
+   * The request for its group if that has found it too long for one log entry; else null.
+   *
+   * @param command the arguments of the client's EVAL or FCALL
+   */
+  public GroupRequest sliced(Invocation invocation, Args command, ScriptContext context) {
+    ScriptHistory history = history(invocation);
+    int group =
+        history.isLong() && mayEverTravel(invocation, context)
+            ? groupOfKeys(invocation, context)
+            : ROUTER;
+    return group == ROUTER
+        ? null
+        : new GroupRequest(
+            group,
+            row(invocation),
+            arguments(invocation, command, ScriptRequest.WHOLE_GROUP, context),
+            List.of(new GroupRequest.Use(history, 0)));
+  }
+
+  private static int groupOfKeys(Invocation invocation, ScriptContext context) {
     List<byte[]> keys = invocation.keys();
     if (context.routes().groups().length == 1) {
       boolean mayRun = !keys.isEmpty() || hasWholeGroup(invocation.readOnly(), context);
@@ -81,11 +102,14 @@ public final class ScriptRouting {
 
   /** Whether a group may run it, wherever its keys are. */
   boolean mayTravel(Invocation invocation, ScriptContext context) {
+    return mayEverTravel(invocation, context) && !history(invocation).isAvoided(context.now());
+  }
+
+  private static boolean mayEverTravel(Invocation invocation, ScriptContext context) {
     // Only the router can track the undeclared keys that a script reads.
     return (!context.tracksKeys() || invocation.script().declaresAllKeys())
         && mayTravel(context.permissions())
-        && invocation.script().source().length <= SOURCE_MAX
-        && !history(invocation).isAvoided(context.now());
+        && invocation.script().source().length <= SOURCE_MAX;
   }
 
   /** A user's permissions travel with each call. */

@@ -19,6 +19,11 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
     this.sink = sink;
   }
 
+  /** Time in which it has done work of its own does not count against its deadline. */
+  public final void extendDeadline(long nanos) {
+    deadline += nanos;
+  }
+
   /** Replies to the client with this failure. */
   protected void fail(Failure failure) {
     sink.onError(failure);

@@ -47,6 +47,7 @@ public final class TransactionScenarios extends Scenario {
           Map.entry("two-consumers", TransactionScenarios::twoConsumers),
           Map.entry("script-meets-lock", TransactionScenarios::scriptMeetsLock),
           Map.entry("script-meets-frozen-slot", TransactionScenarios::scriptMeetsFrozenSlot),
+          Map.entry("killed-long-script", TransactionScenarios::killedLongScript),
           Map.entry("stopped-script-publishes", TransactionScenarios::stoppedScriptPublishes));
 
   private String first;
@@ -296,6 +297,27 @@ public final class TransactionScenarios extends Scenario {
     assertTrue(reply.startsWith("-ERR the script was stopped"), reply);
     pass(SECOND);
     ask(subscriber, router(1), "PING", "[$pong, $]", true);
+  }
+
+  /** Nothing of a script that runs in slices reaches a reader or a snapshot before its commit. */
+  private void killedLongScript() {
+    expect("SET <a> 0", "+OK");
+    String endless = "while true do for j = 1, 1e4 do end redis.call('incr', KEYS[1]) end";
+    send(2, "EVAL " + endless.replace(' ', '\t') + " 1 <a>", null);
+    KeyspaceStateMachine machine =
+        (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
+    await("a slice", () -> machine.keyspace().suspendedBytes() > 0);
+    world.watch().replicasOf(1).getFirst().snapshots().want();
+    send(1, "CONSISTENCY ANY GET <a>", "$0");
+    pass(SECOND / 8);
+    expect("SCRIPT KILL", "+OK");
+    judge();
+    expect("GET <a>", "$0");
+    pass(SECOND);
+    SimNode node = leader(1);
+    node.die(SimProcess.End.KILLED);
+    node.start();
+    expect("GET <a>", "$0");
   }
 
   /** A node dies while its reply to a client that has waited is on its way. */

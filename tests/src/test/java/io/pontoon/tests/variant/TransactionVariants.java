@@ -54,7 +54,7 @@ final class TransactionVariants {
           Variant.of(
                   "strong reads ignore locks",
                   NODE + "replica/KeyspaceStateMachine.java",
-                  "now, readSeed, false, locks);",
+                  "now, readSeed, false, waits);",
                   "now, readSeed, false, false);",
                   90,
                   TORN)
@@ -227,8 +227,8 @@ final class TransactionVariants {
           Variant.of(
                   "the journal forgets an expiry",
                   NODE + "store/UndoJournal.java",
-                  "before.expireAt)",
-                  "Keyspace.NO_EXPIRY)",
+                  "NativeMemory.getLong(at + EXPIRE_AT)",
+                  "Keyspace.NO_EXPIRY",
                   10,
                   "PERSIST .* was: <:0>")
               .under("tried-key-expires", 0),
@@ -289,6 +289,30 @@ final class TransactionVariants {
                   10,
                   "GET .* was: <.1>")
               .under("script-meets-frozen-slot", 0),
+          Variant.of(
+                  "an aborted long script is not undone",
+                  NODE + "command/internal/OpenTransaction.java",
+                  "endSuspended(commit)",
+                  "endSuspended(true)",
+                  10,
+                  "GET .* expected: <.0>")
+              .under("killed-long-script", 0),
+          Variant.of(
+                  "a weak read sees a long script's uncommitted write",
+                  NODE + "replica/KeyspaceStateMachine.java",
+                  "locks || transactions.open() != null",
+                  "locks",
+                  10,
+                  "ANY GET .* expected: <.0>")
+              .under("killed-long-script", 0),
+          Variant.of(
+                  "a snapshot begins in the middle of a long script",
+                  NODE + "replica/KeyspaceStateMachine.java",
+                  "return transactions.open() == null;",
+                  "return true;",
+                  10,
+                  "GET .* expected: <.0>")
+              .under("killed-long-script", 0),
           Variant.of(
                   "an undone script publishes",
                   NODE + "command/internal/ScriptScope.java",

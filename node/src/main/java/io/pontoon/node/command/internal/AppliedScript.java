@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
 
 /**
  * One script as a replica runs it, within one entry of the log. When it cannot be finished here,
- * its {@link ScriptScope} undoes all that it did.
+ * its {@link ScriptScope} undoes all that it did. A {@link SlicedScript} is resumed instead.
  */
 final class AppliedScript {
   /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
@@ -37,11 +37,18 @@ final class AppliedScript {
   private static final long STEPS_OF_ELEMENT = 10;
   private static final int BYTES_OF_STEP = 16;
   private static final long MEMORY = 32 << 20;
+  private static final long MEMORY_SLICED = 64 << 20;
 
-  private final Execution x;
-  private final ScriptScope scope;
+  /** With fewer steps spent on keys, a script that exceeds its budget is cheaper in a router. */
+  private static final long KEY_STEPS_SLICED = 10_000;
+
+  /** KEYS cannot be sliced; over more keys only the leader runs it, in a router's trial. */
+  private static final long LISTED_KEYS_MAX = 65_536;
+
   private final CommandRunner commands;
   private final Invocation invocation;
+  private final Permissions permissions;
+  private final SlicedScript sliced;
   private final SplittableRandom random;
   private final KeyNames keyNames = new KeyNames();
   private final KeyCursor cursor = new KeyCursor();
@@ -52,6 +59,18 @@ final class AppliedScript {
 
   /** Whether no key need be checked: the group owns all slots, and nothing is locked. */
   private final boolean reachesAllKeys;
+
+  private final boolean isTimed;
+  private final long sentMicros;
+
+  private Execution x;
+  private ScriptScope scope;
+  private ScriptRun run;
+
+  /** Lua's steps in earlier slices. The other counts begin anew with each slice. */
+  private long stepsBefore;
+
+  private int callsOnKeys;
 
   /** Null until the script uses another key than its first. */
   private Set<ByteBuffer> declared;
@@ -68,12 +87,21 @@ final class AppliedScript {
 
   private boolean mayGrow;
 
-  AppliedScript(Execution x, ScriptScope scope, CommandRunner commands, Invocation invocation) {
+  AppliedScript(
+      Execution x,
+      ScriptScope scope,
+      CommandRunner commands,
+      Invocation invocation,
+      Permissions permissions) {
     this.x = x;
     this.scope = scope;
     this.random = new SplittableRandom(x.seed);
     this.commands = commands;
     this.invocation = invocation;
+    this.permissions = permissions;
+    this.sliced = scope.sliced();
+    this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
+    this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
     this.database = x.database();
     this.mayGrow = !scope.group().isOverMemory() || invocation.allowsOom();
@@ -82,56 +110,82 @@ final class AppliedScript {
   }
 
   /** Writes the script's reply and returns null, or returns why it cannot be finished here. */
-  ScriptRefusal run(Permissions permissions) {
+  ScriptRefusal run() {
     if (scope.group().isOverMemory() && invocation.needsMemory()) {
       x.reply.error(CommandErrors.OUT_OF_MEMORY);
       return null;
     }
-    boolean resp3 = x.reply.resp3();
-    ScriptRun run = invocation.start(MEMORY, random.nextLong());
+    run = invocation.start(sliced == null ? MEMORY : MEMORY_SLICED, random.nextLong());
     run.permit(permissions);
     if (!x.acceptsNewOptions()) {
       run.clusterVersion(ClusterVersion.EXTENDED_COMMANDS - 1);
     }
-    ScriptRefusal refusal = finish(run, permissions);
-    if (refusal == ScriptRefusal.OVER_BUDGET) {
+    if (sliced != null) {
+      indexDeclaredKeys(); // the request's arguments are gone after the first slice
+      sliced.started(this);
+    }
+    return proceed();
+  }
+
+  /** As {@link #run}, for the next slice. */
+  ScriptRefusal resume(Execution next, ScriptScope slice) {
+    x = next;
+    scope = slice;
+    stepsBefore = run.steps();
+    calls = 0;
+    bytes = 0;
+    elements = 0;
+    touched = 0;
+    touchedMost = 0;
+    return proceed();
+  }
+
+  private ScriptRefusal proceed() {
+    boolean resp3 = x.reply.resp3();
+    ScriptRefusal refusal = finish();
+    if (sliced == null
+        && (refusal == ScriptRefusal.OVER_BUDGET || refusal == ScriptRefusal.TOO_LONG)) {
       scope.group().overrun();
     }
     x.reply.protocol(resp3);
     if (refusal != null) {
       return refusal;
     }
-    scope.spend(steps(run) + (touched - touchedMost) / TOUCHED_OF_STEP);
+    scope.spend(steps() + (touched - touchedMost) / TOUCHED_OF_STEP);
     run.writeResult(x.reply);
     return x.result.fits(0) ? null : ScriptRefusal.OVER_BUDGET;
   }
 
-  private long steps(ScriptRun run) {
+  private long steps() {
     return run.steps()
+        - stepsBefore
         + calls * STEPS_OF_CALL
         + elements * STEPS_OF_ELEMENT
         + bytes / BYTES_OF_STEP;
   }
 
   /** Runs the script to its end; returns null, or why that cannot be here. */
-  private ScriptRefusal finish(ScriptRun run, Permissions permissions) {
+  private ScriptRefusal finish() {
     int begin = x.reply.length();
     while (true) {
-      long left = scope.budget() - steps(run);
+      long left = scope.budget() - steps();
       ScriptRun.State state = left > 0 ? run.run(left) : ScriptRun.State.PAUSED;
-      if (state != ScriptRun.State.CALL) {
-        return state == ScriptRun.State.DONE ? null : ScriptRefusal.OVER_BUDGET;
-      }
-      if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP) {
+      if (state == ScriptRun.State.OUT_OF_MEMORY && sliced != null) {
         return ScriptRefusal.OVER_BUDGET;
       }
-      if (!run.isPermitted() || isDeniedSort(run, permissions)) {
+      if (state != ScriptRun.State.CALL) {
+        return state == ScriptRun.State.DONE ? null : overBudget();
+      }
+      if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP) {
+        return overBudget();
+      }
+      if (!run.isPermitted() || isDeniedSort()) {
         return ScriptRefusal.DENIED;
       }
       calls++;
       bytes += CommandCodec.sizeBound(run.args());
       x.reply.protocol(run.resp3());
-      ScriptRefusal refusal = call(run.command(), run.args(), run);
+      ScriptRefusal refusal = call(run.command(), run.args());
       if (refusal != null) {
         return refusal;
       }
@@ -141,8 +195,16 @@ final class AppliedScript {
     }
   }
 
+  private ScriptRefusal overBudget() {
+    long onKeys =
+        callsOnKeys * STEPS_OF_CALL + elements * STEPS_OF_ELEMENT + touched / TOUCHED_OF_STEP;
+    return sliced != null || hasWholeGroup && onKeys >= KEY_STEPS_SLICED
+        ? ScriptRefusal.TOO_LONG
+        : ScriptRefusal.OVER_BUDGET;
+  }
+
   /** Writes the command's reply; returns null, or why it cannot be called here. */
-  private ScriptRefusal call(CommandSpec spec, Args args, ScriptRun run) {
+  private ScriptRefusal call(CommandSpec spec, Args args) {
     String error = invocation.refusal(spec, args);
     if (error != null) {
       x.reply.error(error);
@@ -151,10 +213,7 @@ final class AppliedScript {
     } else if (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER) {
       return callOnKeys(spec, args);
     } else if (spec.name().equals("time")) {
-      scope.replyTime(
-          ScriptRequest.has(x.args, ScriptRequest.TIMED)
-              ? scope.nextTime(ScriptRequest.sentMicros(x.args))
-              : x.toUnix(x.now) * 1000);
+      scope.replyTime(isTimed ? scope.nextTime(sentMicros) : x.toUnix(x.now) * 1000);
     } else if (Publications.takes(spec)) {
       return publish(spec, args, run.isResultUsed());
     } else {
@@ -165,6 +224,9 @@ final class AppliedScript {
 
   /** A message that the group cannot take is dropped, as it would be after a planned script. */
   private ScriptRefusal publish(CommandSpec spec, Args args, boolean isResultUsed) {
+    if (sliced != null) {
+      sliced.published(CommandCodec.sizeBound(args));
+    }
     if (hasWholeGroup && scope.hasChannels()) {
       if (scope.publish(spec, args) != null) {
         x.reply.integer(0);
@@ -201,11 +263,13 @@ final class AppliedScript {
       return whyNotAllKeys();
     }
     scope.spend(keysVisited * STEPS_OF_ELEMENT);
-    return scope.budget() > 0 ? execute(spec, args) : ScriptRefusal.OVER_BUDGET;
+    return scope.budget() > 0 && keysVisited <= LISTED_KEYS_MAX
+        ? execute(spec, args)
+        : ScriptRefusal.OVER_BUDGET;
   }
 
   private ScriptRefusal whyNotAllKeys() {
-    return hasWholeGroup && scope.group().slots().ownsAll()
+    return hasWholeGroup && sliced == null && scope.group().slots().ownsAll()
         ? ScriptRefusal.LOCKED
         : ScriptRefusal.NOT_LOCAL;
   }
@@ -216,6 +280,7 @@ final class AppliedScript {
     if (refusal != null) {
       return refusal;
     }
+    callsOnKeys++;
     long before = x.keyspace.traffic().touched();
     refusal = execute(spec, named);
     long its = x.keyspace.traffic().touched() - before;
@@ -225,7 +290,7 @@ final class AppliedScript {
   }
 
   /** The patterns of SORT may lead to keys that its user must not read. */
-  private boolean isDeniedSort(ScriptRun run, Permissions permissions) {
+  private boolean isDeniedSort() {
     return hasWholeGroup
         && !permissions.isUnrestricted()
         && permissions.sortError(run.command(), run.args()) != null;
@@ -240,6 +305,12 @@ final class AppliedScript {
       int key = cursor.index();
       int slot = cursor.slot(x.keyspace.rules());
       boolean isOwned = hasWholeGroup && scope.group().slots().owns(slot);
+      if (sliced != null && (isOwned || slots.get(slot))) {
+        if (!sliced.lock(x, named.array(), named.offset(key), named.length(key))) {
+          return ScriptRefusal.LOCKED;
+        }
+        continue;
+      }
       if (isOwned && locks.isIdle() || isDeclared(args, key)) {
         continue;
       }
@@ -261,7 +332,7 @@ final class AppliedScript {
       each.args.add(named.offset(i), named.length(i));
     }
     each.database(database);
-    each.beginCall(x, spec, x.now, random.nextLong());
+    each.beginCall(x, spec, sliced == null ? x.now : sliced.time(), random.nextLong());
     if (reachesAllKeys) {
       each.script.reachAllKeys();
     }
@@ -281,13 +352,17 @@ final class AppliedScript {
       return true;
     }
     if (declared == null) {
-      declared = new LinkedHashSet<>();
-      slots = new BitSet();
-      for (byte[] each : keys) {
-        declared.add(ByteBuffer.wrap(each));
-        slots.set(x.keyspace.rules().slot(each));
-      }
+      indexDeclaredKeys();
     }
     return declared.contains(key);
+  }
+
+  private void indexDeclaredKeys() {
+    declared = new LinkedHashSet<>();
+    slots = new BitSet();
+    for (byte[] each : invocation.keys()) {
+      declared.add(ByteBuffer.wrap(each));
+      slots.set(x.keyspace.rules().slot(each));
+    }
   }
 }

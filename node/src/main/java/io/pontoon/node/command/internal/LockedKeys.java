@@ -43,6 +43,9 @@ public final class LockedKeys {
     boolean ofPart = compound.isPart(spec);
     boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS | PartHeader.EXCLUSIVE);
     addKeys(spec, args, changes, request);
+    if (compound.isInPlace(spec, args)) {
+      request.add(LockRequest.JOURNAL, 0, LockRequest.JOURNAL.length, true);
+    }
     if (ofPart) {
       Args held = new Args();
       for (int i = compound.firstCommand(args); i < args.count(); i++) {
@@ -136,10 +139,11 @@ public final class LockedKeys {
         return false;
       }
       PartHeader header = PartHeader.read(args);
-      Transactions.Id id = new Transactions.Id(header.loop(), header.number());
+      if (x.transactions.part(new Transactions.Id(header.loop(), header.number())) != null) {
+        return false;
+      }
       LockRequest keys = of(spec, args);
-      return x.transactions.part(id) == null
-          && (locks.mustWait(keys) || x.transactions.isLeaving(keys, now));
+      return locks.mustWait(keys) || x.transactions.isLeaving(keys, now);
     }
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
@@ -164,7 +168,7 @@ public final class LockedKeys {
     Args args = x.args;
     if (locks.isEverythingTaken()
         || x.transactions.isAnySlotLeaving()
-        || PartHeader.has(args, PartHeader.ALL_KEYS)) {
+        || PartHeader.has(args, PartHeader.ALL_KEYS | PartHeader.IN_PLACE)) {
       return false;
     }
     for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {

@@ -29,6 +29,9 @@ public final class PlannedCommands {
   /** Memory is checked between entries, and one that exhausts it would do so at every restart. */
   private static final long GROWTH_MAX = 1 << 30;
 
+  /** A trial ends early once the replies that it returns are longer. */
+  private static final int RETURNED_BYTES_MAX = 4 << 20;
+
   private final CommandRunner commands;
   private final CompoundCommand compound;
 
@@ -54,7 +57,10 @@ public final class PlannedCommands {
     CommandCodec.readArgs(args.array(), args.offset(i), args.offset(i) + args.length(i), into);
   }
 
-  /** Replies with the present time, how far Unix time is ahead, and the last command's reply. */
+  /**
+   * Replies with the present time, how far Unix time is ahead, the replies that are {@link
+   * Conditions#RETURNED}, and the last command's.
+   */
   private void trial(Execution x) {
     for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
       CommandSpec spec = compound.command(x.args, i);
@@ -84,8 +90,7 @@ public final class PlannedCommands {
    */
   boolean validate(Execution x, Transactions.Id id, LockRequest held) {
     int begin = x.reply.length();
-    if (hasExpired(x, conditions(x).time(), held)) {
-      x.reply.integer(Conditions.EXPIRED);
+    if (isExpired(x, held)) {
       return false;
     }
     x.settings().useThoseOf(id);
@@ -103,10 +108,31 @@ public final class PlannedCommands {
     return hold;
   }
 
+  /** Whether the plan is stale because a key has expired; the reply then says so. */
+  boolean isExpired(Execution x, LockRequest held) {
+    boolean isExpired = hasExpired(x, conditions(x).time(), held);
+    if (isExpired) {
+      x.reply.integer(Conditions.EXPIRED);
+    }
+    return isExpired;
+  }
+
+  /** Runs the commands of an {@link OpenTransaction}, and replies as {@link #validate} does. */
+  void execute(Execution x) {
+    int begin = x.reply.length();
+    if (runAll(x, begin)) {
+      x.reply.truncate(begin);
+      x.reply.array(0);
+    }
+  }
+
   /** Whether others may have been told of another expiry than the commands will see. */
   private boolean hasExpired(Execution x, long time, LockRequest held) {
     if (time == Conditions.NOW || time >= x.now) {
       return time > x.now; // by the clock of an earlier leader
+    }
+    if (held != null && held.isEverything()) {
+      return false;
     }
     Args args = x.args;
     for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {
@@ -121,18 +147,23 @@ public final class PlannedCommands {
     return false;
   }
 
-  /**
-   * Runs the commands and undoes them. A failed condition replaces the reply from {@code begin} on.
-   */
+  /** As {@link #runAll}, and undoes them. */
   private boolean tryAll(Execution x, int begin) {
+    x.keyspace.begin();
+    x.changes.beginTrial();
+    boolean hold = runAll(x, begin);
+    x.keyspace.undo();
+    return hold;
+  }
+
+  /** Runs the commands. A failed condition replaces the reply from {@code begin} on. */
+  private boolean runAll(Execution x, int begin) {
     Conditions conditions = conditions(x);
     int first = compound.firstCommand(x.args) + 1;
     int at = x.reply.length();
     boolean hold = true;
     long grown = 0;
-    x.keyspace.begin();
-    x.changes.beginTrial();
-    for (int i = first; hold && i < x.args.count(); i++) {
+    for (int i = first; hold && i < x.args.count() && at - begin <= RETURNED_BYTES_MAX; i++) {
       x.reply.truncate(at);
       long before = x.keyspace.traffic().grown();
       run(x, conditions, i, i - first);
@@ -147,9 +178,9 @@ public final class PlannedCommands {
         hold = false;
       } else {
         hold = x.mayLookAt(0);
+        at = conditions.isReturned(i - first) && !x.spec().isWrite() ? x.reply.length() : at;
       }
     }
-    x.keyspace.undo();
     return hold;
   }
 

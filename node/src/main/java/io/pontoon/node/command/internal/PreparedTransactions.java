@@ -38,11 +38,16 @@ public final class PreparedTransactions {
   private final TransactionCommands transactions;
   private final LockedKeys keys;
   private final PlannedCommands planned;
+  private final ScriptCommands scripts;
   private final CommandSpec set;
   private final CommandSpec mset;
 
   private PreparedTransactions(
-      CommandTable table, TransactionCommands transactions, PlannedCommands planned) {
+      CommandTable table,
+      TransactionCommands transactions,
+      PlannedCommands planned,
+      ScriptCommands scripts) {
+    this.scripts = scripts;
     this.compound = new CompoundCommand(table);
     this.transactions = transactions;
     this.planned = planned;
@@ -55,8 +60,10 @@ public final class PreparedTransactions {
       Binder binder,
       CommandTable table,
       TransactionCommands transactions,
-      PlannedCommands planned) {
-    PreparedTransactions functions = new PreparedTransactions(table, transactions, planned);
+      PlannedCommands planned,
+      ScriptCommands scripts) {
+    PreparedTransactions functions =
+        new PreparedTransactions(table, transactions, planned, scripts);
     binder.bind(table.internal("prepare"), functions::prepare);
     binder.bind(table.internal("commit"), functions::commit);
     binder.bind(table.internal("abort"), PreparedTransactions::abort);
@@ -78,11 +85,44 @@ public final class PreparedTransactions {
       x.reply.error(TOO_MANY);
     } else if (held == null && !isUnchanged(x, header)) {
       x.reply.raw(Refusal.CHANGED.reply());
+    } else if (compound.isInPlace(x.spec(), x.args)) {
+      runInPlace(x, header, id, held);
     } else if (compound.isPlanned(x.args)) {
       preparePlanned(x, header, id, held);
     } else {
       prepare(x, header, id, held);
     }
+  }
+
+  /** Locks the part's keys, and executes its planned commands or a slice of its script. */
+  private void runInPlace(Execution x, PartHeader header, Id id, Part held) {
+    boolean isPlanned = compound.isPlanned(x.args);
+    if (isPlanned && planned.isExpired(x, held == null ? null : held.keys())) {
+      return;
+    }
+    if (held != null && !lockAll(x, held)) {
+      x.reply.raw(Refusal.LOCKED.reply());
+      return;
+    }
+    keep(x, header, id, held);
+    if (isPlanned) {
+      OpenTransaction.of(x, id).run(x, () -> planned.execute(x));
+    } else if (held == null && compound.firstCommand(x.args) == x.args.count()) {
+      x.reply.array(0);
+    } else {
+      OpenTransaction open = OpenTransaction.of(x, id);
+      open.run(x, () -> open.script().run(x, compound, scripts));
+    }
+  }
+
+  private boolean lockAll(Execution x, Part held) {
+    Args args = x.args;
+    boolean isLocked =
+        x.transactions.lock(held, LockRequest.JOURNAL, 0, LockRequest.JOURNAL.length);
+    for (int i = compound.firstCommand(args) - 1; isLocked && i >= 2; i--) {
+      isLocked = x.transactions.lock(held, args.array(), args.offset(i), args.length(i));
+    }
+    return isLocked;
   }
 
   /** A plan that was made under locks may need further keys. It gets them only if they are free. */
@@ -273,6 +313,7 @@ public final class PreparedTransactions {
     x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
+    final boolean wasOpen = OpenTransaction.end(x, part.id(), true);
     x.events.invalidateInTrial(isTried);
     boolean extended = x.settings().extendedCommands();
     x.settings()
@@ -293,9 +334,14 @@ public final class PreparedTransactions {
     }
     x.watches.end(PartHeader.read(x.args).watch());
     x.transactions.end(part, true);
-    x.changes.unlocked(part.keys());
+    unlocked(x, part, wasOpen);
     x.asTried(now, seed, ahead, room);
     return replies;
+  }
+
+  /** An open transaction may have locked far more keys than are awaited. */
+  private static void unlocked(Execution x, Part part, boolean wasOpen) {
+    x.changes.unlocked(wasOpen ? LockRequest.ofEverything() : part.keys());
   }
 
   private static void abort(Execution x) {
@@ -334,9 +380,10 @@ public final class PreparedTransactions {
   /** The transaction will not be carried out; a part that still waits for its keys is told so. */
   public static void giveUp(Execution x, Id id, boolean refused) {
     Part part = x.transactions.part(id);
+    boolean wasOpen = OpenTransaction.end(x, id, false);
     long waiting = x.transactions.giveUp(id, refused, x.now);
     if (part != null) {
-      x.changes.unlocked(part.keys());
+      unlocked(x, part, wasOpen);
     }
     if (waiting != 0) {
       x.transactions.remove(waiting);

@@ -34,7 +34,7 @@ public final class ScriptCommands {
     this.commands = commands;
   }
 
-  public static void bind(Binder binder, CommandTable table, CommandRunner commands) {
+  public static ScriptCommands bind(Binder binder, CommandTable table, CommandRunner commands) {
     ScriptCommands functions = new ScriptCommands(commands);
     binder.bind(table.internal("run_script"), functions::run);
     binder.bind(table.internal("run_script_ro"), functions::run);
@@ -43,6 +43,7 @@ public final class ScriptCommands {
     binder.bind(table.internal("store_script"), ScriptCommands::store);
     binder.bind(table.internal("script_source"), ScriptCommands::source);
     binder.bind(table.internal("flush_scripts"), ScriptCommands::flush);
+    return functions;
   }
 
   private static void store(Execution x) {
@@ -113,8 +114,9 @@ public final class ScriptCommands {
             x,
             scope,
             commands,
-            Invocation.of(script, function, args, ScriptRequest.NUMKEYS, readOnly))
-        .run(permissions);
+            Invocation.of(script, function, args, ScriptRequest.NUMKEYS, readOnly),
+            permissions)
+        .run();
   }
 
   /** Null when they are damaged. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is kept or undone as a whole: one script, or a transaction with scripts. It has one undo
  * journal, one budget and one sequence of times. The budget is counted and not timed, so all
- * replicas come to the same result.
+ * replicas come to the same result. Each slice of a {@link SlicedScript} has a scope too, whose
+ * journal is that of its transaction.
  */
 @NullMarked
 final class ScriptScope {
@@ -36,6 +37,7 @@ final class ScriptScope {
 
   private final int replyStart;
   private final int events;
+  private final @Nullable SlicedScript sliced;
   private long budget;
 
   /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
@@ -47,11 +49,27 @@ final class ScriptScope {
   /** Begins the scope; {@link #end} must follow. */
   ScriptScope(Execution x, long steps) {
     this.x = x;
+    sliced = null;
     budget = Math.max(STEPS_LEAST, steps >> Math.min(x.script.overruns(), Integer.SIZE));
     replyStart = x.reply.length();
     x.events.postIfLarge(x.now);
     events = x.events.mark();
     x.keyspace.begin();
+  }
+
+  /** Begins a slice; {@link #endSlice} must follow. */
+  ScriptScope(Execution x, SlicedScript sliced) {
+    this.x = x;
+    this.sliced = sliced;
+    budget = STEPS;
+    replyStart = x.reply.length();
+    events = x.events.mark();
+    deferred = sliced.deferred();
+  }
+
+  /** Null unless this is a slice. */
+  @Nullable SlicedScript sliced() {
+    return sliced;
   }
 
   /** The group's sources, slots and state of memory. */
@@ -135,10 +153,20 @@ final class ScriptScope {
       return false;
     }
     x.keyspace.keep();
+    advanceClock();
+    return true;
+  }
+
+  /** Returns the refusal, or another if the script has finished and its reply is too long. */
+  @Nullable ScriptRefusal endSlice(@Nullable ScriptRefusal refusal) {
+    advanceClock();
+    return refusal == null && !prependMessages() ? ScriptRefusal.OVER_BUDGET : refusal;
+  }
+
+  private void advanceClock() {
     if (lastTime != 0) {
       x.script.clock().advance(x, lastTime);
     }
-    return true;
   }
 
   /** Returns whether the reply still fits. */

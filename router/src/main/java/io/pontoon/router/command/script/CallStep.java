@@ -56,7 +56,7 @@ final class CallStep extends ScriptStep {
   @Override
   protected void runAlone() {
     if (invocation != null) {
-      scripts.plan(request, invocation);
+      scripts.plan(request, invocation, () -> context(request.client().clusterClient().table()));
       return;
     }
     scripts

@@ -12,6 +12,8 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
@@ -22,8 +24,10 @@ import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ExecRouting;
 import io.pontoon.router.script.ScriptCatalog;
+import io.pontoon.router.script.ScriptContext;
 import io.pontoon.router.script.ScriptProcedure;
 import io.pontoon.router.script.ScriptRouting;
+import io.pontoon.router.script.SlicedProcedure;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
@@ -35,6 +39,7 @@ import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * EVAL, FCALL, SCRIPT and FUNCTION, and transactions that hold scripts: keeps each in its place
@@ -116,13 +121,30 @@ public final class ScriptCommands {
 
   /** Creates the sink that publishes the messages of a script or a transaction, and replies. */
   ScriptResult result(Request own) {
-    return new ScriptResult(table, routing, own, compound.isTransaction(own.spec(), own.args()));
+    return result(own, own.holdUntilReply());
   }
 
-  /** Runs a script in the router; the client has nothing else in flight. */
-  void plan(Request own, Invocation invocation) {
+  private ScriptResult result(Request own, ReplySink sink) {
+    return new ScriptResult(
+        table, routing, own, sink, compound.isTransaction(own.spec(), own.args()));
+  }
+
+  /**
+   * Runs a script in slices or in the router; the client has nothing else in flight.
+   *
+   * @param context gives the present one
+   */
+  void plan(Request own, Invocation invocation, Supplier<ScriptContext> context) {
     ScriptResult result = result(own);
-    Procedure procedure = procedure(invocation, own.session().database(), result);
+    int database = own.session().database();
+    Procedure procedure =
+        new SlicedProcedure(
+            invocation,
+            database,
+            result,
+            loop.clients().scripts(),
+            () -> scriptRouting.sliced(invocation, own.args(), context.get()),
+            procedure(invocation, database, result));
     planned.run(result.transaction(own.session(), own.spec(), own.args(), procedure));
   }
 
@@ -144,25 +166,59 @@ public final class ScriptCommands {
       return ScriptCatalog.isInvocation(spec);
     }
     int first = compound.firstCommand(args);
-    boolean takesElements = false;
-    boolean ofAllKeys = false;
     for (int i = first; i < args.count(); i++) {
-      CommandSpec command = compound.command(args, i);
-      if (ScriptCatalog.isInvocation(command)) {
+      if (ScriptCatalog.isInvocation(compound.command(args, i))) {
         return true;
       }
+    }
+    return args.count() - first <= PLANNED_COMMANDS_MAX && takesElements(args);
+  }
+
+  /**
+   * The sink for a transaction that need not be planned. If the values that it fetches are too
+   * large and a plan would take only their elements, it is planned after all.
+   */
+  public ReplySink orPlan(Request own, ReplySink sink) {
+    if (!compound.isTransaction(own.spec()) || !takesElements(own.args())) {
+      return sink;
+    }
+    return new ReplySink() {
+      @Override
+      public void onReply(byte[] from, int offset, int length) {
+        sink.onReply(from, offset, length);
+      }
+
+      @Override
+      public void onError(Failure failure) {
+        if (failure.is(Failure.Kind.TOO_LARGE)) {
+          plan(own, result(own, sink));
+        } else {
+          sink.onError(failure);
+        }
+      }
+    };
+  }
+
+  /** Whether a transaction has a command such as LMOVE, and can be planned. */
+  private boolean takesElements(Args args) {
+    boolean takesElements = false;
+    boolean ofAllKeys = false;
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      CommandSpec command = compound.command(args, i);
       takesElements |= ElementPlan.takesElements(command);
       ofAllKeys |= command.isOfAllKeys();
     }
     return takesElements
         && !ofAllKeys
-        && args.count() - first <= PLANNED_COMMANDS_MAX
         && compound.trial().clusterVersion() <= loop.clusterClient().table().map().version();
   }
 
   /** Runs what {@link #mustPlan}; the client has nothing else under way. */
   public void plan(Request request) {
-    ScriptResult result = result(request);
+    plan(request, result(request));
+  }
+
+  private void plan(Request request, ScriptResult result) {
     ClientSession session = request.session();
     CommandSpec outer = request.spec();
     Args own = request.keep().args();

@@ -47,12 +47,13 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   /** Null unless the router runs the script. */
   private UsageObserver.ScriptUsage usage;
 
-  ScriptResult(CommandTable table, Routing routing, Request request, boolean isExec) {
+  ScriptResult(
+      CommandTable table, Routing routing, Request request, ReplySink sink, boolean isExec) {
     this.table = table;
     this.routing = routing;
     this.client = request.client();
     this.pendingReply = request.reply();
-    this.sink = request.holdUntilReply();
+    this.sink = sink;
     this.isExec = isExec;
     this.since = pendingReply.since;
   }

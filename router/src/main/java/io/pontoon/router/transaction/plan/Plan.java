@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 
 /**
  * The commands that procedures have called so far, by group, with the replies that trial runs gave.
- * Nothing of it is done yet. A value without any way to the groups; owned by one loop.
+ * None of them is executed yet: a long plan hands its calls to the groups in chunks, and forgets
+ * them. A value without any way to the groups; owned by one loop.
  */
 final class Plan {
   /** Heap for a call and its key beside their bytes, about. */
@@ -36,19 +37,40 @@ final class Plan {
 
   private static final int CACHED_REPLY_MAX = 4096;
 
+  private static final int CACHED_BYTES_MAX = 1 << 20;
+
+  /** A chunk is full with so many calls or bytes. */
+  private static final int CHUNK_CALLS = 8192;
+
+  private static final int CHUNK_BYTES = 2 << 20;
+
+  /**
+   * It is full too when trials have repeated so many writes, and the last one more than a round
+   * trip is worth.
+   */
+  private static final int CHUNK_REPEATS = 32_768;
+
+  private static final int TRIAL_REPEATS = 128;
+
+  /** The most keys that are remembered of earlier chunks. */
+  private static final int EARLIER_KEYS_MAX = 1024;
+
   /** One command, all of whose keys are in one group. */
   static final class Call {
     final int group;
     final CommandSpec spec;
     final int flags;
     final Args args;
-    final long seed;
+    long seed;
 
     /** Its keys without their database, as groups lock them: MOVE reaches another one. */
     final List<ByteBuffer> keys = new ArrayList<>(1);
 
     /** A digest of its reply, or a constant of {@link Conditions}. */
     long expected = Conditions.ANY_REPLY;
+
+    /** Of one of the {@link Predictions}; null if it is not known. */
+    byte[] reply;
 
     private int position;
 
@@ -65,6 +87,12 @@ final class Plan {
         keys.add(
             ByteBuffer.wrap(Database.renamed(0, args.array(), args.offset(key), args.length(key))));
       }
+    }
+
+    boolean isSameAs(Call other) {
+      return spec == other.spec
+          && (flags | CommandCodec.ALLOW_OOM) == (other.flags | CommandCodec.ALLOW_OOM)
+          && args.isSameAs(other.args);
     }
 
     private ByteBuffer encoded() {
@@ -99,13 +127,34 @@ final class Plan {
   private final TreeMap<Integer, Group> groups = new TreeMap<>();
   private final Map<ByteBuffer, Key> keys = new LinkedHashMap<>();
   private final EventOrder eventOrder = new EventOrder();
+  private final Set<ByteBuffer> earlierKeys = new LinkedHashSet<>();
+  private final OwnWrites ownWrites;
+
+  /** Whether groups take the {@link Conditions#literal} of a reply. */
+  private final boolean hasLiterals;
+
+  /** Whether all keys were locked before it began, so that no reply can change. */
+  private final boolean isLocked;
+
+  private Predictions predictions = new Predictions();
+  private long predictedHeap;
+
+  /** Since the last chunk, as the next three. */
   private int calls;
+
   private long bytes;
+  private long repeats;
+  private int lastRepeats;
   private boolean writes;
-  private boolean needsAllKeys;
 
   /** Whether a write concerns all keys, so that every value depends on it. */
   private boolean writesAllKeys;
+
+  Plan(OwnWrites ownWrites, boolean hasLiterals, boolean isLocked) {
+    this.ownWrites = ownWrites;
+    this.hasLiterals = hasLiterals;
+    this.isLocked = isLocked;
+  }
 
   private Group group(int id) {
     return groups.computeIfAbsent(id, none -> new Group());
@@ -118,9 +167,7 @@ final class Plan {
   /** The planned writes that a trial of this call must run first, in their order. */
   List<Call> writesBefore(Call call) {
     if (writesAllKeys || call.spec.isOfAllKeys()) {
-      return group(call.group).calls.stream()
-          .filter(each -> each.spec.isWrite())
-          .collect(Collectors.toCollection(ArrayList::new));
+      return writes(call.group);
     }
     if (call.keys.size() == 1) {
       return new ArrayList<>(key(call.keys.getFirst()).writes);
@@ -130,8 +177,40 @@ final class Plan {
     return new ArrayList<>(all);
   }
 
+  /** All planned writes of a group, in their order. */
+  List<Call> writes(int id) {
+    return group(id).calls.stream()
+        .filter(each -> each.spec.isWrite())
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /** A trial runs so many writes again. */
+  void repeated(int writes) {
+    repeats += writes;
+    lastRepeats = writes;
+  }
+
+  /** Replaces the calls that are expected: so many, with these bytes. */
+  void expect(Predictions next, int count, long size) {
+    predictions = next;
+    predictedHeap = size + (long) count * CALL_HEAP;
+  }
+
+  /**
+   * Must be told each call once, before it is added. Returns the same call if it was expected, and
+   * then gives this one the seed of its trial; else null.
+   */
+  Call predict(Call call) {
+    Call expected = predictions.take(call);
+    call.seed = expected == null ? call.seed : expected.seed;
+    return expected;
+  }
+
   /** Adds a call; its reply may still be on its way. */
   void add(Call call) {
+    if (!isKept(call)) {
+      return;
+    }
     call.position = calls++;
     bytes += CALL_OVERHEAD + CommandCodec.sizeBound(call.args);
     boolean isWrite = call.spec.isWrite();
@@ -139,7 +218,7 @@ final class Plan {
     boolean joins =
         isWrite && call.keys.size() > 1 && call.spec.route() != CommandSpec.Route.SPLIT_KEYS;
     List<Call> joint = joins ? writesBefore(call) : List.of();
-    for (ByteBuffer name : new LinkedHashSet<>(call.keys)) {
+    for (ByteBuffer name : call.keys.size() == 1 ? call.keys : new LinkedHashSet<>(call.keys)) {
       Key key = key(name);
       bytes += name.remaining();
       if (isWrite) {
@@ -151,8 +230,40 @@ final class Plan {
     }
     group(call.group).calls.add(call);
     writes |= isWrite;
-    needsAllKeys |= call.spec.isOfAllKeys();
     writesAllKeys |= call.spec.isOfAllKeys() && isWrite;
+  }
+
+  private boolean isKept(Call call) {
+    return !isLocked || call.spec.isWrite() || call.spec.changesReadKeys();
+  }
+
+  /** Whether the groups should execute its calls now. A flush of all keys waits for the commit. */
+  boolean isChunkFull() {
+    return !writesAllKeys
+        && (calls >= CHUNK_CALLS
+            || bytes >= CHUNK_BYTES
+            || repeats >= CHUNK_REPEATS && lastRepeats >= TRIAL_REPEATS);
+  }
+
+  /** The groups have executed its calls, and later trials see what they did. */
+  void chunkExecuted() {
+    keys.keySet().stream()
+        .limit(EARLIER_KEYS_MAX + 1)
+        .takeWhile(key -> earlierKeys.size() <= EARLIER_KEYS_MAX)
+        .forEach(earlierKeys::add);
+    keys.clear();
+    groups.values().forEach(group -> group.calls.clear());
+    eventOrder.clear();
+    calls = 0;
+    bytes = 0;
+    repeats = 0;
+  }
+
+  /** The keys of all chunks; null when they are too many to lock one by one. */
+  Set<ByteBuffer> keysOfAllChunks() {
+    Set<ByteBuffer> all = new LinkedHashSet<>(earlierKeys);
+    all.addAll(keys.keySet());
+    return all.size() > EARLIER_KEYS_MAX ? null : all;
   }
 
   /** Notes the time of a trial. The first one in a group counts for all that follow. */
@@ -166,22 +277,26 @@ final class Plan {
 
   /** Notes a call's reply, which it must have again when it is prepared. */
   void replied(Call call, byte[] reply) {
-    if (!call.spec.isOfAllKeys()) { // those are planned under locks, and answered in any order
-      call.expected = Conditions.digest(reply, 0, reply.length);
+    if (!isLocked) {
+      long literal = hasLiterals ? Conditions.literal(reply, 0, reply.length) : 0;
+      call.expected = literal != 0 ? literal : Conditions.digest(reply, 0, reply.length);
     }
-    if (call.isRepeatableRead()
-        && reply.length <= CACHED_REPLY_MAX
-        && bytes < ClientBatch.COMMAND_MAX / 16) {
+    if (call.isRepeatableRead() && reply.length <= CACHED_REPLY_MAX && bytes < CACHED_BYTES_MAX) {
       key(call.keys.getFirst()).reads.put(call.encoded(), reply);
-      bytes += reply.length;
+      bytes += CALL_OVERHEAD + reply.length;
     }
   }
 
-  /** The reply to the same read, if nothing was written to its key since; else null. */
+  /** The reply to a read, if the same read or the last write to its key tells it; else null. */
   byte[] cachedReply(Call call) {
-    return call.isRepeatableRead() && !writesAllKeys
-        ? key(call.keys.getFirst()).reads.get(call.encoded())
-        : null;
+    Key key = call.isRepeatableRead() && !writesAllKeys ? keys.get(call.keys.getFirst()) : null;
+    if (key == null) {
+      return null;
+    }
+    byte[] reply = key.reads.isEmpty() ? null : key.reads.get(call.encoded());
+    return reply != null || key.writes.isEmpty()
+        ? reply
+        : ownWrites.reply(call, key.writes.getLast());
   }
 
   /** In trials from now on, this write of a key's whole value stands for all writes before it. */
@@ -198,7 +313,10 @@ final class Plan {
   CommandList encode(int id, List<Call> some, boolean checked, CompoundCommand compound) {
     Group group = group(id);
     Conditions conditions = new Conditions(group.time, group.unixAhead, some.size());
-    some.forEach(call -> conditions.add(call.seed, checked ? call.expected : Conditions.ANY_REPLY));
+    for (Call call : some) {
+      long unchecked = call.expected == Conditions.RETURNED ? call.expected : Conditions.ANY_REPLY;
+      conditions.add(call.seed, checked ? call.expected : unchecked);
+    }
     CommandList list = new CommandList();
     list.add(compound.conditions(), Args.of(List.of(conditions.encode())));
     some.forEach(call -> list.add(call.spec, call.flags, call.args));
@@ -229,11 +347,7 @@ final class Plan {
   }
 
   long heapBytes() {
-    return bytes + (long) calls * CALL_HEAP;
-  }
-
-  boolean needsAllKeys() {
-    return needsAllKeys;
+    return bytes + (long) calls * CALL_HEAP + predictedHeap;
   }
 
   /** Whether its trial is all there is to do: one read is of one moment by itself. */

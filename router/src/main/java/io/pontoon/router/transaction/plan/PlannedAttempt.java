@@ -7,6 +7,7 @@ import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
 import io.pontoon.router.cluster.ReplyScan;
@@ -28,22 +29,34 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * One attempt of a batch of procedures, in three steps: lock, if an earlier attempt has met a
  * conflict; run the procedures against a {@link Planner}; prepare the plan in all its groups at
  * once. A {@link PrepareRound} takes the first and the last step.
  *
+ * <p>A long plan does not wait for the last step. Its groups lock the keys of each chunk of calls,
+ * validate and execute them, and undo them if the attempt is given up.
+ *
  * <p>It waits for a lock only while it holds none in a group with a higher number, so there is no
  * deadlock: locks are taken in ascending order, and from then on neither trials nor prepares wait.
  */
 final class PlannedAttempt implements PrepareRound.Owner {
+  /** Groups abort a transaction that has sent no part for ten seconds. */
+  private static final long RENEWAL_NANOS = 2_000_000_000;
+
+  /** A procedure may hold keys for so many times the deadline. */
+  private static final int DEADLINES_LOCKED_MAX = 12;
+
+  private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
+
   private final TransactionContext context;
   private final TransactionBatch<PlannedTransaction> batch;
   private final PlannedBatch history;
   private final PlannedTransaction first;
   private final RouteTable routes;
-  private final Plan plan = new Plan();
+  private final Plan plan;
   private final Planner planner;
   private final PrepareRound round;
 
@@ -56,6 +69,22 @@ final class PlannedAttempt implements PrepareRound.Owner {
   private boolean readsClock;
   private boolean isLong;
 
+  /** Whether groups have been asked to execute a chunk. */
+  private boolean hasChunks;
+
+  /** The parts of the current locking phase. */
+  private IntFunction<PartRequest> holding = this::firstLocks;
+
+  /** The last reply to a part that was not empty, as only that of a slice is. */
+  private byte[] sliceReply;
+
+  /** Monotonic nanoseconds, as the next two. */
+  private final long began;
+
+  private long lockedAt;
+  private long progressedAt;
+  private boolean isTimed;
+
   PlannedAttempt(
       TransactionCoordinator coordinator,
       TransactionBatch<PlannedTransaction> batch,
@@ -65,6 +94,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
     this.history = history;
     this.first = batch.first();
     this.routes = context.routes();
+    this.began = context.loop.now();
+    this.plan = new Plan(history.ownWrites(), mayStream(), history.locksAll());
     this.planner = new Planner(context, this, plan, routes);
     this.round = new PrepareRound(coordinator.endings(), this);
     this.watched = KeySplit.byGroup(first.watched, routes);
@@ -76,6 +107,19 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   int[] groups() {
     return first.session.groups();
+  }
+
+  /** Whether groups execute chunks and slices, and return several replies of a trial. */
+  boolean mayStream() {
+    return routes.map().version() >= ClusterVersion.LONG_SCRIPTS;
+  }
+
+  boolean locksAll() {
+    return history.locksAll();
+  }
+
+  void lockAll() {
+    giveUp(history::lockAll);
   }
 
   boolean mayAssume(CommandSpec spec) {
@@ -103,47 +147,139 @@ final class PlannedAttempt implements PrepareRound.Owner {
       Arrays.stream(groups()).forEach(round::enlist);
     }
     locks.keySet().forEach(round::enlist);
+    lock(Order.ASCENDING, this::firstLocks, () -> run(0));
+  }
+
+  private void lock(Order order, IntFunction<PartRequest> parts, Runnable then) {
+    if (isOver()) {
+      return;
+    }
+    holding = parts;
     round.lock(
-        Order.ASCENDING,
+        order,
         () -> {
-          limitLocks();
-          run(0);
+          lockedAt = context.loop.now();
+          progressed();
+          if (round.holdsKeys() && !isTimed) {
+            isTimed = true;
+            limitLocks(lockedAt);
+          }
+          then.run();
+        });
+  }
+
+  private PartRequest firstLocks(int group) {
+    int flags =
+        history.locksAll()
+            ? PartHeader.HOLDS | PartHeader.ALL_KEYS
+            : history.hasChunks() ? IN_PLACE : PartHeader.HOLDS;
+    return part(group, flags, new CommandList(), locks.getOrDefault(group, List.of()));
+  }
+
+  private PartRequest part(int group, int flags, CommandList commands, List<byte[]> keys) {
+    List<byte[]> its = watched.getOrDefault(group, List.of());
+    return new PartRequest(flags, commands, keys, first.watch, its, first.session.resp3());
+  }
+
+  private CommandList planned(int group) {
+    return plan.encode(group, plan.calls(group), true, context.compound);
+  }
+
+  /** Whether the plan is long, or its locks must be renewed. */
+  boolean isChunkDue() {
+    return plan.isChunkFull() && mayStream()
+        || isTimed && context.loop.now() - lockedAt > RENEWAL_NANOS;
+  }
+
+  /** Renews the locks, and has the groups execute the calls so far if they fill a chunk. */
+  void sendChunk(Runnable then) {
+    boolean isFull = plan.isChunkFull() && mayStream();
+    if (isFull) {
+      hasChunks = true;
+      plan.groups().stream().filter(group -> !plan.calls(group).isEmpty()).forEach(round::enlist);
+    }
+    lock(
+        Order.NO_WAIT,
+        group ->
+            isFull && !plan.calls(group).isEmpty()
+                ? part(group, IN_PLACE, planned(group), List.of())
+                : renewal(group),
+        () -> {
+          if (isFull) {
+            plan.chunkExecuted();
+          }
+          then.run();
+        });
+  }
+
+  private PartRequest renewal(int group) {
+    return part(group, PartHeader.HOLDS, new CommandList(), List.of());
+  }
+
+  /** See {@link Planner#lockForSlices}. */
+  void lockJournal(int group, List<byte[]> keys, Runnable then) {
+    if (history.locksAll()) {
+      then.run();
+    } else if (round.holdsKeys()) {
+      lockAll(); // waiting for more keys now could deadlock
+    } else {
+      round.enlist(group);
+      lock(Order.ASCENDING, only -> part(group, IN_PLACE, new CommandList(), keys), then);
+    }
+  }
+
+  /** Has a group run a slice; {@code script} is empty but for the first. */
+  void slice(int group, CommandList script, Consumer<byte[]> then) {
+    lock(
+        Order.NO_WAIT,
+        each -> each == group ? part(group, IN_PLACE, script, List.of()) : renewal(each),
+        () -> {
+          ByteBuffer reply = TransactionParts.strings(sliceReply, 0).getFirst();
+          then.accept(Arrays.copyOfRange(sliceReply, reply.position(), reply.limit()));
         });
   }
 
   @Override
   public PartRequest partFor(int group) {
-    List<byte[]> its = watched.getOrDefault(group, List.of());
-    if (round.isPreparing()) {
-      CommandList commands = plan.encode(group, plan.calls(group), true, context.compound);
-      return new PartRequest(0, commands, List.of(), first.watch, its, false);
-    }
-    int flags = PartHeader.HOLDS | (history.locksAll() ? PartHeader.ALL_KEYS : 0);
-    return new PartRequest(
-        flags, new CommandList(), locks.getOrDefault(group, List.of()), first.watch, its, false);
+    return round.isPreparing() ? part(group, 0, planned(group), List.of()) : holding.apply(group);
   }
 
   @Override
   public void onGranted(int group, byte[] replies) {
     batch.members().forEach(each -> each.session.granted());
+    sliceReply = ReplyScan.number(replies, 0) > 0 ? replies : sliceReply;
   }
 
-  /** Those who wait for the locks must get them before their own deadlines. */
-  private void limitLocks() {
-    if (!round.holdsKeys()) {
+  /** The procedure has run, or got a reply. */
+  void progressed() {
+    progressedAt = context.loop.now();
+  }
+
+  /**
+   * A procedure keeps its locks while it runs. If a group leaves it waiting, those who wait for the
+   * locks must get them before their own deadlines.
+   */
+  private void limitLocks(long since) {
+    long deadline = context.loop.clusterClient().deadline();
+    long now = context.loop.now();
+    if (isOver() || round.isPreparing()) {
       return;
     }
-    context.loop.later(
-        context.loop.clusterClient().deadline() / 2,
-        () -> {
-          if (!round.isPreparing()) {
-            retry(
-                0,
-                Failure.of(
-                    "BUSY the script holds keys that others want for longer than half of"
-                        + " router.deadline; not executed"));
-          }
-        });
+    if (now - since > DEADLINES_LOCKED_MAX * deadline) {
+      fail(
+          Failure.of(
+              "ERR the script was stopped after holding its keys for "
+                  + DEADLINES_LOCKED_MAX
+                  + " times router.deadline; not executed"));
+    } else if (now - progressedAt >= deadline / 2) {
+      retry(
+          0,
+          Failure.of(
+              "BUSY the script has held its keys and waited for a group for half of"
+                  + " router.deadline; not executed"));
+    } else {
+      context.loop.later(progressedAt + deadline / 2 - now, () -> limitLocks(since));
+    }
   }
 
   /** Runs the procedures from this one on. */
@@ -189,11 +325,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
   }
 
   private void prepare() {
-    if (plan.needsAllKeys() && !history.locksAll()) {
-      giveUp(history::lockAll); // only now that it is known to end
-      return;
-    }
-    if (readsClock && !isLong && plan.writes() && history.lockForClock(plan.keys())) {
+    if (readsClock && !isLong && !hasChunks && plan.writes() && history.lockForClock(plan.keys())) {
       giveUp(history::beginAgain);
       return;
     }
@@ -218,6 +350,20 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   /** Runs calls at their group's leader without effect; {@code then} takes the last one's reply. */
   void trial(int group, List<Call> calls, boolean checked, Consumer<byte[]> then) {
+    trial(group, calls, checked, then, this::failed);
+  }
+
+  /** As a trial; {@code then} takes the replies that are returned, or none after an error. */
+  void prefetch(int group, List<Call> calls, Consumer<byte[]> then) {
+    trial(group, calls, false, then, failure -> then.accept(new byte[0]));
+  }
+
+  private void trial(
+      int group,
+      List<Call> calls,
+      boolean checked,
+      Consumer<byte[]> then,
+      Consumer<Failure> rejected) {
     if (isOver()) {
       return;
     }
@@ -238,7 +384,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
               first.session.answered();
               then.accept(
                   Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length));
-            });
+            },
+            rejected);
     if (link == null) {
       moved();
     } else if (!context.read(link, context.compound.trial(), context.args, answer)) {
@@ -248,7 +395,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   /** Has any replica of the group run a command on values that were fetched. */
   void evaluate(int group, boolean resp3, Args command, Consumer<byte[]> then) {
-    context.evaluate(group, resp3, command, new Answer(group, then));
+    context.evaluate(group, resp3, command, new Answer(group, then, this::failed));
   }
 
   /** See {@link Planner#detach}. */
@@ -268,6 +415,9 @@ final class PlannedAttempt implements PrepareRound.Owner {
       return;
     }
     round.abort();
+    if (isLong || hasChunks) {
+      history.worked(progressedAt - began);
+    }
     onGiveUp.run();
     then.run();
   }
@@ -332,6 +482,10 @@ final class PlannedAttempt implements PrepareRound.Owner {
   }
 
   private void conflict() {
+    if (hasChunks) {
+      giveUp(() -> history.conflictOfChunks(plan.keysOfAllChunks()));
+      return;
+    }
     giveUp(
         () ->
             history.conflict(
@@ -374,8 +528,10 @@ final class PlannedAttempt implements PrepareRound.Owner {
   private final class Answer implements ReplySink {
     private final int group;
     private final Consumer<byte[]> then;
+    private final Consumer<Failure> rejected;
 
-    Answer(int group, Consumer<byte[]> then) {
+    Answer(int group, Consumer<byte[]> then, Consumer<Failure> rejected) {
+      this.rejected = rejected;
       this.group = group;
       this.then = then;
     }
@@ -386,8 +542,11 @@ final class PlannedAttempt implements PrepareRound.Owner {
         return;
       }
       Veto veto = Veto.in(from, offset, length);
+      progressed();
       if (veto == null) {
         then.accept(Arrays.copyOfRange(from, offset, offset + length));
+      } else if (veto instanceof Veto.Rejected(Failure failure)) {
+        rejected.accept(failure);
       } else {
         onVeto(group, veto);
       }

@@ -24,6 +24,9 @@ public final class PlannedBatch {
   /** For so long at most a batch keeps others waiting: its groups may not be theirs. */
   private static final long TURN_NANOS = 1_000_000_000;
 
+  /** So many long attempts at most do not count against the deadline. */
+  private static final int LONG_ATTEMPTS_MAX = 8;
+
   private static final Failure TIMED_OUT =
       Failure.of("BUSY scripts hold its keys for longer than the deadline; not executed");
   private static final Failure CONFLICTS =
@@ -32,17 +35,24 @@ public final class PlannedBatch {
   private final TransactionCoordinator coordinator;
   private final TransactionBatch<PlannedTransaction> batch;
 
+  private final OwnWrites ownWrites;
+
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
   private boolean lockedForClock;
   private boolean overMemory;
+  private boolean hasChunks;
   private int conflicts;
+  private int longAttempts;
 
   /** Ids of rows whose commands were assumed to succeed and did not. */
   private final BitSet failing = new BitSet();
 
   private PlannedBatch(
-      TransactionCoordinator coordinator, TransactionBatch<PlannedTransaction> batch) {
+      TransactionCoordinator coordinator,
+      TransactionBatch<PlannedTransaction> batch,
+      OwnWrites ownWrites) {
+    this.ownWrites = ownWrites;
     this.coordinator = coordinator;
     this.batch = batch;
     batch.members().forEach(each -> locks.addAll(each.contended));
@@ -53,10 +63,14 @@ public final class PlannedBatch {
    * other's plans, so they wait in its queue and leave as one batch.
    */
   public static RetryDriver<PlannedTransaction> driver(TransactionCoordinator coordinator) {
+    OwnWrites ownWrites = new OwnWrites(coordinator.context().rows.table());
     return new RetryDriver<>(
         coordinator.endings(),
         new RetryDriver.Policy<PlannedTransaction>(
-            batch -> new PlannedBatch(coordinator, batch)::attempt, TIMED_OUT, TURN_NANOS, true));
+            batch -> new PlannedBatch(coordinator, batch, ownWrites)::attempt,
+            TIMED_OUT,
+            TURN_NANOS,
+            true));
   }
 
   private void attempt() {
@@ -89,6 +103,35 @@ public final class PlannedBatch {
       locksAll = true;
     }
     batch.retry(pauseNanos, CONFLICTS);
+  }
+
+  /**
+   * A plan that was sent in chunks has met a conflict. Another attempt is costly, so it locks these
+   * keys first, and all keys the second time or if {@code keys} is null.
+   */
+  void conflictOfChunks(Set<ByteBuffer> keys) {
+    locksAll |= hasChunks || keys == null;
+    hasChunks = true;
+    if (!locksAll) {
+      locks.addAll(keys);
+    }
+    batch.retry(0, CONFLICTS);
+  }
+
+  /** Whether the next attempt will probably be sent in chunks. */
+  boolean hasChunks() {
+    return hasChunks;
+  }
+
+  /** A long attempt is given up that has made progress for so many nanoseconds. */
+  void worked(long nanos) {
+    if (++longAttempts <= LONG_ATTEMPTS_MAX) {
+      batch.members().forEach(each -> each.extendDeadline(Math.max(0, nanos)));
+    }
+  }
+
+  OwnWrites ownWrites() {
+    return ownWrites;
   }
 
   /** A procedure has called a command that concerns all keys. */

@@ -1,8 +1,10 @@
 package io.pontoon.router.transaction.plan;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Conditions;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
@@ -10,6 +12,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
@@ -46,6 +49,8 @@ public final class Planner {
   private final PlannedAttempt attempt;
   private final Plan plan;
   private final RouteTable routes;
+  private final KeyCursor cursor = new KeyCursor();
+  private long trials;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
     this.context = context;
@@ -62,12 +67,79 @@ public final class Planner {
    * Plans a command that groups carry out.
    *
    * @param flags of {@link CommandCodec}: protocol, database and {@link CommandCodec#ALLOW_OOM}
-   * @param args are kept; keys have the names by which nodes know them
+   * @param args must stay unchanged until the reply; keys have the names by which nodes know them
    * @param isReplyUsed if not, the command is assumed to succeed, which saves its trial. Should it
    *     fail when it is prepared, the procedure runs again and gets the error
    * @param then takes the reply, at once or in a later turn
    */
   public void call(
+      CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
+    if (spec.isOfAllKeys() && !attempt.locksAll()) {
+      attempt.lockAll();
+    } else if (attempt.isChunkDue()) {
+      attempt.sendChunk(() -> call(spec, flags, args, isReplyUsed, then));
+    } else if (inOneGroup(spec, flags, args) instanceof Call call) {
+      callInOneGroup(call, isReplyUsed, then);
+    } else {
+      callInParts(spec, flags, args, isReplyUsed, then);
+    }
+  }
+
+  /** The call, with a copy of the arguments, if one group has all that it needs; else null. */
+  Call inOneGroup(CommandSpec spec, int flags, Args args) {
+    if (!spec.hasKeys() || spec.across() == Across.PATTERNS || !spec.hasWholeKeys(args.count())) {
+      return null;
+    }
+    int group = -1;
+    for (cursor.reset(spec, args); cursor.next(); ) {
+      int its = routes.groupOf(cursor.slot(routes.rules()));
+      if (group >= 0 && its != group) {
+        return null;
+      }
+      group = its;
+    }
+    return group < 0
+        ? null
+        : new Call(group, spec, flags, args.copy(), context.randomness.nextLong());
+  }
+
+  private void callInOneGroup(Call call, boolean isReplyUsed, Consumer<byte[]> then) {
+    if (routes.hasKeyspaceEvents()) {
+      plan.eventOrder().add(call.spec, call.args, routes.rules());
+    }
+    boolean isAssumed = !isReplyUsed && attempt.mayAssume(call.spec);
+    if (isAssumed) {
+      assume(call);
+    }
+    byte[] reply = isAssumed ? OK : knownReply(call);
+    if (plan.isTooLarge()) {
+      attempt.tooLarge();
+    } else if (reply != null) {
+      then.accept(reply);
+    } else {
+      checkpoint(call, () -> tryOne(call, then));
+    }
+  }
+
+  private void assume(Call call) {
+    plan.predict(call);
+    call.expected = Conditions.NO_ERROR;
+    plan.add(call);
+  }
+
+  /** The reply to a call that needs no trial of its own; else null, and it is not yet planned. */
+  private byte[] knownReply(Call call) {
+    Call expected = plan.predict(call);
+    byte[] cached = plan.cachedReply(call);
+    if (cached != null || expected == null || expected.reply == null) {
+      return cached;
+    }
+    plan.add(call);
+    plan.replied(call, expected.reply);
+    return expected.reply;
+  }
+
+  private void callInParts(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
     TransactionParts parts = TransactionParts.none(routes, attempt.groups());
     parts.join(spec, flags, args, context.compound);
@@ -90,7 +162,64 @@ public final class Planner {
 
   /** Lets the loop do other work, then goes on. */
   public void pause(Runnable then) {
+    if (attempt.isChunkDue()) {
+      attempt.sendChunk(then);
+    } else {
+      later(then);
+    }
+  }
+
+  /** As {@link #pause}, and nothing is sent to the groups meanwhile. */
+  public void later(Runnable then) {
+    attempt.progressed();
     context.loop.later(0, then);
+  }
+
+  /** How many calls have needed a round trip of their own. */
+  public long trials() {
+    return trials;
+  }
+
+  public boolean mayPrefetch() {
+    return attempt.mayStream();
+  }
+
+  /** Only if it {@link #mayPrefetch}. */
+  public Prefetch prefetch() {
+    return new Prefetch(this, attempt, plan);
+  }
+
+  /** Gives the run up, and begins it again with all keys locked. */
+  public void lockAll() {
+    attempt.lockAll();
+  }
+
+  /**
+   * Locks the declared keys of a script request, and its group's undo journal. A procedure that
+   * does so makes no calls.
+   */
+  public void lockForSlices(int group, CommandSpec row, Args request, Runnable then) {
+    List<byte[]> keys = new ArrayList<>();
+    for (cursor.reset(row, request); cursor.next(); ) {
+      keys.add(request.bytes(cursor.index()));
+    }
+    attempt.lockJournal(group, keys, then);
+  }
+
+  /** Has the group begin that script; {@code then} takes its reply or a {@code ScriptRefusal}. */
+  public void firstSlice(
+      int group, CommandSpec row, int flags, Args request, Consumer<byte[]> then) {
+    CommandList script = new CommandList();
+    if (script.add(row, flags, request)) {
+      attempt.slice(group, script, then);
+    } else {
+      attempt.tooLarge();
+    }
+  }
+
+  /** Has the group continue it. */
+  public void nextSlice(int group, Consumer<byte[]> then) {
+    attempt.slice(group, new CommandList(), then);
   }
 
   /**
@@ -170,10 +299,7 @@ public final class Planner {
       return;
     }
     for (Part part : parts.parts()) {
-      for (Call call : calls(part, flags)) {
-        call.expected = Conditions.NO_ERROR;
-        plan.add(call);
-      }
+      calls(part, flags).forEach(this::assume);
     }
     if (fits(parts)) {
       then.accept(reply);
@@ -266,7 +392,7 @@ public final class Planner {
   private void tryEach(Iterator<Call> calls, RespWriter replies, Runnable then) {
     while (calls.hasNext()) {
       Call call = calls.next();
-      byte[] cached = plan.cachedReply(call);
+      byte[] cached = knownReply(call);
       if (cached == null) {
         checkpoint(
             call,
@@ -286,6 +412,8 @@ public final class Planner {
 
   private void tryOne(Call call, Consumer<byte[]> then) {
     List<Call> calls = plan.writesBefore(call);
+    trials++;
+    plan.repeated(calls.size());
     calls.add(call);
     plan.add(call);
     if (plan.isTooLarge()) {
@@ -302,9 +430,12 @@ public final class Planner {
         });
   }
 
-  /** Keeps a long loop over one small value from taking time by the square of its length. */
+  /**
+   * Keeps a long loop over one small value from taking time by the square of its length, where
+   * chunks cannot.
+   */
   private void checkpoint(Call call, Runnable then) {
-    List<Call> writes = plan.writesBefore(call);
+    List<Call> writes = attempt.mayStream() ? List.of() : plan.writesBefore(call);
     if (writes.size() < CHECKPOINT_WRITES
         || Integer.bitCount(writes.size() / 2) > 1
         || !writes.stream().allMatch(each -> isOfSameKey(each, call))) {

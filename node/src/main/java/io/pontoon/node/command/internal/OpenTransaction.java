@@ -1,0 +1,117 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.message.Notice;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.Transactions;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A long transaction that changes its keys in place, one {@link PartHeader#IN_PLACE} part after the
+ * other, while the group goes on with other keys. Its locks hide the changes; a commit keeps them
+ * and an abort undoes them. A group has at most one.
+ *
+ * <p>Every replica builds it from the log. It is in no snapshot: none begins while it exists.
+ */
+@NullMarked
+final class OpenTransaction implements Transactions.Open {
+  /** For its new data, and for its undo journal. */
+  private static final long BYTES_MAX = 1 << 30;
+
+  /** Like a script in Redis it goes on when memory is full, but only up to this much new data. */
+  private static final long GROWTH_OVER_MEMORY_MAX = 64 << 20;
+
+  private static final int NOTICES_MAX = 1_000_000;
+
+  private final Transactions.Id id;
+
+  /** Keyspace events and messages, which are posted at the commit. */
+  private final List<Notice> notices = new ArrayList<>();
+
+  private long grown;
+  private @Nullable SlicedScript script;
+
+  private OpenTransaction(Transactions.Id id) {
+    this.id = id;
+  }
+
+  /** That of a part that holds {@link LockRequest#JOURNAL}; begins it if need be. */
+  static OpenTransaction of(Execution x, Transactions.Id id) {
+    if (x.transactions.open() instanceof OpenTransaction open) {
+      assert open.id.equals(id) : "two transactions hold the journal";
+      return open;
+    }
+    OpenTransaction open = new OpenTransaction(id);
+    x.transactions.open(open);
+    return open;
+  }
+
+  /**
+   * Keeps or undoes the changes of this transaction, if it is the open one; returns whether it was.
+   */
+  static boolean end(Execution x, Transactions.Id id, boolean commit) {
+    if (!(x.transactions.open() instanceof OpenTransaction open && open.id.equals(id))) {
+      return false;
+    }
+    x.transactions.open(null);
+    x.announce(commit ? 0 : x.keyspace.suspendedBytes());
+    x.keyspace.endSuspended(commit);
+    if (commit) {
+      x.events.addAll(open.notices);
+    }
+    x.transactions.rest().allChanged(); // for readers, its keys change only now
+    return true;
+  }
+
+  @Override
+  public Transactions.Id id() {
+    return id;
+  }
+
+  /** The script that it runs, if it runs one. */
+  SlicedScript script() {
+    if (script == null) {
+      script = new SlicedScript(id);
+    }
+    return script;
+  }
+
+  /**
+   * Runs work that may change keys and writes a reply. Past a limit an error replaces that reply,
+   * and the router aborts.
+   */
+  void run(Execution x, Runnable work) {
+    int events = x.events.mark();
+    long before = x.keyspace.traffic().grown();
+    x.settings().useThoseOf(id);
+    x.keyspace.resume();
+    work.run();
+    x.keyspace.suspend();
+    x.settings().useNewest();
+    x.events.withhold(events, notices);
+    grown += x.keyspace.traffic().grown() - before;
+    String error = exceededLimit(x);
+    if (error != null) {
+      x.result.fail(error);
+    }
+  }
+
+  private @Nullable String exceededLimit(Execution x) {
+    if (grown > BYTES_MAX || x.keyspace.suspendedBytes() > BYTES_MAX) {
+      return "ERR the script writes more than 1 GiB in one shard group; not executed";
+    }
+    if (notices.size() > NOTICES_MAX) {
+      return "ERR the script causes more than "
+          + NOTICES_MAX
+          + " keyspace events and messages in one shard group; not executed";
+    }
+    return x.script.isOverMemory() && grown > GROWTH_OVER_MEMORY_MAX
+        ? CommandErrors.OUT_OF_MEMORY
+        : null;
+  }
+}

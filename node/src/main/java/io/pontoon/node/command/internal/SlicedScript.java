@@ -1,0 +1,111 @@
+package io.pontoon.node.command.internal;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.transaction.Transactions;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A long script that runs in an {@link OpenTransaction}, for one budget of steps in each of its
+ * parts. The first part holds the script and the others are empty. It locks each key as it comes to
+ * it.
+ *
+ * <p>A part's reply is an array of one string: the script's reply, or a {@link ScriptRefusal}.
+ * After {@code TOO_LONG} and {@code LOCKED} the next part continues it.
+ */
+@NullMarked
+final class SlicedScript {
+  private static final long MESSAGE_BYTES_MAX = 16 << 20;
+  private static final int EXPIRED_FIELDS_MAX = 1024;
+
+  private final Transactions.Id id;
+  private final Publications deferred = new Publications();
+
+  /** Null before the first slice and after the last. */
+  private @Nullable AppliedScript script;
+
+  private long messageBytes;
+
+  /** The time that its commands see: as in Redis, no key expires while it runs. */
+  private long time;
+
+  SlicedScript(Transactions.Id id) {
+    this.id = id;
+  }
+
+  /** Runs the slice of the part in {@code x}. */
+  void run(Execution x, CompoundCommand compound, ScriptCommands scripts) {
+    int begin = x.reply.length();
+    ScriptScope scope = new ScriptScope(x, this);
+    ScriptRefusal refusal = slice(x, scope, compound, scripts);
+    if (refusal != ScriptRefusal.TOO_LONG && refusal != ScriptRefusal.LOCKED) {
+      script = null;
+    }
+    refusal =
+        scope.endSlice(messageBytes > MESSAGE_BYTES_MAX ? ScriptRefusal.OVER_BUDGET : refusal);
+    byte[] reply =
+        refusal != null
+            ? refusal.reply()
+            : Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
+    x.result.discard();
+    x.reply.array(1);
+    x.reply.bulk(reply);
+  }
+
+  private @Nullable ScriptRefusal slice(
+      Execution x, ScriptScope scope, CompoundCommand compound, ScriptCommands scripts) {
+    Execution each = x.nested();
+    int first = compound.firstCommand(x.args);
+    if (first == x.args.count()) {
+      each.beginWithin(x, x.spec(), 0);
+      return script == null ? ScriptRefusal.NOT_LOCAL : script.resume(each, scope);
+    }
+    int at = x.args.offset(first);
+    CommandCodec.readArgs(x.args.array(), at, at + x.args.length(first), each.args);
+    each.database(CommandCodec.flags(x.args.array(), at) >>> CommandCodec.DATABASE_SHIFT);
+    each.beginWithin(x, compound.command(x.args, first), 0);
+    time = x.now;
+    return scripts.run(each, scope);
+  }
+
+  /** The script of the first part has been loaded. */
+  void started(AppliedScript loaded) {
+    script = loaded;
+  }
+
+  long time() {
+    return time;
+  }
+
+  /** The messages that the router must publish. */
+  Publications deferred() {
+    return deferred;
+  }
+
+  void published(int bytes) {
+    messageBytes += bytes;
+  }
+
+  /** Locks a key of this group; returns false if another transaction is in the way. */
+  boolean lock(Execution x, byte[] key, int offset, int length) {
+    Transactions.Part part = Objects.requireNonNull(x.transactions.part(id));
+    if (part.keys().covers(key, offset, length)) {
+      return true;
+    }
+    if (x.now > time && x.keyspace.expiring() > 0) {
+      // If it has expired since the script began, others may have been told so.
+      x.changes.removeExpired(key, offset, length, EXPIRED_FIELDS_MAX);
+    }
+    boolean isLocked = x.transactions.lock(part, key, offset, length);
+    if (part.keys().isEverything()) {
+      time = x.now; // likewise, for all other keys
+    }
+    return isLocked;
+  }
+}

@@ -1,0 +1,212 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.script.ScriptRun;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.router.transaction.plan.Prefetch;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which calls a script will make, so that their replies come in bulk. A second run of the
+ * script, the scout, gets the real replies so far and then guesses: the last reply to the same
+ * command. Its calls are prefetched. The real run never sees a guess, so a bad one only costs time.
+ *
+ * <p>The scout stops at a call whose reply it cannot guess, or when its window is full, and goes on
+ * when the real run has that reply. If the two never meet, a new scout starts once the round trips
+ * have cost as much as it takes to catch up. Owned by one loop.
+ */
+@NullMarked
+final class Lookahead {
+  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int WINDOW_MIN = 64;
+  private static final int WINDOW_MAX = 8192;
+  private static final int ROUND_TRIPS_MIN = 16;
+  private static final int REPLIES_BYTES_MAX = 32 << 20;
+  private static final int PATIENCE_MAX = 1024;
+
+  /** What a replayed call and a round trip cost, in steps of Lua. */
+  private static final long STEPS_OF_CALL = 100;
+
+  private static final long STEPS_OF_ROUND_TRIP = 20_000;
+  private static final long SLICE = 100_000;
+
+  /** A longer array for the same key is probably a page of it, and the next one will differ. */
+  private static final int PAGE_BYTES = 256;
+
+  /** What a lookahead needs of the real run. */
+  interface Origin {
+    /** Starts the script again, with the same seed. */
+    ScriptRun start();
+
+    /** Adds a call of the scout as the real run would plan it; see {@link Prefetch#add}. */
+    byte @Nullable [] add(Prefetch to, CommandSpec spec, Args args, boolean resp3, boolean isUsed);
+  }
+
+  /** {@code key}: the first argument, if the reply may be a page. */
+  private record Guess(byte[] reply, byte @Nullable [] key) {}
+
+  private final Planner planner;
+  private final Origin origin;
+
+  /** All that the real run has had, up to a bound. */
+  private final ByteWriter replies = new ByteWriter(0);
+
+  /** By the id of the command. */
+  private final Map<Integer, Guess> guesses = new HashMap<>();
+
+  private @Nullable ScriptRun scout;
+  private long calls;
+  private int window = WINDOW_MIN;
+
+  /** Doubles whenever a scout has not paid for itself. */
+  private int patience = 1;
+
+  /** The counts of calls and of the planner's trials when the scout last set out. */
+  private long callsAtStart;
+
+  private long trialsAtStart;
+  private long trials;
+
+  /** The calls that the scout has made since then. */
+  private int ahead;
+
+  Lookahead(Planner planner, Origin origin) {
+    this.planner = planner;
+    this.origin = origin;
+    trials = planner.trials();
+    trialsAtStart = trials;
+  }
+
+  long heapBytes() {
+    return replies.length();
+  }
+
+  /**
+   * Takes the reply that the real run is about to get. If it returns true, the run must wait for
+   * {@code then}, which comes in a later turn.
+   */
+  boolean replied(ScriptRun run, byte[] reply, Runnable then) {
+    boolean wasTried = planner.trials() > trials;
+    trials = planner.trials();
+    record(run, reply);
+    if (scout != null
+        && (wasTried || calls - callsAtStart > ahead)
+        && scout.command().id() == run.command().id()
+        && scout.args().isSameAs(run.args())) {
+      scout.reply(reply, 0, reply.length);
+      setOut(ahead >= window, replies.length(), then);
+      return true;
+    }
+    long catchingUp = (run.steps() + calls * STEPS_OF_CALL) / STEPS_OF_ROUND_TRIP;
+    long roundTrips = trials - trialsAtStart;
+    if (roundTrips < patience * (ROUND_TRIPS_MIN + catchingUp)
+        || replies.length() > REPLIES_BYTES_MAX
+        || !planner.mayPrefetch()) {
+      return false;
+    }
+    boolean hasPaid = calls - callsAtStart > 2 * roundTrips;
+    patience = hasPaid || callsAtStart == 0 ? 1 : Math.min(PATIENCE_MAX, 2 * patience);
+    scout = origin.start();
+    setOut(hasPaid, 0, then);
+    return true;
+  }
+
+  private void record(ScriptRun run, byte[] reply) {
+    calls++;
+    if (replies.length() <= REPLIES_BYTES_MAX) {
+      int at = replies.extend(reply.length);
+      System.arraycopy(reply, 0, replies.array(), at, reply.length);
+    }
+    if (run.isResultUsed() && !ReplyScan.isError(reply, 0)) {
+      boolean isPage = reply[0] == '*' && reply.length > PAGE_BYTES && run.args().count() > 0;
+      guesses.put(run.command().id(), new Guess(reply, isPage ? run.args().bytes(0) : null));
+    }
+  }
+
+  /** {@code replayed}: where the replies begin that the scout has not had. */
+  private void setOut(boolean widens, int replayed, Runnable then) {
+    window = widens ? Math.min(WINDOW_MAX, 4 * window) : window;
+    callsAtStart = calls;
+    trialsAtStart = trials;
+    ahead = 0;
+    planner.later(new Advance(Objects.requireNonNull(scout), replayed, then));
+  }
+
+  /** Runs the scout in slices, through the recorded replies and one window. */
+  private final class Advance implements Runnable {
+    private final ScriptRun script;
+    private final Prefetch prefetch = planner.prefetch();
+    private final Runnable then;
+    private int replayed;
+
+    /** A guess may have led it into an endless loop. */
+    private long stepsMax = Long.MAX_VALUE;
+
+    Advance(ScriptRun script, int replayed, Runnable then) {
+      this.script = script;
+      this.replayed = replayed;
+      this.then = then;
+    }
+
+    @Override
+    public void run() {
+      for (long left = SLICE; left > 0 && !planner.isOver(); left -= STEPS_OF_CALL) {
+        if (replayed == replies.length() && stepsMax == Long.MAX_VALUE) {
+          stepsMax = script.steps() + window * STEPS_OF_ROUND_TRIP / 8;
+        }
+        long before = script.steps();
+        ScriptRun.State state = script.run(left);
+        left -= script.steps() - before;
+        boolean isCall = state == ScriptRun.State.CALL;
+        if (isCall ? !answer() : state != ScriptRun.State.PAUSED || script.steps() > stepsMax) {
+          scout = isCall && script.isResultUsed() ? script : null;
+          prefetch.send(then);
+          return;
+        }
+      }
+      if (!planner.isOver()) {
+        planner.later(this);
+      }
+    }
+
+    /** Returns false if the scout stops at its call. */
+    private boolean answer() {
+      if (replayed < replies.length()) {
+        int end = ReplyScan.after(replies.array(), replayed);
+        script.reply(replies.array(), replayed, end - replayed);
+        replayed = end;
+        return true;
+      }
+      boolean isUsed = script.isResultUsed();
+      byte[] guess = isUsed ? guess() : OK;
+      if (guess == null || prefetch.isFull() || ahead >= (isUsed ? window : 2 * window)) {
+        return false;
+      }
+      ahead++;
+      byte[] known = origin.add(prefetch, script.command(), script.args(), script.resp3(), isUsed);
+      byte[] reply = known == null ? guess : known;
+      script.reply(reply, 0, reply.length);
+      return true;
+    }
+
+    private byte @Nullable [] guess() {
+      Guess last = guesses.get(script.command().id());
+      Args args = script.args();
+      if (last == null || script.command().isOfAllKeys()) {
+        return null;
+      }
+      return last.key() != null && args.count() > 0 && Arrays.equals(last.key(), args.bytes(0))
+          ? null
+          : last.reply();
+    }
+  }
+}

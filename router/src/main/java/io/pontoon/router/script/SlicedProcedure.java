@@ -1,0 +1,121 @@
+package io.pontoon.router.script;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.script.Invocation;
+import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A long script as its group runs it: one slice for each request of the router, within a
+ * transaction. So it can be stopped at any time, and its group undoes it if the router is lost. If
+ * the group cannot finish it, the router runs it. Owned by one loop.
+ */
+@NullMarked
+public final class SlicedProcedure implements Procedure {
+  /** Each has two million steps. */
+  private static final int SLICES_MAX = 500;
+
+  /** After so many slices that ended at a key of another transaction, it locks all keys first. */
+  private static final int STALLS_MAX = 64;
+
+  private static final String LATE =
+      "BUSY the script could not begin again within router.deadline; not executed";
+
+  private final Invocation invocation;
+  private final int database;
+  private final ScriptCaller caller;
+  private final RunningScripts running;
+  private final Supplier<@Nullable GroupRequest> requests;
+  private final Procedure inRouter;
+  private boolean isRefused;
+
+  /**
+   * @param requests gives {@link ScriptRouting#sliced} for each attempt
+   */
+  public SlicedProcedure(
+      Invocation invocation,
+      int database,
+      ScriptCaller caller,
+      RunningScripts running,
+      Supplier<@Nullable GroupRequest> requests,
+      Procedure inRouter) {
+    this.invocation = invocation;
+    this.database = database;
+    this.caller = caller;
+    this.running = running;
+    this.requests = requests;
+    this.inRouter = inRouter;
+  }
+
+  @Override
+  public void run(Planner planner, Consumer<byte[]> result) {
+    GroupRequest request = isRefused ? null : requests.get();
+    if (request == null) {
+      inRouter.run(planner, result);
+    } else if (planner.detach()) {
+      Pass pass = new Pass(planner, request, result);
+      planner.lockForSlices(request.group(), request.row(), request.args(), pass::begin);
+    }
+  }
+
+  /** One run from the script's beginning. */
+  private final class Pass {
+    private final Planner planner;
+    private final GroupRequest request;
+    private final Consumer<byte[]> result;
+    private final RunningScripts.Run run = running.inGroup(invocation, caller.now());
+    private int slices;
+    private int stalls;
+
+    Pass(Planner planner, GroupRequest request, Consumer<byte[]> result) {
+      this.planner = planner;
+      this.request = request;
+      this.result = result;
+      planner.onGiveUp(run::close);
+    }
+
+    void begin() {
+      // The script decides itself what happens when memory is full.
+      int flags = CommandCodec.ALLOW_OOM | database << CommandCodec.DATABASE_SHIFT;
+      planner.firstSlice(request.group(), request.row(), flags, request.args(), this::sliced);
+    }
+
+    private void sliced(byte[] reply) {
+      ScriptRefusal refusal = ScriptRefusal.of(reply, 0, reply.length);
+      if (refusal == null) {
+        planner.onGiveUp(() -> {});
+        run.close();
+        result.accept(reply);
+      } else if (refusal == ScriptRefusal.TOO_LONG) {
+        slices++;
+        proceed();
+      } else if (refusal != ScriptRefusal.LOCKED) {
+        isRefused = true;
+        request.refused(refusal, caller.now());
+        planner.retry(0, LATE);
+      } else if (++stalls < STALLS_MAX) {
+        planner.later(this::proceed);
+      } else {
+        planner.lockAll();
+      }
+    }
+
+    private void proceed() {
+      String timeUp = planner.isOver() ? null : caller.timeUp();
+      if (timeUp != null) {
+        planner.cancel(timeUp);
+      } else if (run.isKilled()) {
+        planner.cancel(ScriptProcedure.KILLED);
+      } else if (slices >= SLICES_MAX) {
+        planner.cancel(ScriptProcedure.TOO_MANY_STEPS);
+      } else {
+        planner.nextSlice(request.group(), this::sliced);
+      }
+    }
+  }
+}

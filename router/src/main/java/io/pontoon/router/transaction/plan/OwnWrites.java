@@ -1,0 +1,45 @@
+package io.pontoon.router.transaction.plan;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Conditions;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.transaction.plan.Plan.Call;
+import java.util.Arrays;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Answers a read of what the plan has just written, such as GET after SET, without a trial. */
+@NullMarked
+final class OwnWrites {
+  /** By the id of a read: the write with the same arguments, and the value behind them. */
+  private final Map<Integer, CommandSpec> writes;
+
+  OwnWrites(CommandTable table) {
+    writes =
+        Map.of(
+            table.find("get").id(), table.find("set"), table.find("hget").id(), table.find("hset"));
+  }
+
+  /** {@code last}: the last write to the read's key. Null if that does not tell the reply. */
+  byte @Nullable [] reply(Call read, Call last) {
+    Args written = last.args;
+    int value = read.args.count();
+    if (last.expected != Conditions.NO_ERROR
+        || written.count() != value + 1
+        || !(writes.get(read.spec.id()) instanceof CommandSpec write
+            && write.id() == last.spec.id())) {
+      return null;
+    }
+    for (int i = 0; i < value; i++) {
+      if (!Arrays.equals(read.args.bytes(i), written.bytes(i))) {
+        return null;
+      }
+    }
+    RespWriter reply = new RespWriter(written.length(value) + 16);
+    reply.bulk(written.array(), written.offset(value), written.length(value));
+    return reply.toBytes();
+  }
+}

@@ -8,7 +8,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The commands of one {@link Selector}: {@code +get}, {@code -@admin}, {@code +config|get}, {@code
@@ -16,31 +15,6 @@ import java.util.Set;
  */
 final class CommandRules {
   private static final String UNKNOWN = "Unknown command or category name in ACL";
-
-  /** Redis has these and Pontoon does not. Rules that were written for a Redis may name them. */
-  private static final Set<String> ONLY_IN_REDIS =
-      Set.of(
-          "cluster|addslots",
-          "cluster|addslotsrange",
-          "cluster|bumpepoch",
-          "cluster|count-failure-reports",
-          "cluster|delslots",
-          "cluster|delslotsrange",
-          "cluster|failover",
-          "cluster|flushslots",
-          "cluster|forget",
-          "cluster|meet",
-          "cluster|replicate",
-          "cluster|reset",
-          "cluster|set-config-epoch",
-          "cluster|setslot",
-          "module|load",
-          "module|loadex",
-          "module|unload",
-          "pfdebug",
-          "pfselftest",
-          "replconf",
-          "restore-asking");
 
   /** A rule that was written for a Redis holds for our own name of the same command, too. */
   private static final Map<String, String> SYNONYMS = Map.of("del", "delete", "exists", "has");
@@ -76,7 +50,7 @@ final class CommandRules {
     String name = rule.substring(1).toLowerCase(Locale.ROOT);
     boolean known =
         name.startsWith("@") ? setCategory(name.substring(1), allow) : setCommand(name, allow);
-    if (!known && !stored && !ONLY_IN_REDIS.contains(name)) {
+    if (!known && !stored && !ForeignCommands.contains(name)) {
       throw new AclException(UNKNOWN);
     }
     rules.removeIf(old -> old.substring(1).equals(name) || old.startsWith(name + "|", 1));

@@ -65,7 +65,12 @@ public final class Selector {
       }
       case "allcommands", "+@all" -> commands.reset(true);
       case "nocommands", "-@all" -> commands.reset(false);
+      case "alldbs" -> {} // Valkey's word for what every user may do here
       default -> {
+        if (word.equals("resetdbs") || word.startsWith("db=")) {
+          throw new AclException(
+              "Pontoon cannot restrict a user to databases; use alldbs, and key patterns instead");
+        }
         switch (rule.charAt(0)) {
           case '~', '%' -> addKeys(rule, stored);
           case '&' -> addChannels(rule.substring(1));

@@ -37,14 +37,14 @@ record Credentials(Identity identity, Engines engines, Instant expiry) {
    */
   static Credentials of(Files files, TlsConfig config, Use use, Instant now)
       throws StartupException {
-    Identity identity = new Identity(files.certificate, files.key);
-    Instant expiry = ends(List.of(identity.chain())).min(Comparator.naturalOrder()).orElseThrow();
-    if (expiry.isBefore(now)) {
-      throw files.certificate.refused("it expired at " + expiry + "; renew it");
-    }
     List<X509Certificate> anchors = new ArrayList<>();
     if (files.authorities != null) {
       anchors.addAll(files.authorities.certificates());
+    }
+    Identity identity =
+        new Identity(ChainExpiry.withoutExpired(files.certificate, anchors, now), files.key);
+    Instant expiry = ends(List.of(identity.chain())).min(Comparator.naturalOrder()).orElseThrow();
+    if (!anchors.isEmpty()) {
       Instant last = ends(anchors).max(Comparator.naturalOrder()).orElseThrow();
       expiry = last.isBefore(expiry) ? last : expiry;
     }

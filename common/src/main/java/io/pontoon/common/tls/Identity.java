@@ -23,7 +23,11 @@ public final class Identity extends X509ExtendedKeyManager {
    * @throws StartupException when a file is damaged, or the key is another certificate's
    */
   public Identity(PemFile certificate, PemFile key) throws StartupException {
-    this.chain = certificate.certificates();
+    this(certificate.certificates(), key);
+  }
+
+  Identity(List<X509Certificate> chain, PemFile key) throws StartupException {
+    this.chain = chain;
     this.key = key.keyOf(chain.getFirst());
   }
 

@@ -181,6 +181,10 @@ public final class PemFile {
     }
   }
 
+  String origin() {
+    return origin;
+  }
+
   StartupException refused(String why) {
     return StartupException.configuration(origin + ": " + why);
   }

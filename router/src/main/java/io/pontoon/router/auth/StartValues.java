@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The users that a process is configured with: {@code aclfile}, {@code user} and {@code
@@ -27,6 +29,12 @@ public record StartValues(SortedMap<String, List<String>> rules) {
   public static final StartValues NONE = new StartValues(new TreeMap<>());
 
   private static final int FILE_BYTES_MAX = 4 << 20;
+
+  /** The byte order mark of UTF-8, which some editors put at the start of a file. */
+  private static final String BOM = "\u00ef\u00bb\u00bf";
+
+  private static final Pattern MODIFIER =
+      Pattern.compile("(?s)^Error in ACL SETUSER modifier '(.*)': ");
 
   /**
    * Reads the file, if there is one, and checks all rules. {@code requirepass} counts unless a line
@@ -83,7 +91,11 @@ public record StartValues(SortedMap<String, List<String>> rules) {
       if (bytes.length > FILE_BYTES_MAX) {
         throw new AclException(file + ": larger than 4 MiB, this is no ACL file");
       }
-      return new String(bytes, StandardCharsets.ISO_8859_1);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {
+        throw new AclException(file + ": it is encoded as UTF-16; save it as UTF-8");
+      }
+      return text.startsWith(BOM) ? text.substring(BOM.length()) : text;
     } catch (NoSuchFileException missing) {
       throw new AclException(file + ": no such file");
     } catch (IOException unreadable) {
@@ -106,13 +118,33 @@ public record StartValues(SortedMap<String, List<String>> rules) {
     try {
       User.named(name, User.Defaults.TRIAL).with(own, User.Defaults.TRIAL);
     } catch (AclException wrong) {
-      // Without the rule itself: it may be a password that lacks its '>'.
       String why = wrong.getMessage().replaceFirst("(?s)^Error in ACL SETUSER modifier '.*': ", "");
-      throw new AclException(place + ": " + why);
+      throw new AclException(place + ": " + why + offendingRule(own, wrong.getMessage()));
     }
     if (rules.put(name, own) != null) {
       throw new AclException(place + ": Duplicate user '" + name + "' found.");
     }
+  }
+
+  /** Names the rule that the error is about, or its position if it could be part of a password. */
+  private static String offendingRule(List<String> rules, String error) {
+    Matcher modifier = MODIFIER.matcher(error);
+    if (!modifier.find()) {
+      return "";
+    }
+    String rule = modifier.group(1);
+    int at = rules.indexOf(rule.split(" ", -1)[0]);
+    if (at < 0) {
+      return "";
+    }
+    boolean followsPassword = at > 0 && rules.get(at - 1).matches("(?s)[<>].*");
+    boolean hasPassword = rules.stream().anyMatch(other -> other.matches("(?s)[>#].+|nopass"));
+    boolean isSafe =
+        rule.matches("(?is)[-+(~%&].*|db=.*|resetdbs")
+            || (hasPassword && !followsPassword && !rule.matches("(?s)[#!].*"));
+    return isSafe
+        ? ": '" + rule + "'"
+        : " in rule " + (at + 1) + " (not shown, since it may be a password without its '>')";
   }
 
   /** The users. Slow: their passwords are hashed. */

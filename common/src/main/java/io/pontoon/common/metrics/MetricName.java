@@ -35,6 +35,24 @@ public enum MetricName {
       Kind.COUNT,
       "by,role",
       "Read commands executed, by consistency check and replica role"),
+  SLOTS_GIVEN(
+      Of.NODE,
+      "pontoon_slots_given_total",
+      Kind.COUNT,
+      "",
+      "Former name of pontoon_slots_migrated_total"),
+  READ_QUESTIONS(
+      Of.NODE,
+      "pontoon_read_questions_total",
+      Kind.COUNT,
+      "",
+      "Former name of pontoon_read_index_requests_total"),
+  READ_ROUNDS(
+      Of.NODE,
+      "pontoon_read_rounds_total",
+      Kind.COUNT,
+      "",
+      "Former name of pontoon_read_index_rounds_total"),
   READ_INDEX_REQUESTS(
       Of.NODE,
       "pontoon_read_index_requests_total",

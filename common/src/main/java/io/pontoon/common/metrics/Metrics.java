@@ -84,6 +84,13 @@ public final class Metrics {
     return ((CounterSum) registry.counter(key, CounterSum::new)).newSingleWriterCounter();
   }
 
+  /** A counter that is also exported under a name that an earlier release used. */
+  public SingleWriterCounter counter(MetricName name, MetricName former) {
+    CounterSum sum = (CounterSum) registry.counter(declare(name, "", Kind.COUNT), CounterSum::new);
+    registry.counter(declare(former, "", Kind.COUNT), () -> sum);
+    return sum.newSingleWriterCounter();
+  }
+
   public SingleWriterHistogram histogram(MetricName name) {
     return histogram(name, "");
   }

@@ -172,7 +172,7 @@ class ServerDumpsTest {
 
   @Test
   void aDumpForNoTargetSaysWhoCannotLoadIt() {
-    RdbWriter to = new RdbWriter((bytes, offset, count) -> {});
+    RdbWriter to = new RdbWriter((_, _, _) -> {});
     assertFalse(to.warnings().iterator().hasNext());
 
     writeTargetSpecificKeys(to);

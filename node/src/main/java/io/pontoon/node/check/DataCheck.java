@@ -50,9 +50,9 @@ public final class DataCheck {
   }
 
   private CheckReport run() throws IOException {
+    readIdentity();
     Disk logs = disk.directory("wal");
     Disk snapshotFiles = disk.directory("snapshots");
-    readIdentity();
     readMap();
     Long cluster = identity == null ? null : identity.clusterId();
     WalReport log = WalCheck.examine(logs, cluster, identity == null ? null : identity.node());
@@ -93,12 +93,14 @@ public final class DataCheck {
         : new CheckReport.MapSummary(map.epoch(), map.nodes().size(), map.groups().size());
   }
 
-  private void readIdentity() {
+  private void readIdentity() throws NodeFiles.MigrationNeededException {
     try {
       identity = new NodeFiles(disk).identity();
       if (identity == null) {
         small("identity", "it is missing", "whose directory this is: a node takes it for new");
       }
+    } catch (NodeFiles.MigrationNeededException old) {
+      throw old;
     } catch (IOException damaged) {
       small("identity", wrong(damaged), "whose directory this is: the node refuses to start");
     }

@@ -314,6 +314,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         case LogPayload.SWEEP -> sweep(payload);
         case LogPayload.EVICTION -> evict(payload, mix(reader.seed() + section));
         case LogPayload.DROPPED_MAILBOX -> mailboxes.drop(reader.content().getLong());
+        case LogPayload.CONVERTED -> applyConverted(payload);
         case LogPayload.CHECKSUM -> asksDigest = true;
         case LogPayload.SLOT -> change(SlotChange.decode(payload, reader.start(), reader.end()));
         case LogPayload.RULES ->
@@ -454,6 +455,13 @@ public final class KeyspaceStateMachine implements StateMachine {
       execution.at(stamp, seed);
       commands.wake(execution);
     }
+  }
+
+  private void applyConverted(byte[] payload) {
+    execution.at(stamp, reader.seed());
+    ConvertedEntry.apply(
+        payload, reader.start(), reader.end(), execution, () -> commands.run(execution));
+    noteAllChanged();
   }
 
   private void sweep(byte[] payload) {

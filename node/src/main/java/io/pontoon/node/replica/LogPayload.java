@@ -31,6 +31,7 @@ import java.util.Arrays;
  *   section DROPPED_MAILBOX: 11 | length 4 | id 8
  *   section RULES: 12 | length 4 | RuleStep
  *   section SIZES: 20 | length 4 | SizeLimits
+ *   section CONVERTED: 21 | length 4 | see ConvertedEntry
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -52,6 +53,7 @@ final class LogPayload {
   static final byte DROPPED_MAILBOX = 11;
   static final byte RULES = 12;
   static final byte SIZES = 20;
+  static final byte CONVERTED = 21;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -162,6 +164,10 @@ final class LogPayload {
     /** Adds an encoded {@code SlotChange}. */
     void addSlot(byte[] change) {
       addBytes(SLOT, change);
+    }
+
+    void addConverted(byte[] section) {
+      addBytes(CONVERTED, section);
     }
 
     /** Adds router loops that can be reached, or not any more. */
@@ -353,7 +359,8 @@ final class LogPayload {
             SETTINGS,
             DROPPED_MAILBOX,
             RULES,
-            SIZES -> {
+            SIZES,
+            CONVERTED -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);
         }

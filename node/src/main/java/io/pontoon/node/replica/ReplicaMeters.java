@@ -29,7 +29,7 @@ public record ReplicaMeters(
         metrics.counter(MetricName.ELECTIONS),
         metrics.counter(MetricName.LEADER_CHANGES),
         metrics.histogram(MetricName.SLOT_FREEZE),
-        metrics.counter(MetricName.SLOTS_MIGRATED),
+        metrics.counter(MetricName.SLOTS_MIGRATED, MetricName.SLOTS_GIVEN),
         metrics.counter(MetricName.SLOT_BYTES),
         Reads.of(metrics),
         new Keys(
@@ -81,8 +81,8 @@ public record ReplicaMeters(
       SingleWriterCounter[] byFollower) {
     static Reads of(Metrics metrics) {
       return new Reads(
-          metrics.counter(MetricName.READ_INDEX_REQUESTS),
-          metrics.counter(MetricName.READ_INDEX_ROUNDS),
+          metrics.counter(MetricName.READ_INDEX_REQUESTS, MetricName.READ_QUESTIONS),
+          metrics.counter(MetricName.READ_INDEX_ROUNDS, MetricName.READ_ROUNDS),
           served(metrics, "leader"),
           served(metrics, "follower"));
     }

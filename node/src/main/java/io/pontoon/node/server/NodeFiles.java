@@ -9,7 +9,9 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -117,6 +119,29 @@ public final class NodeFiles {
     return read(IDENTITY, Identity.class);
   }
 
+  /**
+   * Whether the content of an identity file is text, as in the first format and while {@code
+   * pontoon migrate} is unfinished. Today's begins with the tag of a message, which is a line feed.
+   */
+  public static boolean isFirstFormat(byte[] identity) {
+    return new String(identity, StandardCharsets.ISO_8859_1).indexOf('\n') > 0;
+  }
+
+  /** The directory is intact, but must be converted before a node or tool can use it. */
+  public static final class MigrationNeededException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    MigrationNeededException(String directory) {
+      super(
+          "data directory "
+              + directory
+              + " is in Pontoon's first format, or its conversion was interrupted: stop all nodes"
+              + " and run 'pontoon migrate --data-dir "
+              + directory
+              + "' (for a local cluster: 'pontoon migrate --dir DIR')");
+    }
+  }
+
   /** What to do about a directory that cannot be used any more, for people. */
   String wayOut() {
     return "if other nodes hold its groups too, wipe "
@@ -153,7 +178,12 @@ public final class NodeFiles {
 
   /** The map as last saved; null when there is none yet. */
   public ClusterMap map() throws IOException {
-    return read(MAP, ClusterMap.class);
+    try {
+      return read(MAP, ClusterMap.class);
+    } catch (IOException unreadable) {
+      identity(); // tells if the cause is the first format
+      throw unreadable;
+    }
   }
 
   void saveMap(byte[] map) throws IOException {
@@ -175,6 +205,10 @@ public final class NodeFiles {
       int crc = whole.getInt();
       if (crc != crc(whole.array(), whole.position())) {
         throw new IOException(disk.describe() + "/" + name + " is damaged: its checksum is wrong");
+      }
+      if (name.equals(IDENTITY)
+          && isFirstFormat(Arrays.copyOfRange(whole.array(), whole.position(), whole.limit()))) {
+        throw new MigrationNeededException(disk.describe());
       }
       return MessageCodec.decode(type, whole);
     } catch (IllegalArgumentException damaged) {

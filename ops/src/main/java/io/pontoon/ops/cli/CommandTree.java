@@ -64,6 +64,7 @@ public final class CommandTree implements Runnable {
     COMMANDS.put("backup", BackupCommand::new);
     COMMANDS.put("restore", RestoreCommand::new);
     COMMANDS.put("recover", RecoverCommand::new);
+    COMMANDS.put("migrate", MigrateCommand::new);
     COMMANDS.put("upgrade", UpgradeCommand::new);
     COMMANDS.put("certs", CertsCommand::new);
     COMMANDS.put("health", HealthCommand::new);

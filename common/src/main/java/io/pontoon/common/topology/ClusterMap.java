@@ -5,6 +5,7 @@ import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.HashRing;
 import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -53,24 +54,37 @@ public record ClusterMap(
    *     way arrive in any case
    * @param wanted which group should own each slot that is not pinned
    * @param pins slots that are kept together
+   * @param manualLeaders groups whose leader an operator has chosen, in order of id; while there
+   *     are any, leaders are not balanced. Empty encodes to nothing, as earlier builds expect
    */
   public record Ring(
-      int virtualNodes, int replication, boolean rebalancing, SlotOwners wanted, Pins pins) {
+      int virtualNodes,
+      int replication,
+      boolean rebalancing,
+      SlotOwners wanted,
+      Pins pins,
+      List<Integer> manualLeaders) {
     public Ring {
       if (virtualNodes < 1 || replication < 1) {
         throw new IllegalArgumentException(
             "not a ring: " + virtualNodes + " virtual nodes, " + replication + " replicas");
       }
+      manualLeaders = List.copyOf(manualLeaders);
     }
 
     /** A ring without pins. */
     public Ring(int virtualNodes, int replication, boolean rebalancing, SlotOwners wanted) {
-      this(virtualNodes, replication, rebalancing, wanted, Pins.NONE);
+      this(virtualNodes, replication, rebalancing, wanted, Pins.NONE, List.of());
     }
 
     /** The same ring with other pins. */
     public Ring with(Pins changed) {
-      return new Ring(virtualNodes, replication, rebalancing, wanted, changed);
+      return new Ring(virtualNodes, replication, rebalancing, wanted, changed, manualLeaders);
+    }
+
+    /** The same ring with other {@link #manualLeaders}. */
+    public Ring withManualLeaders(List<Integer> groups) {
+      return new Ring(virtualNodes, replication, rebalancing, wanted, pins, groups);
     }
 
     /** The group that should own a slot, pinned or not. */
@@ -104,7 +118,8 @@ public record ClusterMap(
         before.replication,
         before.rebalancing,
         new SlotOwners(wanted),
-        before.pins);
+        before.pins,
+        before.manualLeaders);
   }
 
   /** The epoch of an encoded map, whose first field it is: most maps that come are known. */
@@ -240,18 +255,24 @@ public record ClusterMap(
 
   /** The next map, in which slots set out to where the ring wants them, or do not. */
   public ClusterMap rebalancing(boolean on) {
-    return next(new Ring(ring.virtualNodes, ring.replication, on, ring.wanted, ring.pins));
+    return next(
+        new Ring(
+            ring.virtualNodes, ring.replication, on, ring.wanted, ring.pins, ring.manualLeaders));
   }
 
   /** The next map, in which nodes and groups are others and every slot is where it was. */
   public ClusterMap next(List<NodeInfo> changedNodes, List<GroupInfo> changedGroups) {
     int next = Math.max(nextGroup, changedGroups.getLast().id() + 1);
     boolean sameRing = members(groups).equals(members(changedGroups));
+    Ring changed = sameRing ? ring : ring(ring, changedGroups);
+    if (!ring.manualLeaders.isEmpty() && !replicaSets(groups).equals(replicaSets(changedGroups))) {
+      changed = changed.withManualLeaders(List.of()); // a new layout needs balanced leaders
+    }
     return new ClusterMap(
         epoch + 1,
         cluster,
         clusterId,
-        sameRing ? ring : ring(ring, changedGroups),
+        changed,
         changedNodes,
         changedGroups,
         slots,
@@ -262,6 +283,11 @@ public record ClusterMap(
         settings,
         users,
         rules);
+  }
+
+  private static List<List<GroupInfo.ReplicaInfo>> replicaSets(List<GroupInfo> groups) {
+    Comparator<GroupInfo.ReplicaInfo> byId = Comparator.comparingInt(GroupInfo.ReplicaInfo::id);
+    return groups.stream().map(group -> group.replicas().stream().sorted(byId).toList()).toList();
   }
 
   /** The next map, with other settings. */

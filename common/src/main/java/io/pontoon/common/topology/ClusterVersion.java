@@ -87,6 +87,9 @@ public final class ClusterVersion {
   /** From here on large commands and replies travel in pieces, and strings may have 512 MB. */
   public static final int LARGE_COMMANDS = 6;
 
+  /** From here on the map may name groups whose leader was chosen with {@code FAILOVER}. */
+  public static final int MANUAL_LEADERS = 6;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /**
  * What users may ask of the cluster, in words, and what would do harm and is refused with the
@@ -32,10 +33,18 @@ final class AdminRequests {
 
   private final ClusterMap map;
   private final Liveness liveness;
+  private final IntUnaryOperator leader;
   private final UpgradeStatus upgrade;
   private final PinControl pins;
 
-  AdminRequests(ClusterMap map, Liveness liveness, UpgradeStatus upgrade, PinControl pins) {
+  /** {@code leader}: the node that leads a group now; 0 if it is not known. */
+  AdminRequests(
+      ClusterMap map,
+      Liveness liveness,
+      IntUnaryOperator leader,
+      UpgradeStatus upgrade,
+      PinControl pins) {
+    this.leader = leader;
     this.map = map;
     this.liveness = liveness;
     this.upgrade = upgrade;
@@ -215,7 +224,13 @@ final class AdminRequests {
   }
 
   private AdminOutcome rebalance(boolean on) {
-    return AdminOutcome.of(new MapChange.Rebalance(on), shown -> shown.ring().rebalancing() == on);
+    MapChange slots = new MapChange.Rebalance(on);
+    return new AdminOutcome(
+        null,
+        on ? List.of(slots, new MapChange.BalanceLeaders()) : List.of(slots),
+        shown ->
+            shown.ring().rebalancing() == on && (!on || shown.ring().manualLeaders().isEmpty()),
+        "");
   }
 
   /**
@@ -318,15 +333,19 @@ final class AdminRequests {
               + (chosen.role() == Role.VOTER ? "not alive" : "on its way in or out"));
     }
     int node = chosen.node();
+    // The balancer ignores the meta group.
+    boolean manual = id != GroupInfo.META && map.version() >= ClusterVersion.MANUAL_LEADERS;
     return AdminOutcome.of(
-        new MapChange.Lead(id, node),
+        manual ? new MapChange.ManualLead(id, node) : new MapChange.Lead(id, node),
         shown -> shown.group(id) == null || shown.group(id).replicas().getFirst().node() == node);
   }
 
-  /** Who leads next when nobody is named: the next voter that lives. */
+  /** Who leads next when nobody is named: the next live voter that does not lead now. */
   private ReplicaInfo heir(GroupInfo group) {
     for (ReplicaInfo replica : group.replicas().subList(1, group.replicas().size())) {
-      if (replica.role() == Role.VOTER && liveness.deadMillis(replica.node()) == 0) {
+      if (replica.role() == Role.VOTER
+          && liveness.deadMillis(replica.node()) == 0
+          && replica.node() != leader.applyAsInt(group.id())) {
         return replica;
       }
     }

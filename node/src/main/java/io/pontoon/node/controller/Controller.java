@@ -331,7 +331,8 @@ public final class Controller {
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are under way; try again");
     } else {
-      AdminRequests requests = new AdminRequests(map, this::deadMillis, upgrade, pins);
+      AdminRequests requests =
+          new AdminRequests(map, this::deadMillis, around::leader, upgrade, pins);
       boolean ofUsers = words.equals(AdminRequest.CHANGE_USERS);
       adminOutcome = ofUsers ? requests.judge(request.users()) : requests.judge(words);
       log.info(

@@ -84,6 +84,12 @@ public sealed interface MapChange {
   /** A group should be led on this node, where it has a replica. */
   record Lead(int group, int node) implements MapChange {}
 
+  /** As {@link Lead}, at an operator's request: leaders are no longer balanced. */
+  record ManualLead(int group, int node) implements MapChange {}
+
+  /** Leaders are balanced again. */
+  record BalanceLeaders() implements MapChange {}
+
   /** A group without slots is added, with a replica on each of these nodes. The id is the next. */
   record AddGroup(int group, List<Integer> nodes) implements MapChange {
     public AddGroup {
@@ -154,6 +160,11 @@ public sealed interface MapChange {
       case Grow grow -> ReplicaChanges.grow(map, grow);
       case Shrink shrink -> ReplicaChanges.shrink(map, shrink);
       case Lead lead -> ReplicaChanges.lead(map, lead);
+      case ManualLead lead -> ReplicaChanges.manualLead(map, lead);
+      case BalanceLeaders _ ->
+          map.ring().manualLeaders().isEmpty()
+              ? map
+              : map.next(map.ring().withManualLeaders(List.of()));
       case ConfigReached reached -> ReplicaChanges.configReached(map, reached);
       case AddGroup added -> SlotChanges.addGroup(map, added);
       case Weigh weigh -> SlotChanges.weigh(map, weigh);

@@ -6,6 +6,7 @@ import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
 import io.pontoon.common.topology.GroupInfo.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /** What becomes of the replicas of a group. */
 final class ReplicaChanges {
@@ -66,6 +67,14 @@ final class ReplicaChanges {
     replicas.remove(chosen);
     replicas.addFirst(chosen);
     return with(map, group.with(replicas, group.nextReplica()));
+  }
+
+  static ClusterMap manualLead(ClusterMap map, MapChange.ManualLead lead) {
+    ClusterMap led = lead(map, new MapChange.Lead(lead.group(), lead.node()));
+    TreeSet<Integer> groups = new TreeSet<>(map.ring().manualLeaders());
+    return led == map || !groups.add(lead.group())
+        ? led
+        : led.next(led.ring().withManualLeaders(List.copyOf(groups))).after(map);
   }
 
   static ClusterMap configReached(ClusterMap map, MapChange.ConfigReached reached) {

@@ -6,10 +6,9 @@ import io.pontoon.common.topology.GroupInfo;
  * Which node should lead which group: as many on each node as on any other, at most one more.
  *
  * <p>A group may be led where it has a replica, so this is a matching between groups and nodes, and
- * paths make it as even as it can be. Only as many leads change as that takes: a lead that somebody
- * has set by hand stays as long as all is even nonetheless. When it is not, any group of the node
- * that has too many may go, which need not be the one that came; nothing in the map tells a request
- * from chance.
+ * paths make it as even as it can be. Only as many leads change as that takes. After a {@code
+ * FAILOVER} nothing is evened out, because that would undo it; leaders still move off nodes that
+ * are dead or leaving.
  *
  * <p>The meta group is not counted: leading it costs little, and it is one.
  */
@@ -58,7 +57,9 @@ final class LeaderBalancer {
         }
       }
     }
-    even(planBuilder, leads);
+    if (clusterLayout.map.ring().manualLeaders().isEmpty()) {
+      even(planBuilder, leads);
+    }
   }
 
   private static void even(PlanBuilder planBuilder, int[] leads) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class AdminRequestsTest {
   private final TreeSet<Integer> dead = new TreeSet<>();
   private ClusterMap map = cluster(3);
+  private int leader;
   private UpgradeStatus upgrade = new UpgradeStatus(1, List.of());
 
   private static ClusterMap cluster(int replicas) {
@@ -27,7 +28,11 @@ class AdminRequestsTest {
 
   private AdminOutcome judge(String words) {
     return new AdminRequests(
-            map, node -> dead.contains(node) ? 5_000 : 0, upgrade, new PinControl(true, () -> 0))
+            map,
+            node -> dead.contains(node) ? 5_000 : 0,
+            _ -> leader,
+            upgrade,
+            new PinControl(true, () -> 0))
         .judge(List.of(words.split(" ")));
   }
 
@@ -162,15 +167,40 @@ class AdminRequestsTest {
     int second = group.replicas().get(1).node();
     int third = group.replicas().get(2).node();
     int outside = 10 - first - second - third;
-    assertEquals(new MapChange.Lead(1, second), granted("FAILOVER 1").changes().getFirst());
+    assertEquals(new MapChange.ManualLead(1, second), granted("FAILOVER 1").changes().getFirst());
     assertEquals(
-        new MapChange.Lead(1, third), granted("FAILOVER 1 TO " + third).changes().getFirst());
+        new MapChange.ManualLead(1, third), granted("FAILOVER 1 TO " + third).changes().getFirst());
     refused("node " + outside + " holds no replica of group 1", "FAILOVER 1 TO " + outside);
     dead.add(second);
-    assertEquals(new MapChange.Lead(1, third), granted("FAILOVER 1").changes().getFirst());
+    assertEquals(new MapChange.ManualLead(1, third), granted("FAILOVER 1").changes().getFirst());
     refused("node " + second + " cannot lead group 1: it is not alive", "FAILOVER 1 TO " + second);
     dead.add(third);
     refused("group 1 has no other replica that could lead", "FAILOVER 1");
+  }
+
+  @Test
+  void aFailoverPassesOverTheNodeThatLeadsInPlaceOfADeadOne() {
+    List<GroupInfo.ReplicaInfo> replicas = map.group(1).replicas();
+    dead.add(replicas.getFirst().node());
+    leader = replicas.get(1).node();
+    assertEquals(
+        List.of(new MapChange.ManualLead(1, replicas.get(2).node())),
+        granted("FAILOVER 1").changes());
+  }
+
+  @Test
+  void rebalanceStartEndsManualLeadership() {
+    map = MapChange.applyAll(map, granted("FAILOVER 1").changes());
+    assertEquals(List.of(1), map.ring().manualLeaders());
+    map = MapChange.applyAll(map, granted("REBALANCE START").changes());
+    assertEquals(List.of(), map.ring().manualLeaders());
+  }
+
+  @Test
+  void beforeAnUpgradeIsFinishedTheMapHoldsNoManualLeaders() {
+    map = map.founded(ClusterVersion.MANUAL_LEADERS - 1);
+    map = MapChange.applyAll(map, granted("FAILOVER 1").changes());
+    assertEquals(List.of(), map.ring().manualLeaders());
   }
 
   @Test

@@ -214,6 +214,18 @@ class PlannerTest {
     }
 
     @Test
+    void aFailoverIsNotUndoneUntilReplicasMove() {
+      ModelCluster cluster = ModelCluster.even(3, 1, 6, 3);
+      for (int group = 1; group <= 6; group++) {
+        cluster.map = MapChange.apply(cluster.map, new MapChange.ManualLead(group, 1));
+      }
+      assertEquals(List.of(), cluster.plan());
+      cluster.join(4, "a");
+      cluster.settle();
+      assertEquals(1, ModelCluster.spread(cluster.leads()));
+    }
+
+    @Test
     void onlySoManyAreHandedOverAtTheSameTime() {
       ModelCluster cluster = ModelCluster.even(3, 1, 60, 3);
       for (int group = 1; group <= 60; group++) {

@@ -110,6 +110,17 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void aGroupWithoutALeaderIsNotActive() throws IOException {
+    cluster.mute(2);
+    List<String> rows = rows("SHARDS");
+    assertTrue(rows.get(1).matches("1 +NO_LEADER .* none .*"), rows.get(1));
+    assertEquals(rows.get(0).indexOf("LEADER "), rows.get(1).indexOf("none"));
+    assertEquals(rows.get(0).indexOf("LEADER "), rows.get(2).indexOf("node3"));
+    resp3();
+    assertTrue(client.call("SHARDS").contains("[group :1 state NO_LEADER "));
+  }
+
+  @Test
   void nodesAsMaps() throws IOException {
     resp3();
     String nodes = client.call("NODES");

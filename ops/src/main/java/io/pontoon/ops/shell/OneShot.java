@@ -115,7 +115,8 @@ public final class OneShot {
       all.add("shards", ReplyJson.of(shards).getAsJsonObject().get("shards"));
       out.println(ReplyJson.print(all));
     } else {
-      out.println(ReplyText.of(List.of(), nodes) + "\n\n" + ReplyText.of(List.of(), shards));
+      out.println(
+          NodeTable.of(nodes.texts(), shards.texts()) + "\n\n" + ReplyText.of(List.of(), shards));
     }
   }
 

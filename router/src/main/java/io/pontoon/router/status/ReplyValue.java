@@ -50,6 +50,17 @@ public final class ReplyValue {
     lines.forEach(line -> to.simple(line.stripTrailing()));
   }
 
+  /** Aligned rows. A column has its width in {@code least}, or more if a cell needs it. */
+  public static List<String> table(int[] least, List<List<?>> rows) {
+    int[] widths = least.clone();
+    for (List<?> row : rows) {
+      for (int i = 0; i < row.size(); i++) {
+        widths[i] = Math.max(widths[i], String.valueOf(row.get(i)).length() + 1);
+      }
+    }
+    return rows.stream().map(row -> row(widths, row.toArray())).toList();
+  }
+
   /** One row of a table, each cell padded to its width; longer cells are not cut. */
   public static String row(int[] widths, Object... cells) {
     StringBuilder row = new StringBuilder();

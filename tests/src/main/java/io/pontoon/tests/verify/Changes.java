@@ -58,7 +58,7 @@ final class Changes {
     String newest = null;
     for (String line : shards.texts()) {
       String[] cells = line.split(" +");
-      if (cells[0].matches("[0-9]+") && cells[1].equals("ACTIVE")) {
+      if (cells[0].matches("[0-9]+") && !cells[1].equals("LEAVING")) {
         newest = cells[0];
       }
     }

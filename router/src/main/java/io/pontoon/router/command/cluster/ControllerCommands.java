@@ -91,7 +91,7 @@ final class ControllerCommands {
   }
 
   private static Request ofNode(Args args, ClusterMap map) {
-    int node = NodeNames.parse(args.text(1));
+    int node = NodeNames.parse(args.text(1), map);
     return map.node(node) == null
         ? noNode(args.text(1))
         : Request.of("NODE", args.text(0).toUpperCase(Locale.ROOT), node);
@@ -124,7 +124,7 @@ final class ControllerCommands {
     if (!args.is(next, "TO") || next + 2 != args.count()) {
       return Request.refused("syntax error");
     }
-    int node = NodeNames.parse(args.text(next + 1));
+    int node = NodeNames.parse(args.text(next + 1), map);
     if (map.node(node) == null) {
       return noNode(args.text(next + 1));
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 
 /** Names and addresses of nodes in replies, and parsing of node names. */
@@ -55,6 +56,22 @@ final class NodeNames {
     String digits = word.toLowerCase(Locale.ROOT).startsWith("node") ? word.substring(4) : word;
     int number = number(digits);
     return number == 0 ? -1 : number;
+  }
+
+  /**
+   * As {@link #parse(String)}; or the one node whose host name is the word or has it as its first
+   * label, which on Kubernetes is the pod's name.
+   */
+  static int parse(String word, ClusterMap map) {
+    int id = parse(word);
+    if (id > 0 || number(word) == 0) {
+      return id;
+    }
+    List<NodeInfo> named =
+        map.nodes().stream()
+            .filter(node -> node.host().equals(word) || node.host().split("\\.", 2)[0].equals(word))
+            .toList();
+    return named.size() == 1 ? named.getFirst().id() : -1;
   }
 
   /** Parses a number from 0 on; -1 when it is none. */

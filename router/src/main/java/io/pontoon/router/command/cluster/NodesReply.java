@@ -40,16 +40,15 @@ final class NodesReply {
       ReplyValue.write(to, Map.of("nodes", rows.stream().map(this::fields).toList()));
       return;
     }
-    List<String> lines = new ArrayList<>(List.of("Cluster Nodes:"));
-    lines.add(
-        ReplyValue.row(
-            WIDTHS, "NODE ID", "ADDRESS", "ROLE", "STATE", "ZONE", "GROUPS", "LED", "LAG",
-            "CLIENTS", "INTENT"));
+    List<List<?>> table = new ArrayList<>();
+    table.add(
+        List.of(
+            "NODE ID", "ADDRESS", "ROLE", "STATE", "ZONE", "GROUPS", "LED", "LAG", "CLIENTS",
+            "INTENT"));
     for (Row row : rows) {
       NodeInfo node = row.node;
-      lines.add(
-          ReplyValue.row(
-              WIDTHS,
+      table.add(
+          List.of(
               NodeNames.node(node.id()),
               NodeNames.host(node, node.port()),
               row.role,
@@ -61,6 +60,8 @@ final class NodesReply {
               node.clients().isNone() ? "-" : NodeNames.host(node, node.clients().first()),
               node.state()));
     }
+    List<String> lines = new ArrayList<>(List.of("Cluster Nodes:"));
+    lines.addAll(ReplyValue.table(WIDTHS, table));
     ReplyValue.lines(to, lines);
   }
 

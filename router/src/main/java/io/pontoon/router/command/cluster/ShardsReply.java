@@ -65,8 +65,11 @@ final class ShardsReply {
     return new Shard(view.info(), leader, map.slots().count(group), arriving, leaving, keys, bytes);
   }
 
-  private static String state(GroupInfo group) {
-    return group.isLeaving() ? "LEAVING" : "ACTIVE";
+  private static String state(Shard shard) {
+    if (shard.info.isLeaving()) {
+      return "LEAVING";
+    }
+    return shard.leader == 0 ? "NO_LEADER" : "ACTIVE";
   }
 
   private static List<Integer> nodes(GroupInfo group) {
@@ -77,10 +80,9 @@ final class ShardsReply {
   }
 
   private static List<String> table(List<Shard> shards) {
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        ReplyValue.row(
-            WIDTHS,
+    List<List<?>> rows = new ArrayList<>();
+    rows.add(
+        List.of(
             "GROUP",
             "STATE",
             "SLOTS",
@@ -102,11 +104,10 @@ final class ShardsReply {
       leaving += shard.leaving;
       keys += shard.keys;
       bytes += shard.bytes;
-      lines.add(
-          ReplyValue.row(
-              WIDTHS,
+      rows.add(
+          List.of(
               shard.info.id(),
-              state(shard.info),
+              state(shard),
               shard.slots,
               shard.arriving,
               shard.leaving,
@@ -116,9 +117,8 @@ final class ShardsReply {
               shard.keys,
               shard.bytes));
     }
-    lines.add(
-        ReplyValue.row(WIDTHS, "TOTAL", "", slots, arriving, leaving, "", "", "", keys, bytes));
-    return lines;
+    rows.add(List.of("TOTAL", "", slots, arriving, leaving, "", "", "", keys, bytes));
+    return ReplyValue.table(WIDTHS, rows);
   }
 
   private Map<String, Object> fields(ClusterStatus cluster, List<Shard> shards) {
@@ -139,7 +139,7 @@ final class ShardsReply {
       }
       Map<String, Object> fields = ReplyValue.map();
       fields.put("group", shard.info.id());
-      fields.put("state", state(shard.info));
+      fields.put("state", state(shard));
       fields.put("slots", shard.slots);
       fields.put("arriving", shard.arriving);
       fields.put("leaving", shard.leaving);

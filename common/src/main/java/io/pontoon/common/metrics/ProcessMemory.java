@@ -11,6 +11,9 @@ public final class ProcessMemory {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String RESIDENT = "VmRSS:";
 
+  /** Set by the launcher if a cgroup allows less than the machine has. */
+  private static final String CGROUP_LIMIT = "pontoon.memory.mb";
+
   private ProcessMemory() {}
 
   /** Registers heap and resident memory; the latter is 0 where the system does not tell it. */
@@ -19,8 +22,12 @@ public final class ProcessMemory {
     process.gauge(MetricName.RESIDENT_BYTES, ProcessMemory::residentBytes);
   }
 
-  /** Memory of the machine, or the limit of the container; 0 where the JVM does not tell it. */
+  /** Memory of the machine, or the limit of the process's cgroup; 0 if neither is known. */
   public static long machineBytes() {
+    long limitMegabytes = Long.getLong(CGROUP_LIMIT, 0);
+    if (limitMegabytes > 0) {
+      return limitMegabytes << 20;
+    }
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         ? system.getTotalMemorySize()
         : 0;

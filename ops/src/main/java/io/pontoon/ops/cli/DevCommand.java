@@ -187,7 +187,9 @@ final class DevCommand implements Callable<Integer> {
       int metricsPort = config.get(RouterConfig.METRICS_PORT);
       int found =
           shutdown
-              .closing(Components.metrics(bind, metricsPort, "dev", parts, tls, shutdown::isAsked))
+              .closing(
+                  Components.metrics(
+                      bind, metricsPort, "dev", parts, tls, shutdown::isAsked, () -> false))
               .port();
       out.println("metrics: http://" + bind + ":" + found + "/metrics");
       out.println(

@@ -127,6 +127,46 @@ public final class Pod {
   }
 
   /**
+   * Whether a rolling update has replaced this pod and waits for it, while no pod of the old
+   * revision is ready. False if the API does not tell.
+   *
+   * @param counted whether this pod reports itself as ready
+   */
+  public boolean blocksRepair(boolean counted) {
+    if (!Files.isReadable(account.resolve("token"))) {
+      return false;
+    }
+    try {
+      HttpResponse<String> response = send();
+      return response.statusCode() == OK && blocksRepair(response.body(), counted);
+    } catch (IOException | GeneralSecurityException | YamlEngineException failed) {
+      log.debug("cannot read the StatefulSet from the Kubernetes API: {}", failed.toString());
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Pods are replaced from the highest ordinal down, each when those before it are ready. */
+  private boolean blocksRepair(String statefulSet, boolean counted) {
+    if (new Load(LoadSettings.builder().build()).loadFromString(statefulSet)
+            instanceof Map<?, ?> object
+        && object.get("status") instanceof Map<?, ?> status) {
+      int updated = count(status, "updatedReplicas");
+      int outdated = count(status, "replicas") - updated;
+      int othersReady = count(status, "readyReplicas") - (counted ? 1 : 0);
+      return outdated > 0 && ordinal >= outdated && othersReady < updated;
+    }
+    return false;
+  }
+
+  /** The API omits a count of zero. */
+  private static int count(Map<?, ?> status, String name) {
+    return status.get(name) instanceof Integer count ? count : 0;
+  }
+
+  /**
    * Zero lets a node stop without waiting for a majority, so only the API's explicit statement
    * gives zero. An error never does.
    *

@@ -9,6 +9,7 @@ import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Probe;
+import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One node or router in a JVM of its own, found again by its {@code pid} file. */
 public final class LocalProcess implements Comparable<LocalProcess> {
@@ -163,7 +165,10 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(home.resolve("log").toFile()));
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.environment().put("PONTOON_DETACHED", "1");
-    try {
+    try (Stream<Path> siblings = Files.list(home.resolve(".."))) {
+      long nodes =
+          siblings.filter(one -> one.getFileName().toString().matches("node[0-9]+")).count();
+      builder.environment().put(MemoryFit.LOCAL_NODES, Long.toString(nodes));
       // A variable, not a line in the file: an earlier build must still be able to start from it.
       if (!Files.readString(config()).contains(NodeConfig.FAULT_COMMAND.name())) {
         builder.environment().putIfAbsent(NodeConfig.FAULT_COMMAND.environment(), "on");

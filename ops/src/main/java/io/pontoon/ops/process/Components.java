@@ -300,9 +300,16 @@ public final class Components {
    *
    * @param process how the process is called there
    * @param stops whether it is about to end, and should get no new clients
+   * @param readyAnyway whether {@code /ready} ignores the parts
    */
   public static Running metrics(
-      String bind, int port, String process, List<Part> parts, Tls tls, BooleanSupplier stops)
+      String bind,
+      int port,
+      String process,
+      List<Part> parts,
+      Tls tls,
+      BooleanSupplier stops,
+      BooleanSupplier readyAnyway)
       throws StartupException {
     List<Metrics> sources = new ArrayList<>();
     for (Part part : parts) {
@@ -318,7 +325,7 @@ public final class Components {
             bind,
             port,
             sources,
-            () -> unready(parts, stops),
+            () -> unready(readyAnyway.getAsBoolean() ? List.of() : parts, stops),
             parts.getLast().readers(),
             parts.getLast().http()));
   }

@@ -1,9 +1,9 @@
 package io.pontoon.ops.process;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
-import java.lang.management.ManagementFactory;
+import io.pontoon.common.metrics.ProcessMemory;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,13 +24,20 @@ public final class MemoryFit {
 
   private static final long LEAST_BYTES = 16 * MB;
 
+  /** A variable: how many nodes share this machine. {@code pontoon cluster} sets it. */
+  public static final String LOCAL_NODES = "PONTOON_LOCAL_NODES";
+
   private MemoryFit() {}
 
-  /** The same settings, with a bound for the data. {@code nodes}: those in this process. */
+  /** The value of {@link #LOCAL_NODES}; 1 if it is not a positive number. */
+  static int localNodes(Map<String, String> environment) {
+    String count = environment.getOrDefault(LOCAL_NODES, "");
+    return count.matches("[1-9][0-9]{0,5}") ? Integer.parseInt(count) : 1;
+  }
+
+  /** The same settings, with a bound for the data. {@code nodes}: those that share the memory. */
   public static NodeConfig fit(NodeConfig config, int nodes) throws StartupException {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-        ? fit(config, nodes, system.getTotalMemorySize(), Runtime.getRuntime().maxMemory())
-        : config;
+    return fit(config, nodes, ProcessMemory.machineBytes(), Runtime.getRuntime().maxMemory());
   }
 
   /** {@code memory}, {@code heap}: bytes of the machine or container, and of the heap at most. */

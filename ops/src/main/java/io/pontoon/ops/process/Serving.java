@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** One process that serves until it is told to stop: a node or a router. */
 public enum Serving {
@@ -28,7 +29,7 @@ public enum Serving {
       NodeConfig given = NodeConfig.read(file, environment, flags);
       Logging.configure(
           given.get(LogConfig.LEVEL), given.get(LogConfig.RAFT_LEVEL), given.get(LogConfig.FILE));
-      NodeConfig config = MemoryFit.fit(given, 1);
+      NodeConfig config = MemoryFit.fit(given, MemoryFit.localNodes(environment));
       Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));
@@ -41,7 +42,8 @@ public enum Serving {
           tls,
           config.get(NodeConfig.METRICS_BIND),
           config.get(NodeConfig.METRICS_PORT),
-          departure::await);
+          departure::await,
+          pod == null ? () -> false : RolloutRepair.watch(pod, node.node()::isReady, shutdown));
     }
   },
 
@@ -66,7 +68,8 @@ public enum Serving {
           () -> {
             LockSupport.parkNanos(config.get(RouterConfig.STOP_DELAY) * 1_000_000L);
             router.router().drain(config.get(RouterConfig.STOP_WAIT));
-          });
+          },
+          () -> false);
     }
   };
 
@@ -74,9 +77,15 @@ public enum Serving {
    * Something that runs, and where its settings want its metrics.
    *
    * @param departure what it does when it is asked to stop, before it closes
+   * @param readyAnyway whether {@code /ready} succeeds although it is not ready
    */
   record Started(
-      Components.Part part, Tls tls, String metricsBind, int metricsPort, Runnable departure) {}
+      Components.Part part,
+      Tls tls,
+      String metricsBind,
+      int metricsPort,
+      Runnable departure,
+      BooleanSupplier readyAnyway) {}
 
   /** A flag of nodes that is no setting: it says where others come from. */
   public static final String STATEFUL_SET = "--stateful-set";
@@ -129,7 +138,8 @@ public enum Serving {
                     title + started.part.metrics().getFirst().id(),
                     List.of(started.part),
                     started.tls,
-                    shutdown::isAsked));
+                    shutdown::isAsked,
+                    started.readyAnyway));
         out.println("metrics: http://" + started.metricsBind + ":" + metrics.port() + "/metrics");
       }
       out.flush();

@@ -2,6 +2,8 @@ package io.pontoon.ops.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -75,6 +77,24 @@ final class PodApiTest {
     String gone = "{\"reason\": \"NotFound\", \"details\": {\"name\": \"nodes\"}}";
     assertEquals(OptionalInt.of(0), wanted(new Answer(404, gone)));
     assertEquals(OptionalInt.of(0), wanted(replicas("0")));
+  }
+
+  @Test
+  void aPodBlocksARepairOnlyWhileNoOldPodIsReady() {
+    assertTrue(blocksRepair("replicas: 3, updatedReplicas: 1", false));
+    assertTrue(blocksRepair("replicas: 3, updatedReplicas: 1, readyReplicas: 1", true));
+    assertTrue(blocksRepair("replicas: 5, updatedReplicas: 3, readyReplicas: 2", false));
+    assertFalse(blocksRepair("replicas: 3, updatedReplicas: 1, readyReplicas: 1", false));
+    assertFalse(blocksRepair("replicas: 3, updatedReplicas: 1, readyReplicas: 2", true));
+    assertFalse(blocksRepair("replicas: 3, updatedReplicas: 3", false), "no update is under way");
+    assertFalse(blocksRepair("replicas: 5, updatedReplicas: 1", false), "this pod is an old one");
+    assertFalse(blocksRepair("", false));
+  }
+
+  private boolean blocksRepair(String status, boolean counted) {
+    answers.clear();
+    answers.add(new Answer(200, "{status: {" + status + "}}"));
+    return pod.blocksRepair(counted);
   }
 
   private static Answer replicas(String count) {

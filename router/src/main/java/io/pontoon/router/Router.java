@@ -178,12 +178,15 @@ public final class Router implements AutoCloseable {
     return core.ready();
   }
 
-  /** Whether it has the cluster's map and sees any node alive. Any thread. */
+  /** Whether it has the cluster's map and a node is alive. Any thread. */
   public boolean isReady() {
-    return core.ready().isDone()
-        && members().stream()
-            .anyMatch(
-                member -> member.role() == Hello.Role.NODE && member.state() == Member.State.ALIVE);
+    return core.ready().isDone() && anyNodeMayBeAlive(members());
+  }
+
+  /** Gossip takes seconds for its first verdict. Until then the node that sent the map counts. */
+  static boolean anyNodeMayBeAlive(List<Member> members) {
+    List<Member> nodes = members.stream().filter(one -> one.role() == Hello.Role.NODE).toList();
+    return nodes.isEmpty() || nodes.stream().anyMatch(node -> node.state() == Member.State.ALIVE);
   }
 
   /** What {@code CONFIG SET} has set for the cluster. Any thread. */

@@ -1,4 +1,4 @@
-# Each value with its default. What is not here does not exist: the schema refuses it.
+# Every value with its default. The schema refuses unknown values.
 
 global:
   imageRegistry: ""
@@ -9,7 +9,7 @@ image:
   registry: ""
   repository: pontoon
   tag: "" # the chart's appVersion
-  digest: "" # sha256:…; wins over the tag
+  digest: "" # sha256:…; overrides the tag
   pullPolicy: IfNotPresent
 
 nameOverride: ""
@@ -19,13 +19,13 @@ commonAnnotations: {}
 clusterDomain: cluster.local
 extraManifests: []
 
-# Any setting of nodes and routers by its own name, for example {wal.fsync: everysec}; changing one restarts the pods in turn.
+# Settings of nodes and routers by name, for example {wal.fsync: everysec}. A change restarts the pods one at a time.
 config: {}
 
 nodes:
-  # How many there are. More or fewer at any time; who is scaled away gives its data to the others first.
+  # A removed node first moves its data to the others. While this value is unchanged, an upgrade keeps the running number.
   replicas: 3
-  # How many begin the cluster at its very first start. Not to be changed afterwards, whatever replicas says. 1 for a trial.
+  # How many nodes create the cluster at its first start; 1 for a trial. Do not change it afterwards.
   founders: 3
   persistence:
     enabled: true
@@ -37,7 +37,7 @@ nodes:
   persistentVolumeClaimRetentionPolicy: # from Kubernetes 1.27 on
     whenDeleted: Retain
     whenScaled: Retain
-  # Memory decides how much data a node takes: about two thirds of its limit. 512Mi is the least.
+  # Empty: {requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}. The memory limit, at least 512Mi, bounds the data: see the README.
   resources: {}
   podAnnotations: {}
   podLabels: {}
@@ -49,8 +49,8 @@ nodes:
   extraInitContainers: []
   nodeSelector: {}
   tolerations: []
-  affinity: {} # empty: machines of their own where there are enough
-  topologySpreadConstraints: [] # empty: zones evenly where it can be
+  affinity: {} # empty: prefer one pod per machine
+  topologySpreadConstraints: [] # empty: prefer an even spread over zones
   priorityClassName: ""
   podSecurityContext:
     runAsNonRoot: true
@@ -63,11 +63,11 @@ nodes:
     allowPrivilegeEscalation: false
     readOnlyRootFilesystem: true
     capabilities: {drop: [ALL]}
-  # Reading the log back may take long, and nobody may end it for that.
+  # Allows an hour for replaying the log.
   startupProbe: {httpGet: {path: /health, port: http}, periodSeconds: 2, failureThreshold: 1800}
   livenessProbe: {httpGet: {path: /health, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
   readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutSeconds: 2}
-  # A stop takes seconds; who is scaled away may need long to give its data to the others.
+  # A restart takes seconds, but a node that is scaled down needs time to move its data.
   terminationGracePeriodSeconds: 3600
   pdb: {enabled: true, maxUnavailable: 1}
   jvmOptions: ""
@@ -78,10 +78,12 @@ routers:
   service:
     type: ClusterIP
     port: 6379
+    httpPort: 8080 # the REST API and the console; exposed only if config has http.api: on
     annotations: {}
     loadBalancerClass: ""
     loadBalancerSourceRanges: []
     externalTrafficPolicy: ""
+  # Empty: {requests: {cpu: 200m, memory: 256Mi}, limits: {memory: 1Gi}}.
   resources: {}
   podAnnotations: {}
   podLabels: {}
@@ -104,7 +106,7 @@ routers:
   securityContext: *restricted
   startupProbe: {httpGet: {path: /health, port: http}, periodSeconds: 1, failureThreshold: 120}
   livenessProbe: {httpGet: {path: /health, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
-  # Clients outside wait for it when all routers were gone.
+  # Frequent, because clients wait for it after all routers were down.
   readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 1, timeoutSeconds: 2}
   terminationGracePeriodSeconds: 60
   pdb: {enabled: true, maxUnavailable: 1}
@@ -115,7 +117,7 @@ serviceAccount:
   name: ""
   annotations: {}
 
-# Lets a node read its own StatefulSet, and nothing else: so it knows that it is scaled away and not restarted.
+# Lets a node read its own StatefulSet, to tell a scale-down from a restart and to unblock a rollout that has no ready pod.
 rbac: {create: true}
 
 networkPolicy:
@@ -138,28 +140,28 @@ metrics:
   # For a Grafana that looks for dashboards by a label.
   dashboards: {enabled: false, labels: {grafana_dashboard: "1"}}
 
-# A CronJob that saves all keys, as they are at one moment, on a claim of yours.
+# A CronJob that writes a consistent backup to an existing PersistentVolumeClaim.
 backup:
   enabled: false
   schedule: "0 3 * * *"
   keep: 7
   existingClaim: ""
-  activeDeadlineSeconds: 21600 # one that hangs must not keep the next from starting
+  activeDeadlineSeconds: 21600 # a hung backup must not block the next
   resources: {}
   nodeSelector: {}
   tolerations: []
   extraInitContainers: []
 
-# Users, from a Secret of yours. It is read anew when it changes.
+# Users from an existing Secret, reloaded when it changes.
 auth:
   enabled: false
   existingSecret: ""
-  aclKey: users.acl # in it, the users as in Redis's ACL file
-  # Who helm test and backups log in as, and where in the same Secret its password is.
+  aclKey: users.acl # the key that holds a Redis ACL file
+  # The user for helm test and backups, and the key of its password in the same Secret.
   tools: {user: default, passwordKey: password}
 
-# Each is on when it has a Secret (tls.crt, tls.key, ca.crt), or an issuer of cert-manager that makes one: {name: …, kind: ClusterIssuer}.
-# Certificates are read anew when they change. What else there is to set stands in config: tls.peers.mode, tls.clients.auth, …
+# Each is enabled by a Secret (tls.crt, tls.key, ca.crt) or by a cert-manager issuer: {name: …, kind: ClusterIssuer}.
+# Certificates are reloaded when they change. Other TLS settings go in config: tls.peers.mode, tls.clients.auth, …
 tls:
   clients:
     existingSecret: ""
@@ -170,5 +172,5 @@ tls:
     existingSecret: "" # its certificate has the DNS name pontoon-peer, and is for servers and clients
     certManager: {issuerRef: {}, duration: ""}
 
-# Pods that only sleep, to look at their volumes.
+# Pods run sleep instead of Pontoon, so that you can inspect their volumes.
 diagnosticMode: {enabled: false}

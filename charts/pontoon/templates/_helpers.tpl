@@ -67,21 +67,75 @@ annotations:
 {{- join "," $list }}
 {{- end }}
 
-{{/* The settings as variables; a list's elements with commas between. Those that the chart itself sets come later and win. Takes root, component. */}}
+{{/* A value of config as text. YAML gives every number as a float, which would print with an exponent. */}}
+{{- define "pontoon.text" -}}
+{{- if and (kindIs "float64" .) (eq (floor .) .) }}{{ printf "%.0f" . }}{{ else }}{{ toString . }}{{ end }}
+{{- end }}
+
+{{/* "true" if config serves the REST API and the console to the network. YAML reads "on" as true. */}}
+{{- define "pontoon.httpApi" -}}
+{{- if has (get .Values.config "http.api" | toString | lower) (list "on" "yes" "true") }}true{{ end }}
+{{- end }}
+
+{{/* The values of config as variables, lists joined by commas. Takes root, component, options. */}}
 {{- define "pontoon.settings" -}}
+{{- $ := .root }}
+{{- $config := deepCopy $.Values.config }}
+{{- if eq .component "node" }}
 {{- /* Nodes serve no clients here, and have no certificate for them. */}}
-{{- $config := eq .component "node" | ternary (omit .root.Values.config "tls.clients.auth" "tls.clients.user") .root.Values.config }}
+{{- $config = omit $config "tls.clients.auth" "tls.clients.user" "http.api" "http.hosts" }}
+{{- else if include "pontoon.httpApi" $ }}
+{{- $service := include "pontoon.fullname" $ }}
+{{- $full := printf "%s.%s" $service $.Release.Namespace }}
+{{- $hosts := list $service $full (printf "%s.svc" $full) (printf "%s.svc.%s" $full $.Values.clusterDomain) (get $config "http.hosts" | join ",") }}
+{{- $_ := set $config "http.hosts" (compact $hosts) }}
+{{- end }}
 {{- /* An empty requirepass means no password here, and an empty variable would stop the start. */}}
 {{- if eq (get $config "requirepass" | toString) "" }}
 {{- $config = omit $config "requirepass" }}
 {{- end }}
+{{- $references := .options.extraEnvFrom }}
+{{- $rules := $.Files.Get "files/settings.json" | fromJson }}
 {{- range $name, $value := $config }}
+{{- $text := kindIs "slice" $value | ternary (join (eq $name "user" | ternary "\n" ",") $value) (include "pontoon.text" $value) }}
+{{- if and (kindIs "bool" $value) (dig "settings" $name "onOff" false $rules) }}
+{{- $text = $value | ternary "on" "off" }}
+{{- end }}
+{{- /* Kubernetes reads $$ as $, and $(NAME) as a variable, which only extraEnvFrom can have defined at this point. */}}
+{{- $text = replace "$" "$$" $text }}
+{{- if $references }}
+{{- $text = regexReplaceAll "(^|[^$])[$]([$][(][A-Za-z_][A-Za-z0-9_.-]*[)])" $text "${1}${2}" }}
+{{- end }}
 - name: PONTOON_{{ $name | upper | replace "." "_" | replace "-" "_" }}
-  value: {{ kindIs "slice" $value | ternary (join (eq $name "user" | ternary "\n" ",") $value) (kindIs "float64" $value | ternary (printf "%v" (int64 ($value | toString | float64))) ($value | toString)) | quote }}
+  value: {{ quote $text }}
 {{- end }}
 {{- end }}
 
-{{/* What pods of nodes and routers have in common. Takes root, component, options, container (text), volumes (list). */}}
+{{/*
+A container's variables, each once: server-side apply refuses duplicates. A later one replaces an earlier one in its place, unless it
+refers to other variables, which must come before it. Takes root, component, options, env (text), security.
+*/}}
+{{- define "pontoon.env" -}}
+{{- $all := concat (printf "%s\n%s" (include "pontoon.settings" .) .env | fromYamlArray) .security.env }}
+{{- with .options.jvmOptions }}
+{{- $all = append $all (dict "name" "PONTOON_JAVA_OPTS" "value" .) }}
+{{- end }}
+{{- $names := list }}
+{{- $byName := dict }}
+{{- range concat $all .options.extraEnv }}
+{{- if or (not (hasKey $byName .name)) (contains "$(" (toString .value)) }}
+{{- $names = append (without $names .name) .name }}
+{{- end }}
+{{- $_ := set $byName .name . }}
+{{- end }}
+{{- $unique := list }}
+{{- range $names }}
+{{- $unique = append $unique (get $byName .) }}
+{{- end }}
+{{- toYaml $unique }}
+{{- end }}
+
+{{/* What pods of nodes and routers have in common. Takes root, component, options, args, ports, env (text), volumes (list). */}}
 {{- define "pontoon.pod" -}}
 {{- $ := .root }}
 {{- $o := .options }}
@@ -165,25 +219,14 @@ spec:
       {{- end }}
       {{- end }}
       env:
-        {{- include "pontoon.settings" . | nindent 8 }}
-        {{- .env | nindent 8 }}
-        {{- with $security.env }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- with $o.jvmOptions }}
-        - name: PONTOON_JAVA_OPTS
-          value: {{ . | quote }}
-        {{- end }}
-        {{- with $o.extraEnv }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "pontoon.env" (set (omit . "security") "security" $security) | nindent 8 }}
       {{- with $o.extraEnvFrom }}
       envFrom:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       ports:
         {{- toYaml .ports | nindent 8 }}
-      {{- with $o.resources }}
+      {{- with include "pontoon.resources" . | fromYaml }}
       resources:
         {{- toYaml . | nindent 8 }}
       {{- end }}

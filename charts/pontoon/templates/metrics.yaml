@@ -11,7 +11,7 @@ spec:
   selector:
     {{- toYaml $all | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http}
+    - {name: http, port: 8080, targetPort: http, protocol: TCP}
 {{- with .Values.metrics.serviceMonitor }}
 {{- if .enabled }}
 ---

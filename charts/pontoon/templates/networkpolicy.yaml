@@ -23,7 +23,7 @@ spec:
               {{- include "pontoon.selector" $peer | nindent 14 }}
         {{- end }}
     {{- else }}
-    - ports: [{port: redis}]
+    - ports: [{port: redis}{{ if include "pontoon.httpApi" $ }}, {port: http}{{ end }}]
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}

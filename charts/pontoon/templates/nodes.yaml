@@ -1,6 +1,7 @@
 {{- $o := .Values.nodes }}
 {{- $name := printf "%s-nodes" (include "pontoon.fullname" .) }}
 {{- $node := dict "root" $ "component" "node" "name" $name "options" $o }}
+{{- $replicas := include "pontoon.replicas" $node | int }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,16 +13,16 @@ spec:
   selector:
     {{- include "pontoon.selector" $node | nindent 4 }}
   ports:
-    - {name: peers, port: 7001, targetPort: peers}
+    - {name: peers, port: 7001, targetPort: peers, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- /* The size as it was typed, for validate.yaml: Kubernetes rewrites quantities. */}}
-  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "pontoon.io/volume-size" $o.persistence.size)) $node) | nindent 2 }}
+  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "pontoon.io/volume-size" $o.persistence.size "pontoon.io/values" (include "pontoon.scaling" $node))) $node) | nindent 2 }}
 spec:
   serviceName: {{ $name }}
-  replicas: {{ $o.replicas }}
+  replicas: {{ $replicas }}
   # In order, a cluster that is wholly down would never come back: the first pod waits for the others.
   podManagementPolicy: Parallel
   selector:
@@ -32,7 +33,7 @@ spec:
     {{- toYaml $o.persistentVolumeClaimRetentionPolicy | nindent 4 }}
   {{- end }}
   template:
-    {{- $ports := list (dict "name" "peers" "containerPort" 7001) (dict "name" "http" "containerPort" 8080) }}
+    {{- $ports := list (dict "name" "peers" "containerPort" 7001 "protocol" "TCP") (dict "name" "http" "containerPort" 8080 "protocol" "TCP") }}
     {{- $volumes := $o.persistence.enabled | ternary list (list (dict "name" "data" "emptyDir" dict)) }}
     {{- include "pontoon.pod" (merge (dict "args" (list "node" "--stateful-set") "ports" $ports "volumes" $volumes "env" (include "pontoon.nodeEnv" .)) $node) | nindent 4 }}
   {{- if $o.persistence.enabled }}
@@ -58,7 +59,7 @@ spec:
           requests:
             storage: {{ $o.persistence.size }}
   {{- end }}
-{{- if and $o.pdb.enabled (gt (int $o.replicas) 1) }}
+{{- if and $o.pdb.enabled (gt $replicas 1) }}
 ---
 {{ include "pontoon.budget" $node }}
 {{- end }}

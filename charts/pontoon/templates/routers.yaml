@@ -1,6 +1,7 @@
 {{- $o := .Values.routers }}
 {{- $name := printf "%s-routers" (include "pontoon.fullname" .) }}
 {{- $router := dict "root" $ "component" "router" "name" $name "options" $o }}
+{{- $replicas := include "pontoon.replicas" $router | int }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -20,15 +21,18 @@ spec:
   selector:
     {{- include "pontoon.selector" $router | nindent 4 }}
   ports:
-    - {name: redis, port: {{ $o.service.port }}, targetPort: redis}
+    - {name: redis, port: {{ $o.service.port }}, targetPort: redis, protocol: TCP}
+    {{- if include "pontoon.httpApi" . }}
+    - {name: http, port: {{ $o.service.httpPort | default 8080 }}, targetPort: http, protocol: TCP}
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "pontoon.metadata" $router | nindent 2 }}
+  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "pontoon.io/values" (include "pontoon.scaling" $router))) $router) | nindent 2 }}
 spec:
   {{- if not $o.autoscaling.enabled }}
-  replicas: {{ $o.replicas }}
+  replicas: {{ $replicas }}
   {{- end }}
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
@@ -36,10 +40,10 @@ spec:
     matchLabels:
       {{- include "pontoon.selector" $router | nindent 6 }}
   template:
-    {{- $ports := list (dict "name" "redis" "containerPort" 6379) (dict "name" "http" "containerPort" 8080) }}
+    {{- $ports := list (dict "name" "redis" "containerPort" 6379 "protocol" "TCP") (dict "name" "http" "containerPort" 8080 "protocol" "TCP") }}
     {{- $volumes := list (dict "name" "data" "emptyDir" dict) }}
     {{- include "pontoon.pod" (merge (dict "args" (list "router") "ports" $ports "volumes" $volumes "env" (include "pontoon.routerEnv" .)) $router) | nindent 4 }}
-{{- if and $o.pdb.enabled (or $o.autoscaling.enabled (gt (int $o.replicas) 1)) }}
+{{- if and $o.pdb.enabled (or $o.autoscaling.enabled (gt $replicas 1)) }}
 ---
 {{ include "pontoon.budget" $router }}
 {{- end }}

@@ -1,17 +1,34 @@
-{{/* What the schema cannot say, or not with the remedy. */}}
+{{/* Checks that the schema cannot express, or not with a remedy. */}}
 {{- $o := .Values.nodes }}
 {{- if and (gt (int $o.replicas) 0) (lt (int $o.replicas) (int $o.founders)) }}
-{{- fail (printf "nodes.replicas is %d, but nodes.founders is %d: so many have to be there before the cluster begins. Raise the one; or lower the other, for a trial or when the cluster exists already" (int $o.replicas) (int $o.founders)) }}
+{{- fail (printf "nodes.replicas is %d, but nodes.founders is %d, the number of nodes that create the cluster. Raise nodes.replicas, or set nodes.founders=1 for a trial" (int $o.replicas) (int $o.founders)) }}
+{{- end }}
+{{- $ranges := .Files.Get "files/settings.json" | fromJson }}
+{{- range $name, $value := .Values.config }}
+{{- $text := include "pontoon.text" $value | trim | lower }}
+{{- $digits := regexFind "^[+-]?[0-9.]+" $text }}
+{{- $range := get $ranges.settings $name }}
+{{- if and $range $digits (hasKey ($range | default dict) "min") }}
+{{- $number := mulf (float64 $digits) (dig $range.unit (trimPrefix $digits $text | trim) 1 $ranges.suffixes) }}
+{{- if or (lt $number $range.min) (gt $number $range.max) }}
+{{- fail (printf "config.%s is %s; it must be from %.0f to %.0f %s" $name $text $range.min $range.max $range.unit | trim) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-{{- fail "auth.existingSecret is empty: make a Secret with the users and name it here; see \"Passwords and TLS\" in the chart's README" }}
+{{- fail "auth.existingSecret is empty: create a Secret with the users and name it here; see \"Passwords and TLS\" in the chart's README" }}
 {{- end }}
 {{- if and .Values.auth.existingSecret (not .Values.auth.enabled) }}
-{{- fail "auth.existingSecret is set, but auth.enabled is false: nobody would need a password. Set both, or neither" }}
+{{- fail "auth.existingSecret is set, but auth.enabled is false, so no password would be required. Set both or neither" }}
 {{- end }}
 {{- $metricsOpen := has (get .Values.config "metrics.auth" | toString | lower) (list "off" "no" "false") }}
 {{- if and .Values.auth.enabled .Values.metrics.serviceMonitor.enabled (not .Values.metrics.serviceMonitor.basicAuth) (not $metricsOpen) }}
-{{- fail "with passwords /metrics wants a user who may call INFO: name one in metrics.serviceMonitor.basicAuth, or set config.metrics\\.auth=off" }}
+{{- fail "with auth.enabled, /metrics requires a user who may call INFO: name one in metrics.serviceMonitor.basicAuth, or set config.metrics\\.auth=off" }}
+{{- end }}
+{{- with .Values.networkPolicy }}
+{{- if and .enabled .clients (not .monitoring) (include "pontoon.httpApi" $) }}
+{{- fail "networkPolicy.monitoring is empty, which opens the HTTP port, and with config.http.api=on all keys, to every pod despite networkPolicy.clients: list the pods that may read /metrics" }}
+{{- end }}
 {{- end }}
 {{- range $use, $tls := .Values.tls }}
 {{- if and $tls.existingSecret $tls.certManager.issuerRef }}
@@ -19,15 +36,12 @@
 {{- end }}
 {{- end }}
 {{- if and (eq (include "pontoon.clientAuth" .) "yes") (not .Values.tls.clients.toolsSecret) }}
-{{- fail "clients need certificates (tls.clients.auth), and so do helm test and backups: name a Secret with one in tls.clients.toolsSecret" }}
+{{- fail "tls.clients.auth requires client certificates, also of helm test and backups: name a Secret with one in tls.clients.toolsSecret" }}
 {{- end }}
 {{- if and (ne (include "pontoon.clientAuth" .) "no") (not (include "pontoon.tlsSecret" (dict "root" $ "use" "clients"))) }}
 {{- fail "tls.clients.auth asks clients for certificates, but tls.clients has neither existingSecret nor certManager.issuerRef" }}
 {{- end }}
-{{- if .Release.IsUpgrade }}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-nodes" (include "pontoon.fullname" .)) }}
-{{- $size := dig "metadata" "annotations" "pontoon.io/volume-size" $o.persistence.size $running }}
+{{- $size := include "pontoon.running" (dict "root" $ "component" "node") | fromJson | dig "metadata" "annotations" "pontoon.io/volume-size" $o.persistence.size }}
 {{- if and $o.persistence.enabled (ne $size $o.persistence.size) }}
-{{- fail (printf "nodes.persistence.size is %s in the running StatefulSet, and Kubernetes does not let that change: see \"Volumes that are too small\" in the chart's README" $size) }}
-{{- end }}
+{{- fail (printf "nodes.persistence.size is %s in the running StatefulSet, and Kubernetes does not allow changing it: see \"Volumes that are too small\" in the chart's README" $size) }}
 {{- end }}

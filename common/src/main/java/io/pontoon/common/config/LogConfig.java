@@ -25,7 +25,8 @@ public final class LogConfig {
               "",
               LEVELS.allowed(),
               text -> text.isEmpty() ? Optional.empty() : Optional.of(LEVELS.reader().apply(text)),
-              false),
+              false,
+              ValueKind.Syntax.of(LEVELS.syntax().pattern() + "|")),
           "",
           "a separate level for elections and replication; none: log-level");
   public static final Setting<Path> FILE =

@@ -21,9 +21,35 @@ import java.util.function.Function;
  * @param reader throws {@link IllegalArgumentException}; a message of its own replaces the usual
  *     one
  * @param isList whether a YAML sequence is accepted, its elements joined by line ends
+ * @param syntax the reader's rules as data, for checks outside this program such as the Helm
+ *     chart's
  */
 public record ValueKind<T>(
-    String unit, String allowed, Function<String, T> reader, boolean isList) {
+    String unit, String allowed, Function<String, T> reader, boolean isList, Syntax syntax) {
+  /**
+   * Rules that every accepted text meets.
+   *
+   * @param pattern a regular expression for the whole text, ignoring case; empty for any text
+   * @param suffixes a number's suffixes and their factors; empty if the text is not a number
+   * @param min the least number, after its suffix is applied
+   * @param max the greatest number
+   */
+  public record Syntax(String pattern, Map<String, Long> suffixes, long min, long max) {
+    static Syntax of(String pattern) {
+      return new Syntax(pattern, Map.of(), 0, 0);
+    }
+
+    private static Syntax scaled(Map<String, Long> suffixes, long min, long max) {
+      String units = String.join("|", suffixes.keySet());
+      return new Syntax("[0-9]+(\\.[0-9]{1,2})? *(" + units + ")", Map.copyOf(suffixes), min, max);
+    }
+  }
+
+  /** A kind that only its reader can check. */
+  public ValueKind(String unit, String allowed, Function<String, T> reader, boolean isList) {
+    this(unit, allowed, reader, isList, Syntax.of(""));
+  }
+
   private static final Map<String, Long> SIZES = new TreeMap<>();
   private static final Map<String, Long> DURATIONS = new TreeMap<>();
 
@@ -61,7 +87,11 @@ public record ValueKind<T>(
   static ValueKind<Integer> integer(String unit, int min, int max) {
     String allowed = "a whole number from " + min + " to " + max;
     return new ValueKind<>(
-        unit, allowed, text -> (int) inRange(Long.parseLong(text), min, max), false);
+        unit,
+        allowed,
+        text -> (int) inRange(Long.parseLong(text), min, max),
+        false,
+        new Syntax("[+-]?[0-9]+", Map.of("", 1L), min, max));
   }
 
   /** A node's number, also written {@code node3} or {@code n3}. */
@@ -80,7 +110,11 @@ public record ValueKind<T>(
     long most = scaled(max, SIZES);
     String allowed = "a size from " + min + " to " + max + " (b, k, kb, m, mb, g, gb)";
     return new ValueKind<>(
-        "bytes", allowed, text -> inRange(scaled(text, SIZES), least, most), false);
+        "bytes",
+        allowed,
+        text -> inRange(scaled(text, SIZES), least, most),
+        false,
+        Syntax.scaled(SIZES, least, most));
   }
 
   /** Milliseconds. */
@@ -89,7 +123,11 @@ public record ValueKind<T>(
     long most = Math.min(scaled(max, DURATIONS), Integer.MAX_VALUE);
     String allowed = "a duration from " + min + " to " + max + " (ms, s, m, h, d)";
     return new ValueKind<>(
-        "ms", allowed, text -> (int) inRange(scaled(text, DURATIONS), least, most), false);
+        "ms",
+        allowed,
+        text -> (int) inRange(scaled(text, DURATIONS), least, most),
+        false,
+        Syntax.scaled(DURATIONS, least, most));
   }
 
   /**
@@ -102,8 +140,13 @@ public record ValueKind<T>(
       words.put(constant.name().toLowerCase(Locale.ROOT).replace('_', '-'), constant);
     }
     String allowed = "one of " + String.join(", ", words.keySet());
-    words.putAll(synonyms);
-    return new ValueKind<>("", allowed, text -> known(words.get(lowerCase(text))), false);
+    words.putAll(new TreeMap<>(synonyms));
+    return new ValueKind<>(
+        "",
+        allowed,
+        text -> known(words.get(lowerCase(text))),
+        false,
+        Syntax.of(String.join("|", words.keySet())));
   }
 
   /** A name that may stand in file names and metric labels. */
@@ -113,14 +156,19 @@ public record ValueKind<T>(
         "",
         allowed,
         text -> known(text.length() <= maxLength && text.matches("[A-Za-z0-9._-]*") ? text : null),
-        false);
+        false,
+        Syntax.of("[a-z0-9._-]{0," + maxLength + "}"));
   }
 
   /** As {@link #word}, and not empty. */
   static ValueKind<String> name(int maxLength) {
     ValueKind<String> word = word(maxLength);
     return new ValueKind<>(
-        "", word.allowed, text -> word.reader.apply(known(text.isEmpty() ? null : text)), false);
+        "",
+        word.allowed,
+        text -> word.reader.apply(known(text.isEmpty() ? null : text)),
+        false,
+        Syntax.of("[a-z0-9._-]{1," + maxLength + "}"));
   }
 
   static ValueKind<String> host() {
@@ -129,7 +177,8 @@ public record ValueKind<T>(
         "",
         allowed,
         text -> known(!text.isEmpty() && text.matches("[A-Za-z0-9._:%-]*") ? text : null),
-        false);
+        false,
+        Syntax.of("[a-z0-9._:%-]+"));
   }
 
   /** Anything; so no error repeats it, and it may be a secret. */

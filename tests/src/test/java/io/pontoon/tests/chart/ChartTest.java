@@ -14,6 +14,8 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -22,7 +24,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.config.Setting;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
 import java.io.IOException;
@@ -481,21 +482,157 @@ class ChartTest {
     assertTrue(refusal(Map.of("nodes.persistence.size", "much")).contains("size"));
   }
 
-  /** The schema's list of settings is the product's own, but for those that the chart sets. */
+  /** The chart's settings are the product's own, except those that the chart sets. */
   @Test
   void everySettingCanBeSet() throws IOException {
-    Set<String> settings = new TreeSet<>();
-    Stream.concat(NodeConfig.SCHEMA.settings().stream(), RouterConfig.SCHEMA.settings().stream())
-        .map(Setting::name)
-        .filter(name -> !OWN.contains(name))
-        .forEach(settings::add);
-    Set<String> known = new TreeSet<>();
-    new ObjectMapper()
-        .readTree(Files.readString(CHART.resolve("values.schema.json")))
-        .at("/properties/config/properties")
-        .fieldNames()
-        .forEachRemaining(known::add);
-    assertEquals(settings, known);
+    ChartSettings settings = new ChartSettings(OWN);
+    Path schema = CHART.resolve("values.schema.json");
+    Map<Path, String> files =
+        Map.of(
+            schema,
+            settings.schema(Files.readString(schema)),
+            CHART.resolve("files/settings.json"),
+            settings.rules());
+    for (Map.Entry<Path, String> file : files.entrySet()) {
+      if (Boolean.getBoolean("pontoon.docs.write")) {
+        Files.writeString(file.getKey(), file.getValue());
+      }
+      assertEquals(
+          file.getValue(),
+          Files.readString(file.getKey()),
+          "out of date; run this test with -Dpontoon.docs.write=true");
+    }
+  }
+
+  private static String renderYaml(Path directory, String values) throws IOException {
+    Path file = Files.writeString(directory.resolve("values.yaml"), values);
+    return new Helm(CHART).template().withName("db").withValuesFile(file).call();
+  }
+
+  private static PodSpec nodePod(String rendered) {
+    return one(StatefulSet.class, rendered).getSpec().getTemplate().getSpec();
+  }
+
+  private static PodSpec routerPod(String rendered) {
+    return one(Deployment.class, rendered).getSpec().getTemplate().getSpec();
+  }
+
+  @Test
+  void everyDefaultPassesTheChartsChecks(@TempDir Path directory) throws IOException {
+    Map<String, String> defaults = new TreeMap<>();
+    ChartSettings.all()
+        .filter(setting -> !OWN.contains(setting.name()))
+        .forEach(setting -> defaults.put(setting.name(), setting.defaultText()));
+    String values = new ObjectMapper().writeValueAsString(Map.of("config", defaults));
+    assertEquals(
+        "always", variables(nodePod(renderYaml(directory, values))).get("PONTOON_WAL_FSYNC"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "wal.fsync=never",
+        "wal.fsync=true",
+        "cluster.shards=many",
+        "cluster.shards=0",
+        "memory.max=1parsec",
+        "router.deadline=1h",
+        "router.near-cache=65Gi",
+        "cluster.name=a b"
+      })
+  void aValueThatWouldStopTheStartIsRefused(String setting) {
+    String[] parts = setting.split("=", 2);
+    String refusal = refusal(Map.of("config." + parts[0].replace(".", "\\."), parts[1]));
+    assertTrue(refusal.contains(parts[0]), refusal);
+  }
+
+  @Test
+  void valuesReachThePodsAsTheyWereMeant(@TempDir Path directory)
+      throws IOException, StartupException {
+    String values =
+        """
+        config: {log-level: off, wal.fsync: EverySec, memory.max: 1.5Gi, wal.bytes-max: 8000000000,
+          requirepass: 'a$$b$(HOME)$'}
+        """;
+    List<EnvVar> all = nodePod(renderYaml(directory, values)).getContainers().getFirst().getEnv();
+    Map<String, String> variables = new TreeMap<>();
+    all.stream()
+        .filter(one -> one.getValue() != null && !one.getName().equals("PONTOON_NODE_HOST"))
+        .forEach(one -> variables.put(one.getName(), one.getValue()));
+    assertEquals("a$$$$b$$(HOME)$$", variables.get("PONTOON_REQUIREPASS"));
+    assertEquals("8000000000", variables.get("PONTOON_WAL_BYTES_MAX"));
+    assertEquals("off", variables.get("PONTOON_LOG_LEVEL"));
+    assertEquals(3L << 29, NodeConfig.read(null, variables, Map.of()).get(NodeConfig.MEMORY_MAX));
+  }
+
+  @Test
+  void aSettingMayReferToAVariableOfExtraEnvFrom(@TempDir Path directory) throws IOException {
+    String values =
+        "{config: {requirepass: $(PASSWORD)}, nodes: {extraEnvFrom: [{secretRef: {name: a}}]}}";
+    assertTrue(renderYaml(directory, values).contains("value: $(PASSWORD)"));
+  }
+
+  /** Server-side apply, which Helm 4 uses, refuses a list in which a key is repeated or missing. */
+  @Test
+  void variablesAreUniqueAndPortsHaveAProtocol(@TempDir Path directory) throws IOException {
+    String rendered =
+        renderYaml(
+            directory,
+            """
+            config: {wal.fsync: os, http.api: on}
+            nodes:
+              extraEnv:
+                - {name: PONTOON_WAL_FSYNC, value: everysec}
+                - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                - {name: WAIT, value: 5s}
+                - {name: PONTOON_NODE_STOP_WAIT, value: $(WAIT)}
+            """);
+    List<String> names =
+        nodePod(rendered).getContainers().getFirst().getEnv().stream()
+            .map(EnvVar::getName)
+            .toList();
+    assertEquals(names.stream().distinct().toList(), names);
+    assertEquals("everysec", variables(nodePod(rendered)).get("PONTOON_WAL_FSYNC"));
+    assertTrue(names.indexOf("POD_NAME") < names.indexOf("PONTOON_NODE_HOST"));
+    assertTrue(names.indexOf("WAIT") < names.indexOf("PONTOON_NODE_STOP_WAIT"));
+    assertEquals(
+        rendered.lines().filter(line -> line.matches(".*(target|container)Port:.*")).count(),
+        rendered.lines().filter(line -> line.contains("protocol: TCP")).count());
+  }
+
+  @Test
+  void podsHaveAMemoryLimitUnlessResourcesAreGiven() {
+    String rendered = render("db", TODAY, Map.of("routers.resources.requests.memory", "8Gi"));
+    var ofNode = nodePod(rendered).getContainers().getFirst().getResources();
+    assertEquals("1Gi", ofNode.getLimits().get("memory").toString());
+    assertEquals(
+        Map.of(), routerPod(rendered).getContainers().getFirst().getResources().getLimits());
+  }
+
+  @Test
+  void theRestApiIsOnTheServiceOnlyWhenItIsOn() {
+    assertFalse(render("db", TODAY, Map.of()).contains("PONTOON_HTTP"));
+    String rendered =
+        render("db", TODAY, Map.of("config.http\\.api", "on", "config.http\\.hosts", "db.example"));
+    assertEquals(
+        "db-pontoon,db-pontoon.data,db-pontoon.data.svc,db-pontoon.data.svc.cluster.local,db.example",
+        variables(routerPod(rendered)).get("PONTOON_HTTP_HOSTS"));
+    assertEquals(List.of(6379), servicePorts(render("db", TODAY, Map.of())));
+    assertEquals(List.of(6379, 8080), servicePorts(rendered));
+    Map<String, Object> open =
+        Map.of(
+            "config.http\\.api", "on",
+            "networkPolicy.enabled", true,
+            "networkPolicy.clients[0].podSelector.matchLabels.app", "shop");
+    assertTrue(refusal(open).contains("networkPolicy.monitoring"));
+  }
+
+  private static List<Integer> servicePorts(String rendered) {
+    return objects(rendered).stream()
+        .filter(one -> one instanceof Service && one.getMetadata().getName().equals("db-pontoon"))
+        .flatMap(one -> ((Service) one).getSpec().getPorts().stream())
+        .map(ServicePort::getPort)
+        .toList();
   }
 
   /** An empty variable would stop the start. */

@@ -1,10 +1,5 @@
 package io.pontoon.tests.kubernetes;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import com.marcnuri.helm.Helm;
-import com.marcnuri.helm.InstallCommand;
-import com.marcnuri.helm.UpgradeCommand;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -12,11 +7,12 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,83 +32,91 @@ final class Release {
   /** In the reply to NODES. */
   private static final int LED_COLUMN = 6;
 
-  static final Path CHART = Path.of("..", "charts", "pontoon").toAbsolutePath().normalize();
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  /** Gives every command the namespace, and every install the values. */
+  private static final String PRELUDE =
+      """
+      kubectl() { command kubectl --namespace "$NAMESPACE" "$@"; }
+      helm() {
+        if [ "$1" = install ]; then set -- "$@" --values values.yaml; fi
+        command helm --namespace "$NAMESPACE" "$@"
+      }
+      cd "$DIRECTORY"
+      """;
 
   private final KubernetesClient client;
-  private final Path config;
+  private final Path directory;
   private final String namespace;
   private final String name;
 
-  /** Values that the machine's Kubernetes needs; an empty file otherwise. */
-  private final Path values;
-
-  Release(KubernetesClient client, Path config, String namespace, String name, Path values) {
+  private Release(KubernetesClient client, Path directory, String namespace, String name) {
     this.name = name;
     this.client = client;
-    this.config = config;
+    this.directory = directory;
     this.namespace = namespace;
-    this.values = values;
+  }
+
+  /** The release {@code pontoon}. Commands run in {@code directory}, made to look like a clone. */
+  static Release in(KubernetesClient client, Path directory, String namespace, String values)
+      throws IOException {
+    Files.writeString(directory.resolve("values.yaml"), values);
+    Files.createSymbolicLink(directory.resolve("charts"), ROOT.resolve("charts"));
+    Path ops = Files.createDirectory(directory.resolve("ops"));
+    Files.createSymbolicLink(ops.resolve("pontoon"), ROOT.resolve("ops/pontoon"));
+    return new Release(client, directory, namespace, "pontoon");
   }
 
   /** A release beside this one; its name contains the chart's. */
   Release another(String otherName) {
-    return new Release(client, config, namespace, otherName, values);
+    return new Release(client, directory, namespace, otherName);
   }
 
   private String nodes() {
     return name + "-nodes";
   }
 
-  /** {@code helm install --wait}. */
-  void install(Map<String, String> changed) {
-    InstallCommand command =
-        new Helm(CHART)
-            .install()
-            .withName(name)
-            .withNamespace(namespace)
-            .withKubeConfig(config)
-            .withValuesFile(values)
-            .waitReady()
-            .withTimeout((int) PATIENCE.toSeconds());
-    changed.forEach(command::set);
-    command.call();
+  void install(String flags) {
+    type("helm install " + name + " charts/pontoon " + flags);
   }
 
-  /** {@code helm upgrade}; values not named are as at the beginning. */
-  void upgrade(Map<String, String> changed) {
-    UpgradeCommand command =
-        new Helm(CHART)
-            .upgrade()
-            .withName(name)
-            .withNamespace(namespace)
-            .withKubeConfig(config)
-            .withValuesFile(values);
-    changed.forEach(command::set);
-    command.call();
+  /** Values that the flags do not set are as at the install. */
+  void upgrade(String flags) {
+    type("helm upgrade " + name + " charts/pontoon --values values.yaml " + flags);
   }
 
-  /** {@code helm rollback}, by the program itself: the library has everything but that. */
   void rollBack() {
     type("helm rollback " + name);
   }
 
-  /** A line for {@code helm} or {@code kubectl}, as the chart's README has it; it must succeed. */
-  String type(String line) {
-    List<String> words =
-        new ArrayList<>(List.of(line.replace("charts/pontoon", CHART.toString()).split(" +")));
-    words.addAll(1, List.of("--namespace", namespace, "--kubeconfig", config.toString()));
-    Processes.Ended ended = Processes.run(PATIENCE, Map.of(), new byte[0], words);
-    assertEquals(0, ended.exit(), () -> line + ": " + ended.text());
+  /** Runs shell commands, which must succeed, and returns their output. */
+  String type(String commands) {
+    Processes.Ended ended =
+        Processes.run(
+            PATIENCE,
+            Map.of(
+                "NAMESPACE", namespace, "DIRECTORY", directory.toString(), "PONTOON_NO_BUILD", "1"),
+            new byte[0],
+            List.of("bash", "-ec", PRELUDE + commands));
+    if (ended.exit() != 0) {
+      throw new IllegalStateException(commands + ": " + ended.text());
+    }
     return ended.out();
+  }
+
+  /** Runs the first block of commands under this heading of the chart's README. */
+  String typeFromReadme(String heading) throws IOException {
+    String readme = Files.readString(ROOT.resolve("charts/pontoon/README.md"));
+    return type(readme.substring(readme.indexOf("## " + heading)).split("```(sh)?", 3)[1]);
   }
 
   /** {@code helm test}; fails when that does. */
   void test() {
-    Helm.test(name).withNamespace(namespace).withKubeConfig(config).call();
+    type("helm test " + name);
   }
 
   void uninstall() {
-    Helm.uninstall(name).withNamespace(namespace).withKubeConfig(config).call();
+    type("helm uninstall " + name);
     Await.until("all pods are gone", PATIENCE, () -> pods("node").isEmpty());
   }
 
@@ -137,7 +141,7 @@ final class Release {
   }
 
   void scale(int nodes) {
-    client.apps().statefulSets().inNamespace(namespace).withName(nodes()).scale(nodes);
+    type("kubectl scale statefulset " + nodes() + " --replicas=" + nodes);
   }
 
   void deleteVolume(int ordinal) {
@@ -148,7 +152,7 @@ final class Release {
         .delete();
   }
 
-  private int wanted() {
+  int wanted() {
     StatefulSet set = client.apps().statefulSets().inNamespace(namespace).withName(nodes()).get();
     return set.getSpec().getReplicas();
   }
@@ -203,6 +207,10 @@ final class Release {
   }
 
   int port() {
+    return port("redis");
+  }
+
+  int port(String portName) {
     return client
         .services()
         .inNamespace(namespace)
@@ -210,7 +218,10 @@ final class Release {
         .get()
         .getSpec()
         .getPorts()
-        .getFirst()
+        .stream()
+        .filter(port -> port.getName().equals(portName))
+        .findFirst()
+        .orElseThrow()
         .getNodePort();
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.tests.kubernetes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,11 +19,14 @@ import io.pontoon.tests.harness.SteadyLoad;
 import io.pontoon.tests.harness.TlsConnection;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,6 +61,14 @@ class ReleaseTest {
 
   private static final Path REPORT = Path.of("target", "kubernetes.md");
 
+  /** The only difference from the README: the application runs outside the cluster. */
+  private static final String VALUES = "routers: {service: {type: NodePort}}\n";
+
+  private static final String MISSING_IMAGE =
+      "--set image.tag=missing --set image.pullPolicy=Never";
+
+  @TempDir static Path directory;
+
   private static KubernetesClient client;
   private static String namespace;
   private static Release release;
@@ -64,8 +76,7 @@ class ReleaseTest {
 
   @BeforeAll
   static void namespaceOfItsOwn() throws IOException {
-    String config = System.getenv("KUBECONFIG");
-    assertTrue(config != null, "KUBECONFIG names no Kubernetes to test on");
+    assertTrue(System.getenv("KUBECONFIG") != null, "KUBECONFIG names no Kubernetes to test on");
     for (String program : List.of("helm", "kubectl")) {
       assertTrue(
           Stream.of(System.getenv("PATH").split(File.pathSeparator))
@@ -78,36 +89,11 @@ class ReleaseTest {
         .resource(
             new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
         .create();
-    Path values = Path.of("target", "kubernetes-values.yaml").toAbsolutePath();
     String own = System.getProperty("kubernetes.values", "");
-    Files.writeString(values, own.isEmpty() ? valuesOfThisTest() : Files.readString(Path.of(own)));
-    release = new Release(client, Path.of(config), namespace, "pontoon", values);
+    String values = own.isEmpty() ? VALUES : Files.readString(Path.of(own));
+    release = Release.in(client, directory, namespace, values);
     Files.writeString(
         REPORT, "| what | took | slowest command | failed |\n| --- | --- | --- | --- |\n");
-  }
-
-  /**
-   * Little of everything. The init container is for storage that gives a pod a directory which only
-   * root may write.
-   */
-  private static String valuesOfThisTest() {
-    return """
-    image: {tag: latest}
-    nodes:
-      resources: {requests: {cpu: 250m}, limits: {memory: 640Mi}}
-      persistence: {size: 1Gi}
-      extraInitContainers: &writable
-        - name: volume
-          image: pontoon:latest
-          imagePullPolicy: IfNotPresent
-          command: [chmod, "777", /data]
-          securityContext: {runAsUser: 0, runAsNonRoot: false}
-          volumeMounts: [{name: data, mountPath: /data}]
-    backup: {extraInitContainers: *writable}
-    routers:
-      service: {type: NodePort}
-      resources: {requests: {cpu: 200m}, limits: {memory: 384Mi}}
-    """;
   }
 
   @AfterAll
@@ -152,17 +138,34 @@ class ReleaseTest {
     return null;
   }
 
+  /** Without a majority, the one pod that a rolling update replaces first cannot catch up. */
+  @Test
+  @Order(0)
+  void anUpgradeCorrectsAWrongInstall() throws Exception {
+    Release wrong = release.another("pontoon-0");
+    wrong.install(MISSING_IMAGE);
+    Await.until(
+        "a pod finds no image",
+        Release.PATIENCE,
+        () -> wrong.pods("node").stream().anyMatch(ReleaseTest::hasNoImage));
+    step(
+        "`helm upgrade --wait` after an install with a missing image",
+        () -> {
+          wrong.upgrade("--wait");
+          wrong.awaitWhole("");
+          return null;
+        });
+    wrong.test();
+    wrong.scale(0);
+    Await.until("no node is left", Release.PATIENCE, () -> wrong.pods("node").isEmpty());
+    wrong.uninstall();
+  }
+
   @Test
   @Order(1)
   void installsAndWaits() throws Exception {
-    step(
-        "`helm install --wait`, three nodes and two routers",
-        () -> {
-          release.install(Map.of());
-          return null;
-        });
+    step("`helm install --wait` and `helm test`", () -> release.typeFromReadme("Install"));
     assertEquals(THREE, release.members());
-    release.test();
     load = SteadyLoad.start(release.host(), release.port(), "all");
     load.awaitProgress(50);
   }
@@ -189,9 +192,15 @@ class ReleaseTest {
     step(
         "`helm upgrade` with a changed setting: all pods in turn",
         () -> {
-          release.upgrade(Map.of("config.session\\.max", "9000"));
+          release.typeFromReadme("REST API and console");
           return whole();
         });
+    URI leader =
+        URI.create(
+            "http://" + release.host() + ":" + release.port("http") + "/api/v1/cluster/leader");
+    try (InputStream reply = leader.toURL().openStream()) {
+      assertTrue(new String(reply.readAllBytes(), UTF_8).contains("\"leader\":\"node"));
+    }
   }
 
   @Test
@@ -200,7 +209,7 @@ class ReleaseTest {
     step(
         "upgrade to an image that is missing, and `helm rollback`",
         () -> {
-          release.upgrade(Map.of("image.tag", "missing", "image.pullPolicy", "Never"));
+          release.upgrade("--reuse-values " + MISSING_IMAGE);
           Await.until(
               "a pod finds no image",
               Release.PATIENCE,
@@ -224,7 +233,7 @@ class ReleaseTest {
     step(
         "`kubectl scale` from 3 to 5 nodes",
         () -> {
-          release.scale(5);
+          release.typeFromReadme("Scaling");
           whole();
           Await.until("five members", Release.PATIENCE, () -> release.members().size() == 5);
           Await.until(
@@ -233,6 +242,8 @@ class ReleaseTest {
               () -> Set.of("1", "2").containsAll(release.groupsLed().values()));
           return null;
         });
+    release.upgrade("--reuse-values");
+    assertEquals(5, release.wanted(), "nodes after an upgrade");
     step(
         "`kubectl scale` from 5 to 3 nodes: their data leaves first",
         () -> {
@@ -248,10 +259,7 @@ class ReleaseTest {
     step(
         "a lost volume: claim and pod deleted",
         () -> {
-          Pod pod = release.pods("node").getFirst();
-          String name = pod.getMetadata().getName();
-          release.deleteVolume(Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)));
-          release.replace(pod);
+          release.typeFromReadme("One volume is lost");
           return whole();
         });
     assertEquals(THREE, release.members());
@@ -261,11 +269,8 @@ class ReleaseTest {
   @Order(7)
   void clientsSpreadOverNewRouters() throws Exception {
     release.upgrade(
-        Map.of(
-            "routers.extraEnv[0].name",
-            "PONTOON_ROUTER_CONNECTION_AGE_MAX",
-            "routers.extraEnv[0].value",
-            "20s"));
+        "--reuse-values --set 'routers.extraEnv[0].name=PONTOON_ROUTER_CONNECTION_AGE_MAX'"
+            + " --set 'routers.extraEnv[0].value=20s'");
     whole();
     InetSocketAddress service = new InetSocketAddress(release.host(), release.port());
     RespConnection[] clients = new RespConnection[400];
@@ -288,7 +293,11 @@ class ReleaseTest {
     step(
         "from 4 to 2 routers",
         () -> {
-          release.upgrade(Map.of());
+          release.upgrade("--reuse-values --set-json 'routers.extraEnv=[]'");
+          assertEquals(
+              "4",
+              release.type("kubectl get deployment pontoon-routers -o jsonpath={.spec.replicas}"));
+          release.type("kubectl scale deployment pontoon-routers --replicas=2");
           return whole();
         });
   }
@@ -322,7 +331,7 @@ class ReleaseTest {
             """)
         .inNamespace(namespace)
         .create();
-    step("backups are switched on, and one is taken", () -> typeFromReadme("Backups"));
+    step("backups are switched on, and one is taken", () -> release.typeFromReadme("Backups"));
     assertTrue(release.type("kubectl logs job/backup-now").contains("read again and whole"));
   }
 
@@ -332,23 +341,15 @@ class ReleaseTest {
     String refusal =
         assertThrows(
                 IllegalStateException.class,
-                () -> release.upgrade(Map.of("nodes.persistence.size", "16Gi")))
+                () -> release.upgrade("--set nodes.persistence.size=16Gi"))
             .getMessage();
     assertTrue(refusal.contains("Volumes that are too small"), refusal);
     step(
         "the StatefulSet is replaced for larger volumes",
         () -> {
-          typeFromReadme("Volumes that are too small");
+          release.typeFromReadme("Volumes that are too small");
           return whole();
         });
-  }
-
-  /** Types the commands that the chart's README has under this heading. */
-  private static Object typeFromReadme(String heading) throws IOException {
-    String readme = Files.readString(Release.CHART.resolve("README.md"));
-    String block = readme.substring(readme.indexOf("## " + heading)).split("```")[1];
-    block.strip().lines().forEach(release::type);
-    return null;
   }
 
   /**
@@ -382,7 +383,7 @@ class ReleaseTest {
         "uninstall, and install again on the old volumes",
         () -> {
           release.uninstall();
-          release.install(Map.of());
+          release.install("--wait");
           return null;
         });
     assertEquals(0, load.lost(release.host(), release.port()), "keys lost with the release");
@@ -416,9 +417,8 @@ class ReleaseTest {
         "two of three volumes lost: recovered into a new release",
         () -> {
           second.install(
-              Map.of(
-                  "config.cluster\\.name", "second", "nodes.founders", "1", "nodes.replicas", "1"));
-          return typeFromReadme("A majority of volumes is lost");
+              "--wait --set 'config.cluster\\.name=second,nodes.founders=1,nodes.replicas=1'");
+          return release.typeFromReadme("A majority of volumes is lost");
         });
     release.uninstall();
     step(
@@ -440,51 +440,35 @@ class ReleaseTest {
   /** As the README has it; then new certificates in the same Secrets, and no pod is restarted. */
   @Test
   @Order(14)
-  void withPasswordsAndTls(@TempDir Path dir) throws Exception {
+  void withPasswordsAndTls() throws Exception {
     load.close();
     load = null;
-    Release secured = release.another("pontoon-3");
-    TestAuthority authority = TestAuthority.in(dir);
-    certify(authority, secured, 30);
-    secret(
-        "users",
-        Map.of("users.acl", "user default on >sesame ~* &* +@all\n", "password", "sesame"));
+    release.typeFromReadme("Uninstalling");
     step(
         "`helm install --wait` with passwords and TLS",
-        () -> {
-          secured.install(
-              Map.of(
-                  "auth.enabled", "true",
-                  "auth.existingSecret", "users",
-                  "tls.clients.existingSecret", "server",
-                  "tls.peers.existingSecret", "peer"));
-          return null;
-        });
-    secured.test();
-    assertFalse(secured.takesWrites(), "without TLS");
-    X509Certificate first = shownToStrangers(authority, secured);
+        () -> release.typeFromReadme("Passwords and TLS"));
+    release.test();
+    assertFalse(release.takesWrites(), "without TLS");
+    TestAuthority authority = TestAuthority.in(directory.resolve("tls"));
     step(
         "new certificates in the Secrets, until clients are shown them",
         () -> {
-          certify(authority, secured, 60);
-          Await.until(
-              "the new certificate is shown",
-              Release.PATIENCE,
-              () -> !shownToStrangers(authority, secured).equals(first));
+          certify(authority);
+          Await.until("the new certificate is shown", Release.PATIENCE, () -> isRenewed(authority));
           return null;
         });
-    secured.test();
-    for (Pod pod : secured.pods("router")) {
+    release.test();
+    for (Pod pod : release.pods("router")) {
       assertEquals(0, pod.getStatus().getContainerStatuses().getFirst().getRestartCount());
     }
   }
 
-  private static void certify(TestAuthority authority, Release secured, int days) throws Exception {
-    authority.server(List.of("pontoon-3", secured.host()), days);
-    authority.peer("pontoon-peer", days);
+  private static void certify(TestAuthority authority) throws Exception {
+    authority.server(List.of("pontoon", release.host()), 60);
+    authority.peer("pontoon-peer", 60);
     for (String name : List.of("server", "peer")) {
       secret(
-          name,
+          name.equals("server") ? "pontoon-clients" : "pontoon-peers",
           Map.of(
               "tls.crt", Files.readString(authority.certificate(name)),
               "tls.key", Files.readString(authority.key(name)),
@@ -506,12 +490,19 @@ class ReleaseTest {
         .createOr(NonDeletingOperation::update);
   }
 
-  /** The certificate that a client is shown; without a password it gets no further. */
-  private static X509Certificate shownToStrangers(TestAuthority authority, Release secured) {
+  /** Whether a client is shown the newest certificate; without a password it gets no further. */
+  private static boolean isRenewed(TestAuthority authority) {
     try (TlsConnection stranger =
-        TlsConnection.open(secured.host(), secured.port(), TlsConnection.trusting(authority))) {
+            TlsConnection.open(release.host(), release.port(), TlsConnection.trusting(authority));
+        InputStream newest = Files.newInputStream(authority.certificate("server"))) {
       assertTrue(stranger.call("GET key").startsWith("-NOAUTH"));
-      return stranger.shown();
+      return stranger
+          .shown()
+          .equals(CertificateFactory.getInstance("X.509").generateCertificate(newest));
+    } catch (UncheckedIOException notForThisAddress) {
+      return false;
+    } catch (IOException | CertificateException unreadable) {
+      throw new AssertionError(unreadable);
     }
   }
 }

@@ -1,0 +1,96 @@
+package io.pontoon.tests.chart;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.Setting;
+import io.pontoon.common.config.ValueKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Generates what the chart knows of the server's settings, one line for each. */
+final class ChartSettings {
+  private static final String START = "\n  \"config\": {\n";
+  private static final String END = "\n  }";
+
+  private final SortedMap<String, ValueKind<?>> kinds = new TreeMap<>();
+
+  /** {@code own}: the settings that the chart sets itself. */
+  ChartSettings(Set<String> own) {
+    for (Setting<?> setting : all().filter(one -> !own.contains(one.name())).toList()) {
+      kinds.putIfAbsent(setting.name(), setting.kind());
+    }
+  }
+
+  static Stream<Setting<?>> all() {
+    return Stream.concat(
+        NodeConfig.SCHEMA.settings().stream(), RouterConfig.SCHEMA.settings().stream());
+  }
+
+  /** The text of {@code values.schema.json} with a new section {@code config}. */
+  String schema(String before) {
+    int start = before.indexOf(START) + START.length();
+    return before.substring(0, start)
+        + "   \"type\": \"object\",\n   \"additionalProperties\": false,\n   \"properties\": {\n"
+        + kinds.entrySet().stream()
+            .map(one -> "    \"" + one.getKey() + "\": " + property(one.getValue()))
+            .collect(Collectors.joining(",\n"))
+        + "\n   }"
+        + before.substring(before.indexOf(END, start));
+  }
+
+  private static ObjectNode property(ValueKind<?> kind) {
+    ObjectNode property = JsonNodeFactory.instance.objectNode();
+    ArrayNode types = property.putArray("type").add("string");
+    String pattern = kind.syntax().pattern();
+    if (pattern.isEmpty()) {
+      types.add("number").add("boolean").add("array");
+      return property;
+    }
+    if (!kind.syntax().suffixes().isEmpty()) {
+      types.add("integer");
+    } else if ("1".matches(pattern)) {
+      types.add("number");
+    }
+    if ("false".matches(pattern) || "off".matches(pattern)) {
+      types.add("boolean");
+    }
+    // $(NAME) is a variable of extraEnvFrom.
+    return property.put("pattern", "(?i)^ *(" + pattern + ") *$|[$][(]");
+  }
+
+  /** The text of {@code files/settings.json}: what templates need beyond the schema. */
+  String rules() {
+    SortedMap<String, Map<String, Long>> suffixes = new TreeMap<>();
+    List<String> lines = new ArrayList<>();
+    kinds.forEach(
+        (name, kind) -> {
+          ValueKind.Syntax syntax = kind.syntax();
+          ObjectNode rule = JsonNodeFactory.instance.objectNode();
+          if (!syntax.suffixes().isEmpty()) {
+            rule.put("min", syntax.min()).put("max", syntax.max()).put("unit", kind.unit());
+            if (syntax.suffixes().size() > 1) {
+              suffixes.put(kind.unit(), new TreeMap<>(syntax.suffixes()));
+            }
+          } else if ("off".matches(syntax.pattern()) && !"false".matches(syntax.pattern())) {
+            rule.put("onOff", true);
+          }
+          if (!rule.isEmpty()) {
+            lines.add("  \"" + name + "\": " + rule);
+          }
+        });
+    return "{\n \"suffixes\": "
+        + JsonNodeFactory.instance.pojoNode(suffixes)
+        + ",\n \"settings\": {\n"
+        + String.join(",\n", lines)
+        + "\n }\n}\n";
+  }
+}

@@ -127,6 +127,8 @@ networkPolicy:
   extraIngress: []
 
 metrics:
+  # Your Grafana. Each alert's runbook_url points to the Runbooks dashboard there.
+  grafanaUrl: http://localhost:3000
   # basicAuth as a ServiceMonitor has it, where /metrics wants a password.
   serviceMonitor: {enabled: false, labels: {}, interval: 15s, relabelings: [], basicAuth: {}}
   # All alerts, for the operator of Prometheus. Those named in disabled are left out: [PontoonRestarts].
@@ -134,8 +136,9 @@ metrics:
     enabled: false
     labels: {}
     disabled: []
+    runbookBaseUrl: "" # if set, runbook_url is <runbookBaseUrl>/<alert>.md: your copy of ops/docs/runbooks
     thresholds:
-      latencySeconds: 0.1 # of one command in a hundred
+      latencySeconds: 0.1 # p99
       backupAgeSeconds: 172800 # twice backup.schedule; two weeks at most
   # For a Grafana that looks for dashboards by a label.
   dashboards: {enabled: false, labels: {grafana_dashboard: "1"}}

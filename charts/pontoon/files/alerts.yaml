@@ -1,217 +1,280 @@
-# Made from the code: see ops/docs/metrics.md.
+# Generated; see ops/docs/monitoring.md.
 groups:
 - name: pontoon
   rules:
+  - alert: PontoonClusterDown
+    expr: (group by (namespace, service, cluster) (last_over_time(pontoon_raft_groups[24h]) or last_over_time(pontoon_build_info[24h]))) unless on (namespace, service, cluster) (pontoon_raft_groups)
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: All nodes of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} are down or cannot be scraped.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175
+      runbook: ops/docs/runbooks/ClusterDown.md
+  - alert: PontoonClusterDown
+    expr: absent_over_time(pontoon_raft_groups[23h])
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: Prometheus has no metrics from any Pontoon node{{ with $labels.namespace }} in namespace {{ . }}{{ end }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175
+      runbook: ops/docs/runbooks/ClusterDown.md
+  - alert: PontoonRoutersDown
+    expr: ((group by (namespace, service, cluster) (last_over_time(pontoon_build_info{process!~"node.*"}[24h]))) unless on (namespace, service, cluster) (count by (namespace, service, cluster) (pontoon_build_info{process!~"node.*"}))) and on (namespace, service, cluster) (count by (namespace, service, cluster) (group by (namespace, service, cluster, node) (pontoon_raft_groups)))
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: All routers of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} are down or cannot be scraped.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/RoutersDown?viewPanel=2686
+      runbook: ops/docs/runbooks/RoutersDown.md
   - alert: PontoonNoLeader
-    expr: ((sum by (cluster) (pontoon_raft_groups_without_leader > bool 0)) >= 2) or ((avg by (cluster) (pontoon_raft_groups_without_leader > bool 0)) > 0.5)
+    expr: (((sum by (namespace, service, cluster) (pontoon_raft_groups_without_leader > bool 0)) >= 2) or ((avg by (namespace, service, cluster) (pontoon_raft_groups_without_leader > bool 0)) > 0.5)) or (((max by (namespace, service, cluster) (pontoon_map_groups) - sum by (namespace, service, cluster) (pontoon_raft_groups_led)) > 0) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (max by (namespace, service, cluster, node) (label_replace(avg by (namespace, service, cluster, peer) (pontoon_peer_heard), "node", "$1", "peer", "(.*)")) < bool 0.5)) >= 2))
     for: 30s
     labels:
       severity: critical
     annotations:
-      summary: 'Cluster {{ $labels.cluster }} has groups without a leader: their keys can be neither read nor written.'
-      runbook_url: ops/docs/runbooks/NoLeader.md
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has groups without a leader; their keys cannot be read or written.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/NoLeader?viewPanel=98620
+      runbook: ops/docs/runbooks/NoLeader.md
   - alert: PontoonNodeAlone
-    expr: ((avg by (cluster, node) (pontoon_peer_heard)) < 0.5) or (((pontoon_raft_groups_without_leader) > 0) and on (cluster) ((sum by (cluster) (pontoon_raft_groups_without_leader > bool 0)) == 1))
+    expr: ((avg by (namespace, service, cluster, node) (pontoon_peer_heard)) < 0.5) or (((max by (namespace, service, cluster, node) (pontoon_raft_groups_without_leader)) > 0) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (pontoon_raft_groups_without_leader > bool 0)) == 1))
     for: 2m
     labels:
       severity: warning
     annotations:
-      summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not hear most of the others.
-      runbook_url: ops/docs/runbooks/NodeAlone.md
+      summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} cannot reach most other nodes.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/NodeAlone?viewPanel=61302
+      runbook: ops/docs/runbooks/NodeAlone.md
   - alert: PontoonNextFailureStops
-    expr: (sum by (cluster) (max_over_time(pontoon_raft_groups_critical[2m]))) > 0
+    expr: (sum by (namespace, service, cluster) (max_over_time(pontoon_raft_groups_critical[2m]))) > 0
     for: 15m
     labels:
       severity: critical
     annotations:
-      summary: Groups of cluster {{ $labels.cluster }} stop when one more node fails.
-      runbook_url: ops/docs/runbooks/NextFailureStops.md
+      summary: Groups of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} will lose their majority if one more node fails.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/NextFailureStops?viewPanel=62978
+      runbook: ops/docs/runbooks/NextFailureStops.md
   - alert: PontoonElections
-    expr: ((sum by (cluster) (increase(pontoon_raft_elections_total[15m])) / clamp_min(sum by (cluster) (pontoon_raft_groups_led), 1)) > 3) and on (cluster) ((time() - max by (cluster) (process_start_time_seconds)) > 1200)
+    expr: ((sum by (namespace, service, cluster) (increase(pontoon_raft_elections_total[15m])) / clamp_min(sum by (namespace, service, cluster) (pontoon_raft_groups_led), 1)) > 3) and on (namespace, service, cluster) ((time() - max by (namespace, service, cluster) (process_start_time_seconds{process=~"(node|router)[0-9]+|dev"})) > 1200)
     for: 5m
     labels:
       severity: warning
     annotations:
-      summary: Groups of cluster {{ $labels.cluster }} have elected {{ $value | humanize }} leaders each in 15 minutes, though nothing was restarted.
-      runbook_url: ops/docs/runbooks/Elections.md
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} had {{ $value | humanize }} elections per group in 15 minutes without a restart.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/Elections?viewPanel=74723
+      runbook: ops/docs/runbooks/Elections.md
   - alert: PontoonNodeDown
-    expr: (max by (cluster) (pontoon_map_nodes) - count by (cluster) (pontoon_raft_groups)) > 0
+    expr: ((max by (namespace, service, cluster, node) (label_replace(group by (namespace, service, cluster, peer) (pontoon_map_node_active == 1), "node", "$1", "peer", "(.*)"))) unless on (namespace, service, cluster, node) (group by (namespace, service, cluster, node) (pontoon_raft_groups))) or on (namespace, service, cluster) (max by (namespace, service, cluster) (pontoon_map_nodes) - count by (namespace, service, cluster) (group by (namespace, service, cluster, node) (pontoon_raft_groups)) > 0)
     for: 5m
     labels:
       severity: warning
     annotations:
-      summary: '{{ $value }} nodes of cluster {{ $labels.cluster }} are down, or not scraped.'
-      runbook_url: ops/docs/runbooks/NodeDown.md
+      summary: '{{ with $labels.node }}Node {{ . }}{{ else }}A node{{ end }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is down or cannot be scraped.'
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/NodeDown?viewPanel=52293
+      runbook: ops/docs/runbooks/NodeDown.md
   - alert: PontoonRestarts
-    expr: (changes(process_start_time_seconds[15m])) >= 3
+    expr: (changes(process_start_time_seconds{process=~"(node|router)[0-9]+|dev"}[15m])) >= 3
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.process }} of cluster {{ $labels.cluster }} was restarted {{ $value }} times in 15 minutes.'
-      runbook_url: ops/docs/runbooks/Restarts.md
+      summary: Process {{ $labels.process }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} restarted {{ $value }} times in 15 minutes.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/Restarts?viewPanel=99040
+      runbook: ops/docs/runbooks/Restarts.md
   - alert: PontoonWritesUnknown
-    expr: (sum by (cluster) (increase(pontoon_router_indeterminate_total[5m])) / sum by (cluster) (increase(pontoon_commands_total[5m]))) > 0.001
+    expr: (sum by (namespace, service, cluster) (increase(pontoon_router_indeterminate_total[5m])) / sum by (namespace, service, cluster) (increase(pontoon_commands_total[5m]))) > 0.001
     for: 2m
     labels:
       severity: critical
     annotations:
-      summary: Cluster {{ $labels.cluster }} could not tell clients what became of their writes.
-      runbook_url: ops/docs/runbooks/WritesUnknown.md
+      summary: Writes to cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} timed out with an unknown outcome.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/WritesUnknown?viewPanel=60425
+      runbook: ops/docs/runbooks/WritesUnknown.md
   - alert: PontoonWritesUnknown
-    expr: (sum by (cluster) (increase(pontoon_router_indeterminate_total[5m]))) > 0
+    expr: (sum by (namespace, service, cluster) (increase(pontoon_router_indeterminate_total[5m]))) > 0
     for: 2m
     labels:
       severity: warning
     annotations:
-      summary: Cluster {{ $labels.cluster }} could not tell clients what became of their writes.
-      runbook_url: ops/docs/runbooks/WritesUnknown.md
+      summary: Writes to cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} timed out with an unknown outcome.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/WritesUnknown?viewPanel=60425
+      runbook: ops/docs/runbooks/WritesUnknown.md
   - alert: PontoonFailures
-    expr: ((sum by (cluster) (rate(pontoon_command_failures_total[5m])) / sum by (cluster) (rate(pontoon_commands_total[5m]))) > 0.01) and on (cluster) ((sum by (cluster) (rate(pontoon_commands_total[5m]))) > 1)
+    expr: ((sum by (namespace, service, cluster) (rate(pontoon_command_failures_total[5m])) / sum by (namespace, service, cluster) (rate(pontoon_commands_total[5m]))) > 0.01) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (rate(pontoon_commands_total[5m]))) > 1)
     for: 5m
     labels:
       severity: critical
     annotations:
-      summary: '{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} fail by its own fault.'
-      runbook_url: ops/docs/runbooks/Failures.md
+      summary: '{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} fail with server-side errors.'
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/Failures?viewPanel=89879
+      runbook: ops/docs/runbooks/Failures.md
   - alert: PontoonSlow
-    expr: ((histogram_quantile(0.99, sum by (cluster, le) (rate(pontoon_command_seconds_bucket{command!~"blmove|blmpop|blpop|brpop|brpoplpush|bzmpop|bzpopmax|bzpopmin|xread|xreadgroup"}[5m])))) > 0.1) and on (cluster) ((sum by (cluster) (rate(pontoon_commands_total[5m]))) > 1)
+    expr: ((histogram_quantile(0.99, sum by (namespace, service, cluster, le) (rate(pontoon_command_seconds_bucket{command!~"blmove|blmpop|blpop|brpop|brpoplpush|bzmpop|bzpopmax|bzpopmin|xread|xreadgroup"}[5m])))) > 0.1) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (rate(pontoon_commands_total[5m]))) > 1)
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: One in a hundred commands to cluster {{ $labels.cluster }} takes longer than {{ $value | humanizeDuration }}.
-      runbook_url: ops/docs/runbooks/Slow.md
+      summary: p99 command latency of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is {{ $value | humanizeDuration }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/Slow?viewPanel=80027
+      runbook: ops/docs/runbooks/Slow.md
   - alert: PontoonClientsRefused
     expr: (increase(pontoon_clients_refused_total[5m])) > 0
     labels:
       severity: warning
     annotations:
-      summary: Router {{ $labels.instance }} of cluster {{ $labels.cluster }} is at its limit and refuses clients.
-      runbook_url: ops/docs/runbooks/ClientsRefused.md
+      summary: Router {{ $labels.instance }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has reached maxclients and rejects connections.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ClientsRefused?viewPanel=40293
+      runbook: ops/docs/runbooks/ClientsRefused.md
   - alert: PontoonCrossGroupCommands
-    expr: ((sum by (cluster) (rate(pontoon_cross_group_commands_total[5m])) / sum by (cluster) (rate(pontoon_commands_total[5m]))) > 0.1) and on (cluster) ((sum by (cluster) (rate(pontoon_cross_group_commands_total[5m]))) > 100)
+    expr: ((sum by (namespace, service, cluster) (rate(pontoon_cross_group_commands_total[5m])) / sum by (namespace, service, cluster) (rate(pontoon_commands_total[5m]))) > 0.1) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (rate(pontoon_cross_group_commands_total[5m]))) > 100)
     for: 15m
     labels:
       severity: warning
     annotations:
-      summary: '{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} span shard groups and are slow; add a prefix rule or a hash tag for their keys.'
-      runbook_url: ops/docs/runbooks/CrossGroupCommands.md
+      summary: '{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} span shard groups and are slow; add a prefix rule (LOCALITY SUGGESTIONS, LOCALITY ADD) or a hash tag.'
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/CrossGroupCommands?viewPanel=45961
+      runbook: ops/docs/runbooks/CrossGroupCommands.md
+  - alert: PontoonGroupOversized
+    expr: max by (namespace, service, cluster, group) (pontoon_raft_group_data_bytes{group!="0"}) > on (namespace, service, cluster) group_left () (3 * sum by (namespace, service, cluster) (max by (namespace, service, cluster, group) (pontoon_raft_group_data_bytes{group!="0"})) / (count by (namespace, service, cluster) (max by (namespace, service, cluster, group) (pontoon_raft_group_data_bytes{group!="0"})) + 2)) > on (namespace, service, cluster) group_left () (min by (namespace, service, cluster) (pontoon_memory_limit_bytes > 0) / 4 or group by (namespace, service, cluster) (pontoon_memory_limit_bytes) * 2^30)
+    for: 30m
+    labels:
+      severity: warning
+    annotations:
+      summary: Group {{ $labels.group }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} holds {{ $value | humanize1024 }}B, far more than the others; a prefix rule or hash tag may put too many keys into one slot.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/GroupOversized?viewPanel=24146
+      runbook: ops/docs/runbooks/GroupOversized.md
   - alert: PontoonLogSyncSlow
-    expr: (histogram_quantile(0.99, sum by (cluster, node, le) (rate(pontoon_wal_fsync_seconds_bucket[5m])))) > 0.5
+    expr: (histogram_quantile(0.99, sum by (namespace, service, cluster, node, le) (rate(pontoon_wal_fsync_seconds_bucket[5m])))) > 0.5
     for: 10m
     labels:
       severity: critical
     annotations:
-      summary: One in a hundred syncs of node {{ $labels.node }}'s log takes longer than {{ $value | humanizeDuration }}; cluster {{ $labels.cluster }}.
-      runbook_url: ops/docs/runbooks/LogSyncSlow.md
+      summary: p99 WAL fsync latency on node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is {{ $value | humanizeDuration }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/LogSyncSlow?viewPanel=28881
+      runbook: ops/docs/runbooks/LogSyncSlow.md
   - alert: PontoonLogSyncSlow
-    expr: (histogram_quantile(0.99, sum by (cluster, node, le) (rate(pontoon_wal_fsync_seconds_bucket[5m])))) > 0.1
+    expr: (histogram_quantile(0.99, sum by (namespace, service, cluster, node, le) (rate(pontoon_wal_fsync_seconds_bucket[5m])))) > 0.1
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: One in a hundred syncs of node {{ $labels.node }}'s log takes longer than {{ $value | humanizeDuration }}; cluster {{ $labels.cluster }}.
-      runbook_url: ops/docs/runbooks/LogSyncSlow.md
+      summary: p99 WAL fsync latency on node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is {{ $value | humanizeDuration }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/LogSyncSlow?viewPanel=28881
+      runbook: ops/docs/runbooks/LogSyncSlow.md
   - alert: PontoonDiskFull
-    expr: (min by (cluster, node) (pontoon_disk_free_bytes) / max by (cluster, node) (pontoon_disk_size_bytes)) < 0.07
+    expr: (min by (namespace, service, cluster, node) (pontoon_disk_free_bytes) / max by (namespace, service, cluster, node) (pontoon_disk_size_bytes)) < 0.07
     for: 1m
     labels:
       severity: critical
     annotations:
-      summary: The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }} is full, or will be.
-      runbook_url: ops/docs/runbooks/DiskFull.md
+      summary: The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has {{ $value | humanizePercentage }} free space.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
+      runbook: ops/docs/runbooks/DiskFull.md
   - alert: PontoonDiskFull
-    expr: ((min by (cluster, node) (pontoon_disk_free_bytes) / max by (cluster, node) (pontoon_disk_size_bytes)) < 0.2) or ((min by (cluster, node) (predict_linear(pontoon_disk_free_bytes[3h], 14400))) < 0 and on (cluster, node) (min by (cluster, node) (pontoon_disk_free_bytes) / max by (cluster, node) (pontoon_disk_size_bytes)) < 0.5)
+    expr: ((min by (namespace, service, cluster, node) (pontoon_disk_free_bytes) / max by (namespace, service, cluster, node) (pontoon_disk_size_bytes)) < 0.2) or ((min by (namespace, service, cluster, node) (predict_linear(pontoon_disk_free_bytes[3h], 14400)) < 0) and on (namespace, service, cluster, node) (min by (namespace, service, cluster, node) (pontoon_disk_free_bytes) / max by (namespace, service, cluster, node) (pontoon_disk_size_bytes) < 0.5))
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }} is full, or will be.
-      runbook_url: ops/docs/runbooks/DiskFull.md
+      summary: The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is nearly full, or will be full within 4 hours.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
+      runbook: ops/docs/runbooks/DiskFull.md
   - alert: PontoonMemoryFull
-    expr: (sum by (cluster) (increase(pontoon_command_failures_total{reason="oom"}[5m]))) > 0
+    expr: (sum by (namespace, service, cluster) (rate(pontoon_command_failures_total{reason="oom"}[5m]))) > 0
     for: 1m
     labels:
       severity: critical
     annotations:
-      summary: Cluster {{ $labels.cluster }} refuses writes, as its memory is full.
-      runbook_url: ops/docs/runbooks/MemoryFull.md
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has reached its memory limit and rejects writes.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
+      runbook: ops/docs/runbooks/MemoryFull.md
   - alert: PontoonMemoryFull
-    expr: (max by (cluster, node) (pontoon_memory_data_bytes) / (max by (cluster, node) (pontoon_memory_limit_bytes) > 0)) > 0.85
+    expr: (max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / (max by (namespace, service, cluster, node) (pontoon_memory_limit_bytes) > 0)) > 0.85
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: The data of node {{ $labels.node }} of cluster {{ $labels.cluster }} takes {{ $value | humanizePercentage }} of what it may.
-      runbook_url: ops/docs/runbooks/MemoryFull.md
+      summary: Data on node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} uses {{ $value | humanizePercentage }} of the memory limit.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
+      runbook: ops/docs/runbooks/MemoryFull.md
   - alert: PontoonClock
     expr: (pontoon_raft_lease_trusted) == 0
     for: 5m
     labels:
       severity: warning
     annotations:
-      summary: 'The clock of node {{ $labels.node }} of cluster {{ $labels.cluster }} runs slower than most others: reads take longer.'
-      runbook_url: ops/docs/runbooks/Clock.md
+      summary: The clock of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} runs slower than most others, so reads need an extra round trip.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/Clock?viewPanel=3835
+      runbook: ops/docs/runbooks/Clock.md
   - alert: PontoonReplicaBehind
     expr: (pontoon_raft_follower_lag_max_seconds) > 60
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: A group that node {{ $labels.node }} of cluster {{ $labels.cluster }} leads has a replica that is {{ $value | humanizeDuration }} behind.
-      runbook_url: ops/docs/runbooks/ReplicaBehind.md
+      summary: Replication lag is {{ $value | humanizeDuration }} in a group led by node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ReplicaBehind?viewPanel=23763
+      runbook: ops/docs/runbooks/ReplicaBehind.md
   - alert: PontoonReplicasDiffer
-    expr: (sum by (cluster) (increase(pontoon_raft_checksum_mismatches_total[1h]))) > 0
+    expr: (sum by (namespace, service, cluster) (increase(pontoon_raft_checksum_mismatches_total[1h]))) > 0
     labels:
       severity: critical
     annotations:
-      summary: Replicas of a group of cluster {{ $labels.cluster }} hold different data; the nodes' logs name it.
-      runbook_url: ops/docs/runbooks/ReplicasDiffer.md
+      summary: Replicas in cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} have different checksums; the node logs name the group.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ReplicasDiffer?viewPanel=63617
+      runbook: ops/docs/runbooks/ReplicasDiffer.md
   - alert: PontoonMoveStuck
-    expr: ((max by (cluster) (sum by (cluster, node) (pontoon_placement_pending))) > 0) and on (cluster) ((sum by (cluster) (increase(pontoon_slots_migrated_total[30m])) + sum by (cluster) (changes(pontoon_raft_replicas_joining[30m]))) == 0)
+    expr: ((max by (namespace, service, cluster) (sum by (namespace, service, cluster, node) (pontoon_placement_pending))) > 0) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (increase(pontoon_slots_migrated_total[30m])) + sum by (namespace, service, cluster) (changes(pontoon_raft_replicas_joining[30m]))) == 0)
     for: 30m
     labels:
       severity: warning
     annotations:
-      summary: Cluster {{ $labels.cluster }} has {{ $value }} slots and replicas to move, and none moves.
-      runbook_url: ops/docs/runbooks/MoveStuck.md
+      summary: Rebalancing of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is stuck with {{ $value }} slots and replicas left to move.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MoveStuck?viewPanel=86171
+      runbook: ops/docs/runbooks/MoveStuck.md
   - alert: PontoonMixedVersions
-    expr: (count by (cluster) (count by (cluster, version) (pontoon_build_info))) > 1
+    expr: (count by (namespace, service, cluster) (count by (namespace, service, cluster, version) (pontoon_build_info))) > 1
     for: 2h
     labels:
       severity: warning
     annotations:
-      summary: 'Cluster {{ $labels.cluster }} runs {{ $value }} versions: an upgrade was not finished.'
-      runbook_url: ops/docs/runbooks/MixedVersions.md
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} runs {{ $value }} versions; finish or roll back the upgrade.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MixedVersions?viewPanel=14130
+      runbook: ops/docs/runbooks/MixedVersions.md
   - alert: PontoonBackupOld
-    expr: ((time() - max by (cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h]))) > 172800) and on (cluster) ((max by (cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h])) + sum by (cluster) (increase(pontoon_backup_failures_total[48h]))) > 0)
+    expr: ((time() - max by (namespace, service, cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h]))) > 172800) and on (namespace, service, cluster) ((max by (namespace, service, cluster) (max_over_time(pontoon_backup_last_success_timestamp_seconds[360h])) + sum by (namespace, service, cluster) (increase(pontoon_backup_failures_total[48h]))) > 0)
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: Cluster {{ $labels.cluster }} has no recent backup.
-      runbook_url: ops/docs/runbooks/BackupOld.md
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has no recent backup.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/BackupOld?viewPanel=29305
+      runbook: ops/docs/runbooks/BackupOld.md
   - alert: PontoonCertificateEnds
-    expr: (min by (cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
+    expr: (min by (namespace, service, cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
     for: 10m
     labels:
       severity: critical
     annotations:
-      summary: A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within a day, or has ended.
-      runbook_url: ops/docs/runbooks/CertificateEnds.md
+      summary: A TLS certificate for {{ $labels.use }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} expires within 24 hours, or has expired.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/CertificateEnds?viewPanel=11681
+      runbook: ops/docs/runbooks/CertificateEnds.md
   - alert: PontoonCertificateEnds
-    expr: (min by (cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 604800
+    expr: (min by (namespace, service, cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 604800
     for: 1h
     labels:
       severity: warning
     annotations:
-      summary: A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within a week.
-      runbook_url: ops/docs/runbooks/CertificateEnds.md
+      summary: A TLS certificate for {{ $labels.use }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} expires within 7 days.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/CertificateEnds?viewPanel=11681
+      runbook: ops/docs/runbooks/CertificateEnds.md
   - alert: PontoonLoginsRefused
-    expr: (sum by (cluster) (increase(pontoon_auth_failures_total[5m]))) > 10
+    expr: (sum by (namespace, service, cluster) (increase(pontoon_auth_failures_total[5m]))) > 10
     for: 10m
     labels:
       severity: warning
     annotations:
-      summary: 'Cluster {{ $labels.cluster }} keeps refusing logins: a client has an old password, or somebody guesses.'
-      runbook_url: ops/docs/runbooks/LoginsRefused.md
+      summary: 'Authentication to cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} keeps failing: an outdated password or a brute-force attempt.'
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/LoginsRefused?viewPanel=52035
+      runbook: ops/docs/runbooks/LoginsRefused.md

@@ -47,6 +47,8 @@ metadata:
 spec:
   groups:
     {{- $disabled := .disabled }}
+    {{- $runbooks := .runbookBaseUrl | default "" | trimSuffix "/" }}
+    {{- $grafana := $.Values.metrics.grafanaUrl | default "http://localhost:3000" | trimSuffix "/" }}
     {{- $thresholds := dict "PontoonSlow" .thresholds.latencySeconds "PontoonBackupOld" .thresholds.backupAgeSeconds }}
     {{- range ($.Files.Get "files/alerts.yaml" | fromYaml).groups }}
     - name: {{ .name }}
@@ -57,6 +59,13 @@ spec:
         {{- /* An alert's threshold is the first number that it compares with. */}}
         {{- $_ := set . "expr" (regexReplaceAll "^(.*?) > [0-9.]+" .expr (printf "${1} > %v" (get $thresholds .alert))) }}
         {{- end }}
+        {{- if $.Values.metrics.serviceMonitor.enabled }}
+        {{- /* Each release's rules select its own series, by the labels that its ServiceMonitor adds. */}}
+        {{- $own := printf "${1}{namespace=%q,service=%q}" $.Release.Namespace $metrics.name }}
+        {{- $_ := set . "expr" (regexReplaceAll "\\b((pontoon|process|jvm)_\\w+)" .expr $own | replace "}{" ",") }}
+        {{- end }}
+        {{- $url := replace "http://localhost:3000" $grafana .annotations.runbook_url }}
+        {{- $_ := set .annotations "runbook_url" (empty $runbooks | ternary $url (printf "%s/%s" $runbooks (base .annotations.runbook))) }}
         - {{- toYaml . | nindent 10 }}
         {{- end }}
         {{- end }}
@@ -65,13 +74,17 @@ spec:
 {{- end }}
 {{- with .Values.metrics.dashboards }}
 {{- if .enabled }}
+{{- $labels := .labels }}
+{{- /* Two ConfigMaps: kubectl apply copies each into an annotation of at most 256 KiB. */}}
+{{- range $name, $files := dict "dashboards" "change,clients,processes,raft,security,storage" "overview" "overview,runbooks" }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- $dashboards := dict "name" (printf "%s-dashboards" (include "pontoon.fullname" $)) "moreLabels" .labels }}
+  {{- $dashboards := dict "name" (printf "%s-%s" (include "pontoon.fullname" $) $name) "moreLabels" $labels }}
   {{- include "pontoon.metadata" (merge $dashboards $metrics) | nindent 2 }}
 data:
-  {{- ($.Files.Glob "files/dashboards/*.json").AsConfig | nindent 2 }}
+  {{- ($.Files.Glob (printf "files/dashboards/pontoon-{%s}.json" $files)).AsConfig | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

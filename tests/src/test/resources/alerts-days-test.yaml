@@ -18,7 +18,8 @@ tests:
     - exp_labels: {cluster: c, severity: warning}
       exp_annotations:
         summary: Cluster c has no recent backup.
-        runbook_url: ops/docs/runbooks/BackupOld.md
+        runbook: ops/docs/runbooks/BackupOld.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/BackupOld?viewPanel=29305
 # The peers' certificate of c ends on the eighth day; its clients have no TLS.
 - interval: 5m
   input_series:
@@ -32,13 +33,15 @@ tests:
     - &week
       exp_labels: {cluster: c, use: peers, severity: warning}
       exp_annotations:
-        summary: A certificate for the peers of cluster c ends within a week.
-        runbook_url: ops/docs/runbooks/CertificateEnds.md
+        summary: A TLS certificate for peers of cluster c expires within 7 days.
+        runbook: ops/docs/runbooks/CertificateEnds.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/CertificateEnds?viewPanel=11681
   - alertname: PontoonCertificateEnds
     eval_time: 170h
     exp_alerts:
     - *week
     - exp_labels: {cluster: c, use: peers, severity: critical}
       exp_annotations:
-        summary: A certificate for the peers of cluster c ends within a day, or has ended.
-        runbook_url: ops/docs/runbooks/CertificateEnds.md
+        summary: A TLS certificate for peers of cluster c expires within 24 hours, or has expired.
+        runbook: ops/docs/runbooks/CertificateEnds.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/CertificateEnds?viewPanel=11681

@@ -14,8 +14,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, severity: critical}
       exp_annotations:
-        summary: Replicas of a group of cluster c hold different data; the nodes' logs name it.
-        runbook_url: ops/docs/runbooks/ReplicasDiffer.md
+        summary: Replicas in cluster c have different checksums; the node logs name the group.
+        runbook: ops/docs/runbooks/ReplicasDiffer.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/ReplicasDiffer?viewPanel=63617
 
 # A high share of commands that span groups matters only at a substantial rate.
 - interval: 1m
@@ -33,8 +34,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, severity: warning}
       exp_annotations:
-        summary: 25% of the commands to cluster c span shard groups and are slow; add a prefix rule or a hash tag for their keys.
-        runbook_url: ops/docs/runbooks/CrossGroupCommands.md
+        summary: 25% of the commands to cluster c span shard groups and are slow; add a prefix rule (LOCALITY SUGGESTIONS, LOCALITY ADD) or a hash tag.
+        runbook: ops/docs/runbooks/CrossGroupCommands.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/CrossGroupCommands?viewPanel=45961
 
 # An upgrade takes its time; one that was forgotten is told of.
 - interval: 1m
@@ -48,8 +50,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, severity: warning}
       exp_annotations:
-        summary: 'Cluster c runs 2 versions: an upgrade was not finished.'
-        runbook_url: ops/docs/runbooks/MixedVersions.md
+        summary: 'Cluster c runs 2 versions; finish or roll back the upgrade.'
+        runbook: ops/docs/runbooks/MixedVersions.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/MixedVersions?viewPanel=14130
 
 # One of three nodes that knows no leader is cut off; the cluster is well.
 - interval: 15s
@@ -64,8 +67,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, node: 3, severity: warning}
       exp_annotations:
-        summary: Node 3 of cluster c does not hear most of the others.
-        runbook_url: ops/docs/runbooks/NodeAlone.md
+        summary: Node 3 of cluster c cannot reach most other nodes.
+        runbook: ops/docs/runbooks/NodeAlone.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/NodeAlone?viewPanel=61302
 
 # The only one that is left knows no leader: there is none, though nobody else says so.
 - interval: 15s
@@ -77,8 +81,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, severity: critical}
       exp_annotations:
-        summary: 'Cluster c has groups without a leader: their keys can be neither read nor written.'
-        runbook_url: ops/docs/runbooks/NoLeader.md
+        summary: 'Cluster c has groups without a leader; their keys cannot be read or written.'
+        runbook: ops/docs/runbooks/NoLeader.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/NoLeader?viewPanel=98620
 
 # Less than a command a second: one error among them wakes nobody.
 - interval: 15s
@@ -100,8 +105,9 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, node: 1, severity: warning}
       exp_annotations:
-        summary: The disk of node 1 of cluster c is full, or will be.
-        runbook_url: ops/docs/runbooks/DiskFull.md
+        summary: The disk of node 1 of cluster c is nearly full, or will be full within 4 hours.
+        runbook: ops/docs/runbooks/DiskFull.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
 # Somebody tries again and again at c; at d somebody mistypes once, many times over.
 - interval: 1m
   input_series:
@@ -114,5 +120,54 @@ tests:
     exp_alerts:
     - exp_labels: {cluster: c, severity: warning}
       exp_annotations:
-        summary: 'Cluster c keeps refusing logins: a client has an old password, or somebody guesses.'
-        runbook_url: ops/docs/runbooks/LoginsRefused.md
+        summary: 'Authentication to cluster c keeps failing: an outdated password or a brute-force attempt.'
+        runbook: ops/docs/runbooks/LoginsRefused.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/LoginsRefused?viewPanel=52035
+# In c one group holds most of the data; in even all are large; in small none matters.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_raft_group_data_bytes{cluster="c",node="1",group="1"}', values: '2048x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="c",node="1",group="2"}', values: '100x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="c",node="1",group="3"}', values: '100x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="even",node="1",group="1"}', values: '2048x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="even",node="1",group="2"}', values: '2000x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="even",node="1",group="3"}', values: '1500x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="small",node="1",group="1"}', values: '500x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="small",node="1",group="2"}', values: '10x40'}
+  - {series: 'pontoon_raft_group_data_bytes{cluster="small",node="1",group="3"}', values: '10x40'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="c",node="1"}', values: '6000x40'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="even",node="1"}', values: '6000x40'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="small",node="1"}', values: '6000x40'}
+  alert_rule_test:
+  - {alertname: PontoonGroupOversized, eval_time: 29m}
+  - alertname: PontoonGroupOversized
+    eval_time: 31m
+    exp_alerts:
+    - exp_labels: {cluster: c, group: 1, severity: warning}
+      exp_annotations:
+        summary: Group 1 of cluster c holds 2kiB, far more than the others; a prefix rule or hash tag may put too many keys into one slot.
+        runbook: ops/docs/runbooks/GroupOversized.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/GroupOversized?viewPanel=24146
+# Only Pontoon's own processes count, and no node was ever scraped.
+- interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{namespace="a",cluster="c",process="router6379"}', values: '0 60 120 180x15'}
+  - {series: 'process_start_time_seconds{namespace="a",cluster="c",job="other"}', values: '0+60x18'}
+  alert_rule_test:
+  - alertname: PontoonRestarts
+    eval_time: 5m
+    exp_alerts:
+    - exp_labels: {namespace: a, cluster: c, process: router6379, severity: warning}
+      exp_annotations:
+        summary: Process router6379 of cluster c in namespace a restarted 3 times in 15 minutes.
+        runbook: ops/docs/runbooks/Restarts.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/Restarts?viewPanel=99040
+  - {alertname: PontoonClusterDown, eval_time: 14m}
+  - alertname: PontoonClusterDown
+    eval_time: 16m
+    exp_alerts:
+    - exp_labels: {severity: warning}
+      exp_annotations:
+        summary: Prometheus has no metrics from any Pontoon node.
+        runbook: ops/docs/runbooks/ClusterDown.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175

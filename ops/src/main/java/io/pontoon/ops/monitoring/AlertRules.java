@@ -31,7 +31,8 @@ public final class AlertRules {
       rule.put("labels", Map.of("severity", alert.severity().word()));
       Map<String, Object> annotations = new LinkedHashMap<>();
       annotations.put("summary", alert.summary());
-      annotations.put("runbook_url", alert.runbook());
+      annotations.put("runbook_url", Runbooks.url(alert.name()));
+      annotations.put("runbook", alert.runbook());
       rule.put("annotations", annotations);
       rules.add(rule);
     }
@@ -40,7 +41,7 @@ public final class AlertRules {
     group.put("rules", rules);
     DumpSettings block =
         DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setWidth(LINE).build();
-    return "# Made from the code: see ops/docs/metrics.md.\n"
+    return "# Generated; see ops/docs/monitoring.md.\n"
         + new Dump(block).dumpToString(Map.of("groups", List.of(group)));
   }
 

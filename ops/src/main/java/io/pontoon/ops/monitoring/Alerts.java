@@ -1,19 +1,18 @@
 package io.pontoon.ops.monitoring;
 
+import static io.pontoon.ops.monitoring.PromQl.CLUSTER;
+import static io.pontoon.ops.monitoring.PromQl.NODE;
 import static io.pontoon.ops.monitoring.PromQl.count;
 import static io.pontoon.ops.monitoring.PromQl.max;
 import static io.pontoon.ops.monitoring.PromQl.min;
+import static io.pontoon.ops.monitoring.PromQl.on;
 import static io.pontoon.ops.monitoring.PromQl.sum;
 
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.ops.monitoring.Alert.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * The alerts. They rest on sums by cluster, node or process, since series for each group end at
@@ -22,20 +21,23 @@ import java.util.stream.Collectors;
  */
 final class Alerts {
   private static final PromQl Q = new PromQl(List.of(), List.of());
-  private static final String CLUSTER = "cluster";
-  private static final String NODE = "cluster, node";
+
+  /** The cluster, in a summary. */
+  private static final String NAME =
+      "{{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }}";
+
+  private static final String OF_NODE = "node {{ $labels.node }} of cluster " + NAME;
 
   /** In minutes. */
   private static final int DAY = 24 * 60;
 
-  /** Rates over fewer commands than that say nothing. */
-  private static final String SOME_TRAFFIC = "> 1";
-
   private final List<Alert> all = new ArrayList<>();
   private final int speed;
+  private final Health health;
 
   private Alerts(int speed) {
     this.speed = speed;
+    this.health = new Health(Q, window(DAY));
   }
 
   /**
@@ -45,10 +47,12 @@ final class Alerts {
    */
   static List<Alert> all(int speed) {
     Alerts alerts = new Alerts(speed);
+    alerts.outages();
     alerts.leaders();
     alerts.members();
     alerts.commands();
     alerts.locality();
+    alerts.disks();
     alerts.machines();
     alerts.replicas();
     alerts.versions();
@@ -73,30 +77,47 @@ final class Alerts {
     all.add(new Alert(name, Severity.WARNING, condition, minutes(minutes), summary));
   }
 
-  /**
-   * One node that knows no leader among others that do is cut off; when they are two, or when
-   * nobody else is left, the groups have none.
-   */
+  /** The second rule takes over before the history ends, and covers a cluster never scraped. */
+  private void outages() {
+    critical(
+        "ClusterDown",
+        1,
+        new Condition(health.clusterDown(), List.of(health.clusters())),
+        "All nodes of cluster " + NAME + " are down or cannot be scraped.");
+    warning(
+        "ClusterDown",
+        15,
+        new Condition(
+            "absent_over_time(" + Q.over(MetricName.GROUPS, window(DAY - 60)) + ")", List.of()),
+        "Prometheus has no metrics from any Pontoon node{{ with $labels.namespace }} in namespace"
+            + " {{ . }}{{ end }}.");
+    critical(
+        "RoutersDown",
+        1,
+        new Condition(
+            on(CLUSTER, health.routersDown(), "and", health.nodeCount()),
+            List.of(health.routerCount())),
+        "All routers of cluster " + NAME + " are down or cannot be scraped.");
+  }
+
   private void leaders() {
-    String leaderless = Q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0";
-    String share = PromQl.aggregate("avg", CLUSTER, leaderless);
     all.add(
         new Alert(
             "NoLeader",
             Severity.CRITICAL,
-            Condition.of(sum(CLUSTER, leaderless), ">= 2").or(Condition.of(share, "> 0.5")),
+            health.noLeader(),
             Duration.ofSeconds(30).dividedBy(speed),
-            "Cluster {{ $labels.cluster }} has groups without a leader: their keys can be neither"
-                + " read nor written."));
+            "Cluster "
+                + NAME
+                + " has groups without a leader; their keys cannot be read or written."));
     warning(
         "NodeAlone",
         2,
         Condition.of(PromQl.aggregate("avg", NODE, Q.gauge(MetricName.PEER_HEARD)), "< 0.5")
             .or(
-                Condition.of(Q.gauge(MetricName.GROUPS_LEADERLESS), "> 0")
-                    .and(Condition.of(sum(CLUSTER, leaderless), "== 1"))),
-        "Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not hear most of the"
-            + " others.");
+                Condition.of(max(NODE, Q.gauge(MetricName.GROUPS_LEADERLESS)), "> 0")
+                    .and(Condition.of(health.nodesWithoutLeader(), "== 1"))),
+        "Node {{ $labels.node }} of cluster " + NAME + " cannot reach most other nodes.");
     critical(
         "NextFailureStops",
         15,
@@ -104,7 +125,7 @@ final class Alerts {
         Condition.of(
             sum(CLUSTER, "max_over_time(" + Q.over(MetricName.GROUPS_CRITICAL, window(2)) + ")"),
             "> 0"),
-        "Groups of cluster {{ $labels.cluster }} stop when one more node fails.");
+        "Groups of cluster " + NAME + " will lose their majority if one more node fails.");
     Condition many =
         Condition.of(
             sum(CLUSTER, Q.increase(MetricName.ELECTIONS, window(15)))
@@ -119,34 +140,33 @@ final class Alerts {
             Condition.of(
                 "time() - " + max(CLUSTER, Q.gauge(MetricName.START_TIME)),
                 "> " + minutes(20).toSeconds())),
-        "Groups of cluster {{ $labels.cluster }} have elected {{ $value | humanize }} leaders each"
-            + " in 15 minutes, though nothing was restarted.");
+        "Cluster "
+            + NAME
+            + " had {{ $value | humanize }} elections per group in 15 minutes without a restart.");
   }
 
+  /** Nodes of an older release do not list the map's nodes; then missing ones are only counted. */
   private void members() {
+    String down = on(CLUSTER, health.nodesMissingFromMap(), "or", health.nodeShortfall() + " > 0");
     warning(
         "NodeDown",
         5,
-        Condition.of(
-            max(CLUSTER, Q.gauge(MetricName.MAP_NODES))
-                + " - "
-                + count(CLUSTER, Q.gauge(MetricName.GROUPS)),
-            "> 0"),
-        "{{ $value }} nodes of cluster {{ $labels.cluster }} are down, or not scraped.");
+        new Condition(down, List.of(Q.gauge(MetricName.MAP_NODE_ACTIVE), health.nodeShortfall())),
+        "{{ with $labels.node }}Node {{ . }}{{ else }}A node{{ end }} of cluster "
+            + NAME
+            + " is down or cannot be scraped.");
     warning(
         "Restarts",
         0,
         Condition.of("changes(" + Q.over(MetricName.START_TIME, window(15)) + ")", ">= 3"),
-        "{{ $labels.process }} of cluster {{ $labels.cluster }} was restarted {{ $value }} times"
-            + " in 15 minutes.");
+        "Process {{ $labels.process }} of cluster "
+            + NAME
+            + " restarted {{ $value }} times in 15 minutes.");
   }
 
   private void commands() {
-    String answered = sum(CLUSTER, Q.rate(MetricName.COMMANDS, window(5)));
-    Condition traffic = Condition.of(answered, SOME_TRAFFIC);
     String unknown = sum(CLUSTER, Q.increase(MetricName.INDETERMINATE, window(5)));
-    String text =
-        "Cluster {{ $labels.cluster }} could not tell clients what became of their writes.";
+    String text = "Writes to cluster " + NAME + " timed out with an unknown outcome.";
     critical(
         "WritesUnknown",
         2,
@@ -158,51 +178,32 @@ final class Alerts {
         "Failures",
         5,
         Condition.of(
-                sum(CLUSTER, Q.rate(MetricName.COMMAND_FAILURES, window(5))) + " / " + answered,
-                "> 0.01")
-            .and(traffic),
-        "{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} fail by"
-            + " its own fault.");
+                health.failures(window(5)) + " / " + health.commands(window(5)),
+                "> " + Health.FAILURE_RATIO)
+            .and(health.hasTraffic(window(5))),
+        "{{ $value | humanizePercentage }} of the commands to cluster "
+            + NAME
+            + " fail with server-side errors.");
     warning(
         "Slow",
         10,
-        Condition.of(
-                Q.quantile(
-                    0.99,
-                    MetricName.COMMAND,
-                    window(5),
-                    CLUSTER,
-                    "command!~\"" + blocking() + "\""),
-                "> 0.1")
-            .and(traffic),
-        "One in a hundred commands to cluster {{ $labels.cluster }} takes longer than"
-            + " {{ $value | humanizeDuration }}.");
+        health.slow(window(5)),
+        "p99 command latency of cluster " + NAME + " is {{ $value | humanizeDuration }}.");
     warning(
         "ClientsRefused",
         0,
         Condition.of(Q.increase(MetricName.CLIENTS_REFUSED, window(5)), "> 0"),
-        "Router {{ $labels.instance }} of cluster {{ $labels.cluster }} is at its limit and refuses"
-            + " clients.");
+        "Router {{ $labels.instance }} of cluster "
+            + NAME
+            + " has reached maxclients and rejects connections.");
   }
 
-  /** Commands that may wait as long as their clients like. */
-  static String blocking() {
-    return CommandTable.standard().rows().stream()
-        .filter(row -> row.has(CommandSpec.Flag.BLOCKING) && !row.isInternal())
-        .map(row -> row.name().toLowerCase(Locale.ROOT))
-        .sorted()
-        .collect(Collectors.joining("|"));
-  }
-
-  private void machines() {
+  private void disks() {
     String sync = Q.quantile(0.99, MetricName.WAL_FSYNC, window(5), NODE);
-    String slow =
-        "One in a hundred syncs of node {{ $labels.node }}'s log takes longer than"
-            + " {{ $value | humanizeDuration }}; cluster {{ $labels.cluster }}.";
-    critical("LogSyncSlow", 10, Condition.of(sync, "> 0.5"), slow);
-    warning("LogSyncSlow", 10, Condition.of(sync, "> 0.1"), slow);
-    String free =
-        min(NODE, Q.gauge(MetricName.DISK_FREE)) + " / " + max(NODE, Q.gauge(MetricName.DISK_SIZE));
+    String slow = "p99 WAL fsync latency on " + OF_NODE + " is {{ $value | humanizeDuration }}.";
+    critical("LogSyncSlow", 10, Condition.of(sync, "> " + Health.FSYNC_CRITICAL_SECONDS), slow);
+    warning("LogSyncSlow", 10, Condition.of(sync, "> " + Health.FSYNC_SLOW_SECONDS), slow);
+    String free = health.diskFree();
     String ahead =
         min(
             NODE,
@@ -211,43 +212,38 @@ final class Alerts {
                 + ", "
                 + minutes(240).toSeconds()
                 + ")");
-    String disk =
-        "The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }} is full, or will be.";
-    critical("DiskFull", 1, Condition.of(free, "< 0.07"), disk);
+    // On a disk that is half empty, a short trend means nothing.
+    String filling = on(NODE, ahead + " < 0", "and", free + " < 0.5");
+    critical(
+        "DiskFull",
+        1,
+        Condition.of(free, "< " + Health.DISK_FULL),
+        "The disk of " + OF_NODE + " has {{ $value | humanizePercentage }} free space.");
     warning(
         "DiskFull",
         10,
-        Condition.of(free, "< 0.2").or(new Condition(filling(free, ahead), List.of(free, ahead))),
-        disk);
-    String memory =
-        max(NODE, Q.gauge(MetricName.DATA_BYTES))
-            + " / ("
-            + max(NODE, Q.gauge(MetricName.MEMORY_LIMIT))
-            + " > 0)";
+        Condition.of(free, "< " + Health.DISK_LOW).or(new Condition(filling, List.of(ahead))),
+        "The disk of " + OF_NODE + " is nearly full, or will be full within 4 hours.");
+  }
+
+  private void machines() {
     critical(
         "MemoryFull",
         1,
-        Condition.of(
-            sum(CLUSTER, Q.increase(MetricName.COMMAND_FAILURES, window(5), "reason=\"oom\"")),
-            "> 0"),
-        "Cluster {{ $labels.cluster }} refuses writes, as its memory is full.");
+        Condition.of(health.failures(window(5), "reason=\"oom\""), "> 0"),
+        "Cluster " + NAME + " has reached its memory limit and rejects writes.");
     warning(
         "MemoryFull",
         10,
-        Condition.of(memory, "> 0.85"),
-        "The data of node {{ $labels.node }} of cluster {{ $labels.cluster }} takes"
-            + " {{ $value | humanizePercentage }} of what it may.");
+        Condition.of(health.memoryUsed(), "> " + Health.MEMORY_HIGH),
+        "Data on " + OF_NODE + " uses {{ $value | humanizePercentage }} of the memory limit.");
     warning(
         "Clock",
         5,
         Condition.of(Q.gauge(MetricName.LEASE_TRUSTED), "== 0"),
-        "The clock of node {{ $labels.node }} of cluster {{ $labels.cluster }} runs slower than"
-            + " most others: reads take longer.");
-  }
-
-  /** On a disk that is half empty a line through a short past means nothing. */
-  private static String filling(String free, String ahead) {
-    return "(" + ahead + ") < 0 and on (cluster, node) (" + free + ") < 0.5";
+        "The clock of "
+            + OF_NODE
+            + " runs slower than most others, so reads need an extra round trip.");
   }
 
   private void replicas() {
@@ -257,14 +253,12 @@ final class Alerts {
         Condition.of(
             Q.gauge(MetricName.FOLLOWER_LAG_SECONDS),
             "> " + Duration.ofSeconds(60).dividedBy(speed).toSeconds()),
-        "A group that node {{ $labels.node }} of cluster {{ $labels.cluster }} leads has a replica"
-            + " that is {{ $value | humanizeDuration }} behind.");
+        "Replication lag is {{ $value | humanizeDuration }} in a group led by " + OF_NODE + ".");
     critical(
         "ReplicasDiffer",
         0,
         Condition.of(sum(CLUSTER, Q.increase(MetricName.CHECKSUM_MISMATCHES, window(60))), "> 0"),
-        "Replicas of a group of cluster {{ $labels.cluster }} hold different data; the nodes' logs"
-            + " name it.");
+        "Replicas in cluster " + NAME + " have different checksums; the node logs name the group.");
     String moved =
         sum(CLUSTER, Q.increase(MetricName.SLOTS_MIGRATED, window(30)))
             + " + "
@@ -274,21 +268,48 @@ final class Alerts {
         30,
         Condition.of(max(CLUSTER, sum(NODE, Q.gauge(MetricName.PLACEMENT_PENDING))), "> 0")
             .and(Condition.of(moved, "== 0")),
-        "Cluster {{ $labels.cluster }} has {{ $value }} slots and replicas to move, and none"
-            + " moves.");
+        "Rebalancing of cluster "
+            + NAME
+            + " is stuck with {{ $value }} slots and replicas left to move.");
   }
 
   /** Pins take seconds, so what still spans groups after minutes needs an operator. */
   private void locality() {
-    String spanning = sum(CLUSTER, Q.rate(MetricName.CROSS_GROUP_COMMANDS, window(5)));
+    String spanning = health.crossGroup(window(5));
     warning(
         "CrossGroupCommands",
         15,
-        Condition.of(
-                spanning + " / " + sum(CLUSTER, Q.rate(MetricName.COMMANDS, window(5))), "> 0.1")
+        Condition.of(spanning + " / " + health.commands(window(5)), "> " + Health.CROSS_GROUP_RATIO)
             .and(Condition.of(spanning, "> 100")),
-        "{{ $value | humanizePercentage }} of the commands to cluster {{ $labels.cluster }} span"
-            + " shard groups and are slow; add a prefix rule or a hash tag for their keys.");
+        "{{ $value | humanizePercentage }} of the commands to cluster "
+            + NAME
+            + " span shard groups and are slow; add a prefix rule (LOCALITY SUGGESTIONS, LOCALITY"
+            + " ADD) or a hash tag.");
+    warning(
+        "GroupOversized",
+        30,
+        oversizedGroup(),
+        "Group {{ $labels.group }} of cluster "
+            + NAME
+            + " holds {{ $value | humanize1024 }}B, far more than the others; a prefix rule or hash"
+            + " tag may put too many keys into one slot.");
+  }
+
+  /**
+   * Slots are spread evenly, so a group with three times the mean size of the others has a huge
+   * slot. That matters from a quarter of a node's memory limit, or from 1 GiB without a limit.
+   */
+  private static Condition oversizedGroup() {
+    String size = max(CLUSTER + ", group", Q.gauge(MetricName.GROUP_DATA_BYTES, "group!=\"0\""));
+    // size > 3 * (sum - size) / (count - 1), solved for size
+    String skewed = "3 * " + sum(CLUSTER, size) + " / (" + count(CLUSTER, size) + " + 2)";
+    String limit = Q.gauge(MetricName.MEMORY_LIMIT);
+    String large =
+        min(CLUSTER, limit + " > 0") + " / 4 or " + PromQl.group(CLUSTER, limit) + " * 2^30";
+    String above = " > on (" + CLUSTER + ") group_left () ";
+    return new Condition(
+        size + above + "(" + skewed + ")" + above + "(" + large + ")",
+        List.of(size, skewed, large));
   }
 
   private void versions() {
@@ -296,8 +317,8 @@ final class Alerts {
         "MixedVersions",
         120,
         Condition.of(
-            count(CLUSTER, count("cluster, version", Q.gauge(MetricName.BUILD_INFO))), "> 1"),
-        "Cluster {{ $labels.cluster }} runs {{ $value }} versions: an upgrade was not finished.");
+            count(CLUSTER, count(CLUSTER + ", version", Q.gauge(MetricName.BUILD_INFO))), "> 1"),
+        "Cluster " + NAME + " runs {{ $value }} versions; finish or roll back the upgrade.");
   }
 
   /**
@@ -314,30 +335,30 @@ final class Alerts {
         10,
         Condition.of("time() - " + last, "> " + minutes(2 * DAY).toSeconds())
             .and(Condition.of(last + " + " + failures, "> 0")),
-        "Cluster {{ $labels.cluster }} has no recent backup.");
+        "Cluster " + NAME + " has no recent backup.");
   }
 
   /** A certificate's days are not shortened for tests: its end is no time that they could set. */
   private void security() {
     String ends = Q.gauge(MetricName.CERTIFICATE_EXPIRY);
-    String left = min("cluster, use", ends + " != 0") + " - time()";
-    String text =
-        "A certificate for the {{ $labels.use }} of cluster {{ $labels.cluster }} ends within ";
+    String left = min(CLUSTER + ", use", ends + " != 0") + " - time()";
+    String text = "A TLS certificate for {{ $labels.use }} of cluster " + NAME + " expires within ";
     critical(
         "CertificateEnds",
         10,
         new Condition("(" + left + ") < " + Duration.ofDays(1).toSeconds(), List.of(ends)),
-        text + "a day, or has ended.");
+        text + "24 hours, or has expired.");
     warning(
         "CertificateEnds",
         60,
         new Condition("(" + left + ") < " + Duration.ofDays(7).toSeconds(), List.of(ends)),
-        text + "a week.");
+        text + "7 days.");
     warning(
         "LoginsRefused",
         10,
         Condition.of(sum(CLUSTER, Q.increase(MetricName.AUTH_FAILURES, window(5))), "> 10"),
-        "Cluster {{ $labels.cluster }} keeps refusing logins: a client has an old password, or"
-            + " somebody guesses.");
+        "Authentication to cluster "
+            + NAME
+            + " keeps failing: an outdated password or a brute-force attempt.");
   }
 }

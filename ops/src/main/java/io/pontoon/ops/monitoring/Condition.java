@@ -22,7 +22,7 @@ record Condition(String expression, List<String> values) {
 
   /** Only where the other one holds for the same cluster, too. */
   Condition and(Condition other) {
-    return joined(" and on (cluster) ", other);
+    return joined(" and on (" + PromQl.CLUSTER + ") ", other);
   }
 
   /** Where either holds. */

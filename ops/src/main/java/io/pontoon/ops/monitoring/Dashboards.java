@@ -1,283 +1,274 @@
 package io.pontoon.ops.monitoring;
 
+import static io.pontoon.ops.monitoring.Panel.NODE_NAME;
+import static io.pontoon.ops.monitoring.Panel.SITE;
 import static io.pontoon.ops.monitoring.Panel.graph;
-import static io.pontoon.ops.monitoring.Panel.number;
 import static io.pontoon.ops.monitoring.Panel.table;
+import static io.pontoon.ops.monitoring.PromQl.CLUSTER;
+import static io.pontoon.ops.monitoring.PromQl.NODE;
 import static io.pontoon.ops.monitoring.PromQl.count;
 import static io.pontoon.ops.monitoring.PromQl.max;
 import static io.pontoon.ops.monitoring.PromQl.min;
 import static io.pontoon.ops.monitoring.PromQl.sum;
+import static io.pontoon.ops.monitoring.Scale.Color.GREEN;
+import static io.pontoon.ops.monitoring.Scale.Color.ORANGE;
+import static io.pontoon.ops.monitoring.Scale.Color.RED;
 
 import io.pontoon.common.metrics.MetricName;
-import io.pontoon.ops.monitoring.Panel.Query;
 import io.pontoon.ops.monitoring.Panel.Unit;
 import java.util.List;
 
 /** The dashboards. Each answers a question; the first says which of the others to open. */
 final class Dashboards {
   /** Grafana puts in as much as one point of the graph stands for, and four scrapes at least. */
-  private static final String WINDOW = "$__rate_interval";
+  static final String WINDOW = "$__rate_interval";
 
-  private static final PromQl Q =
-      new PromQl(
-          List.of("namespace=~\"$namespace\"", "cluster=~\"$cluster\""),
-          List.of("node=~\"$node\""));
+  /** The matchers of the variables that every dashboard has. */
+  static final List<String> SELECTED =
+      List.of("namespace=~\"$namespace\"", "cluster=~\"$cluster\"");
+
+  private static final PromQl Q = new PromQl(SELECTED, List.of("node=~\"$node\""));
 
   /** Tells which clusters and nodes there are. */
   static final String GROUPS = MetricName.GROUPS.text();
 
-  private static final String CLUSTER = "cluster";
-  private static final String NODE = "cluster, node";
+  static final Scale LATENCY = Scale.of(GREEN).from(Health.LATENCY_SECONDS, ORANGE);
+  static final Scale DISK_FREE =
+      Scale.of(RED).from(Health.DISK_FULL, ORANGE).from(Health.DISK_LOW, GREEN);
+  static final Scale MEMORY_USED = Scale.of(GREEN).from(Health.MEMORY_HIGH, ORANGE).from(0.99, RED);
 
   /** Routers on machines of their own are called alike, by their port. */
-  private static final String ROUTER = "cluster, router, instance";
+  private static final String ROUTER = CLUSTER + ", router, instance";
 
-  private static final String PROCESS = "cluster, process, instance";
+  private static final String PROCESS = CLUSTER + ", process, instance";
   private static final String COMMAND = "command";
-
-  private static final Dashboard OVERVIEW =
-      new Dashboard(
-          "pontoon-overview",
-          "Pontoon / Overview",
-          "Is the cluster well, who notices, and what may fail next?",
-          List.of(
-              number(
-                      "Groups without a leader",
-                      Unit.COUNT,
-                      "As the node sees it that misses most. More than 0 for half a minute: their"
-                          + " keys can be neither read nor written.")
-                  .with(max(CLUSTER, Q.gauge(MetricName.GROUPS_LEADERLESS)), "{{cluster}}"),
-              number(
-                      "Groups that one more failure stops",
-                      Unit.COUNT,
-                      "They have a majority and not one replica more. Should be 0 again once the"
-                          + " node is back, or its replicas were made anew elsewhere.")
-                  .with(sum(CLUSTER, Q.gauge(MetricName.GROUPS_CRITICAL)), "{{cluster}}"),
-              number(
-                      "Groups with a replica away",
-                      Unit.COUNT,
-                      "Nobody notices yet. Expected while a node restarts.")
-                  .with(sum(CLUSTER, Q.gauge(MetricName.GROUPS_DEGRADED)), "{{cluster}}"),
-              number(
-                      "Versions",
-                      Unit.COUNT,
-                      "More than one only during an upgrade; which process runs which is on"
-                          + " Change.")
-                  .with(
-                      count(CLUSTER, count("cluster, version", Q.gauge(MetricName.BUILD_INFO))),
-                      "{{cluster}}"),
-              graph("Commands", Unit.PER_SECOND, "What clients got replies to, errors included.")
-                  .with(rates(CLUSTER, MetricName.COMMANDS), "{{cluster}}"),
-              graph(
-                      "Failed commands",
-                      Unit.PER_SECOND,
-                      "Errors that are the cluster's fault, by the first word of the error; a"
-                          + " client's own mistakes are on Commands and clients. After"
-                          + " INDETERMINATE a write may or may not have been executed.")
-                  .with(rates("reason", MetricName.COMMAND_FAILURES), "{{reason}}"),
-              graph(
-                      "Duration of commands",
-                      Unit.SECONDS,
-                      "From a command's last byte to its reply, in the router; commands that wait"
-                          + " for a key left out.")
-                  .with(duration(0.5), "median")
-                  .with(duration(0.99), "99 %"),
-              graph(
-                      "Members",
-                      Unit.COUNT,
-                      "Nodes and routers by how the others find them: alive, suspect, dead or"
-                          + " left.")
-                  .with(max("cluster, state", Q.gauge(MetricName.MEMBERS)), "{{state}}"),
-              graph(
-                      "Least free disk",
-                      Unit.SHARE,
-                      "Of all nodes. Writes are refused before it is 0, as snapshots need room to"
-                          + " free some.")
-                  .with(min(CLUSTER, free()), "{{cluster}}"),
-              graph(
-                      "Memory of data, share of the limit",
-                      Unit.SHARE,
-                      "Of the fullest node; at 1 writes that need memory are refused. Empty where"
-                          + " memory.policy may evict all keys.")
-                  .with(max(CLUSTER, memory()), "{{cluster}}"),
-              graph(
-                      "Age of the last backup",
-                      Unit.SECONDS,
-                      "Since one was saved and read again; empty when there was none in 15 days.")
-                  .with(
-                      "time() - ("
-                          + max(
-                              CLUSTER,
-                              "max_over_time(" + Q.over(MetricName.BACKUP_SUCCESS, "15d") + ")")
-                          + " > 0)",
-                      "{{cluster}}"),
-              graph(
-                      "Failed backups",
-                      Unit.COUNT,
-                      "Within a day; the program that took them says why.")
-                  .with(sum(CLUSTER, Q.increase(MetricName.BACKUP_FAILURES, "1d")), "{{cluster}}")),
-          List.of(
-              new Query(
-                  "changes(" + Q.over(MetricName.START_TIME, WINDOW) + ") > 0",
-                  "{{process}} {{instance}} has started"),
-              new Query(
-                  sum(NODE, Q.increase(MetricName.ELECTIONS, WINDOW)) + " > 0",
-                  "node {{node}} stood for election")));
 
   private static final Dashboard CLIENTS =
       new Dashboard(
           "pontoon-clients",
           "Pontoon / Commands and clients",
-          "Which commands and which clients make the load?",
+          "Which commands and clients cause the load?",
           List.of(
               graph("Commands", Unit.PER_SECOND, "By command.")
                   .with(rates(COMMAND, MetricName.COMMANDS), "{{command}}"),
               graph(
-                      "Duration, 99 %",
+                      "p99 latency",
                       Unit.SECONDS,
-                      "By command; one that waits for a key takes as long as its client likes.")
+                      "By command. Blocking commands include the time they wait for data.")
                   .with(Q.quantile(0.99, MetricName.COMMAND, WINDOW, COMMAND), "{{command}}"),
               graph(
                       "Commands by group",
                       Unit.PER_SECOND,
-                      "One far above the others has a hot key, or a hash tag that many keys share.")
-                  .with(rates("cluster, group", MetricName.GROUP_COMMANDS), "group {{group}}"),
+                      "A group far above the others has a hot key, hash tag or prefix rule.")
+                  .with(
+                      rates(CLUSTER + ", group", MetricName.GROUP_COMMANDS),
+                      SITE + " group {{group}}"),
               graph(
                       "Scripts",
                       Unit.PER_SECOND,
-                      "Those that one group can run are the cheapest. Many replanned ones compete"
-                          + " for keys: a hash tag helps.")
+                      "Scripts that execute in one group are the cheapest. Many replanned scripts"
+                          + " mean contention for keys in several groups.")
                   .with(rates("run", MetricName.SCRIPTS), "{{run}}"),
+              crossGroupShare(new Health(Q, "1d")),
               graph(
-                      "Commands that span groups",
-                      Unit.SHARE,
-                      "Their share of all commands; each costs many times more than one within a"
-                          + " group. LOCALITY shows what keeps keys together.")
+                      "Cross-group transactions",
+                      Unit.PER_SECOND,
+                      "Attempts by outcome. Aborted attempts are retried; many of them mean"
+                          + " contention. The groups resolve those in doubt.")
                   .with(
-                      rates(CLUSTER, MetricName.CROSS_GROUP_COMMANDS)
-                          + " / "
-                          + rates(CLUSTER, MetricName.COMMANDS),
-                      "{{cluster}}"),
+                      rates(CLUSTER + ", outcome", MetricName.TRANSACTIONS), SITE + " {{outcome}}"),
+              graph(
+                      "Blocked clients",
+                      Unit.COUNT,
+                      "Clients waiting in BLPOP, XREAD or another blocking command, or for the end"
+                          + " of CLIENT PAUSE.")
+                  .with(sum(ROUTER, Q.gauge(MetricName.CLIENTS_BLOCKED)), "{{instance}}"),
               graph(
                       "Slow commands",
                       Unit.PER_SECOND,
-                      "Those that took more than 10 ms, by command.")
+                      "Commands slower than 10 ms, excluding blocking commands.")
                   .with(rates(COMMAND, MetricName.SLOW_COMMANDS), "{{command}}"),
               graph(
                       "Errors",
                       Unit.PER_SECOND,
-                      "Commands answered with an error, whoever's fault it was; rejected ones were"
-                          + " wrong as they stood, such as one with too few arguments.")
+                      "All error replies, including client errors. Rejected commands failed before"
+                          + " execution, for example with too few arguments.")
                   .with(rates(COMMAND, MetricName.COMMAND_ERRORS), "{{command}}")
                   .with(rates(COMMAND, MetricName.COMMANDS_REJECTED), "{{command}} rejected"),
               graph(
-                      "Clients",
+                      "Connected clients",
                       Unit.COUNT,
-                      "By router, and by node for its own port. Clients that keep their connections"
-                          + " stay where they are when a router is added.")
+                      "By router, and by node for direct connections. Existing connections do not"
+                          + " move to a new router.")
                   .with(sum(ROUTER, Q.gauge(MetricName.CLIENTS)), "{{instance}}"),
               graph(
-                      "Commands under way",
+                      "Commands in flight",
                       Unit.COUNT,
-                      "They left for a group and have no reply yet. Grows when a group is slow.")
+                      "Sent to a group and awaiting a reply. Rises when a group is slow.")
                   .with(sum(ROUTER, Q.gauge(MetricName.INFLIGHT)), "{{instance}}"),
               graph(
-                      "Batches sent again",
+                      "Retries",
                       Unit.PER_SECOND,
-                      "Their leader was lost, busy or not yet known. Clients notice only the time"
-                          + " it takes.")
+                      "Batches retried because the leader was unreachable, busy or unknown. Clients"
+                          + " see only higher latency.")
                   .with(rates(ROUTER, MetricName.RETRIES), "{{instance}}"),
-              graph("Traffic", Unit.BYTES_PER_SECOND, "What clients send, and what they get.")
+              graph(
+                      "Network traffic",
+                      Unit.BYTES_PER_SECOND,
+                      "Bytes received from and sent to clients.")
                   .with(rates(ROUTER, MetricName.CLIENT_BYTES_IN), "{{instance}} received")
                   .with(rates(ROUTER, MetricName.CLIENT_BYTES_OUT), "{{instance}} sent"),
               graph(
-                      "Keys found",
+                      "Hit ratio",
                       Unit.SHARE,
-                      "Of those that commands looked for to read them. Falls when a cache is cold,"
-                          + " or too much expires.")
-                  .with(hits(), "{{cluster}}"),
-              graph("Keys expired", Unit.PER_SECOND, "Their time was up.")
-                  .with(rates(CLUSTER, MetricName.KEYS_EXPIRED), "{{cluster}}"),
-              graph("Keys evicted", Unit.PER_SECOND, "By memory.policy, to make room for others.")
-                  .with(rates(CLUSTER, MetricName.KEYS_EVICTED), "{{cluster}}"),
-              graph("Reads", Unit.PER_SECOND, "By consistency level, and by who answered.")
+                      "Share of key lookups by read commands that found the key.")
+                  .with(hits(), SITE),
+              graph("Expired keys", Unit.PER_SECOND, "Keys removed when their TTL ran out.")
+                  .with(rates(CLUSTER, MetricName.KEYS_EXPIRED), SITE),
+              graph(
+                      "Evicted keys",
+                      Unit.PER_SECOND,
+                      "Keys removed by memory.policy to free memory.")
+                  .with(rates(CLUSTER, MetricName.KEYS_EVICTED), SITE),
+              graph("Reads", Unit.PER_SECOND, "By consistency level and source of the reply.")
                   .with(rates("level, by", MetricName.READS), "{{level}} by {{by}}"),
-              graph("Duration of reads, 99 %", Unit.SECONDS, "By consistency level.")
+              graph("p99 read latency", Unit.SECONDS, "By consistency level.")
                   .with(Q.quantile(0.99, MetricName.READ, WINDOW, "level"), "{{level}}"),
               graph(
                       "Near cache",
                       Unit.PER_SECOND,
-                      "Reads at level ANY that looked for a reply kept in the router, by what came"
-                          + " of it.")
+                      "Hits, misses and evictions of the router's cache for reads at level ANY.")
                   .with(rates("outcome", MetricName.NEAR_CACHE), "{{outcome}}"),
-              graph("Age of replies from the near cache", Unit.SECONDS, "On the average.")
-                  .with(Q.mean(MetricName.NEAR_CACHE_AGE, WINDOW, ROUTER), "{{instance}}")),
+              graph(
+                      "Near cache reply age",
+                      Unit.SECONDS,
+                      "Mean age of the replies served from the near cache.")
+                  .with(Q.mean(MetricName.NEAR_CACHE_AGE, WINDOW, ROUTER), "{{instance}}"),
+              graph(
+                      "Limits reached",
+                      Unit.PER_SECOND,
+                      "Commands and connections rejected, delayed or closed by a per-user or"
+                          + " per-address limit, or by maxclients.")
+                  .with(rates("of, limit", MetricName.LIMITS_REACHED), "{{of}} {{limit}}")
+                  .with(rates(CLUSTER, MetricName.CLIENTS_REFUSED), SITE + " maxclients"),
+              graph(
+                      "Load shedding",
+                      Unit.PER_SECOND,
+                      "Commands rejected because queueing delay stayed above limit.queue-delay, and"
+                          + " long pipelines paused to serve other clients.")
+                  .with(rates(CLUSTER, MetricName.COMMANDS_SHED), SITE + " commands shed")
+                  .with(rates(CLUSTER, MetricName.PIPELINE_YIELDS), SITE + " pipelines paused"),
+              graph(
+                      "Subscriptions",
+                      Unit.COUNT,
+                      "Pub/sub subscriptions, and clients with CLIENT TRACKING on.")
+                  .with(sum(CLUSTER, Q.gauge(MetricName.SUBSCRIPTIONS)), SITE + " subscriptions")
+                  .with(
+                      sum(CLUSTER, Q.gauge(MetricName.TRACKING_CLIENTS)),
+                      SITE + " tracking clients"),
+              graph(
+                      "Pub/sub messages",
+                      Unit.PER_SECOND,
+                      "Messages and keyspace events sent to subscribers, and invalidations sent to"
+                          + " tracking clients.")
+                  .with(rates(CLUSTER, MetricName.MESSAGES_DELIVERED), SITE + " messages")
+                  .with(rates(CLUSTER, MetricName.INVALIDATIONS), SITE + " invalidations"),
+              graph(
+                      "Forced disconnections",
+                      Unit.PER_SECOND,
+                      "Subscribers that read too slowly, router threads that missed notifications"
+                          + " and disconnected their subscribers, and protocol errors.")
+                  .with(rates(CLUSTER, MetricName.SLOW_SUBSCRIBERS), SITE + " slow subscribers")
+                  .with(rates(CLUSTER, MetricName.MAILBOXES_LOST), SITE + " missed notifications")
+                  .with(rates(CLUSTER, MetricName.PROTOCOL_ERRORS), SITE + " protocol errors")),
           List.of());
 
   private static final Dashboard RAFT =
       new Dashboard(
           "pontoon-raft",
           "Pontoon / Raft",
-          "Who leads, and who is behind?",
+          "Which nodes lead, and which replicas lag?",
           List.of(
               graph(
-                      "Groups led",
+                      "Leaders per node",
                       Unit.COUNT,
-                      "By node; about equal once leadership was evened out.")
-                  .with(Q.gauge(MetricName.GROUPS_LED), "node {{node}}"),
+                      "Includes the meta group. About equal in a balanced cluster.")
+                  .with(Q.gauge(MetricName.GROUPS_LED), NODE_NAME),
               graph(
-                      "From proposal to commit, 99 %",
-                      Unit.SECONDS, "A write waits for so long until a majority has it on disk.")
-                  .with(Q.quantile(0.99, MetricName.COMMIT, WINDOW, NODE), "node {{node}}"),
-              graph("Proposals", Unit.PER_SECOND, "Entries of the log; one carries many commands.")
-                  .with(rates(NODE, MetricName.PROPOSALS), "node {{node}}")
-                  .with(rates(NODE, MetricName.PROPOSALS_REFUSED), "node {{node}} refused"),
+                      "p99 commit latency",
+                      Unit.SECONDS,
+                      "Time until a majority has a write on disk.")
+                  .with(Q.quantile(0.99, MetricName.COMMIT, WINDOW, NODE), NODE_NAME),
+              graph(
+                      "Proposals",
+                      Unit.PER_SECOND,
+                      "Log entries proposed. One entry carries many commands.")
+                  .with(rates(NODE, MetricName.PROPOSALS), NODE_NAME)
+                  .with(rates(NODE, MetricName.PROPOSALS_REFUSED), NODE_NAME + " rejected"),
               graph(
                       "Elections",
                       Unit.PER_SECOND,
-                      "Each time a replica stood for one. Expected when a node stops; else a"
-                          + " network or a disk is at fault.")
-                  .with(rates(NODE, MetricName.ELECTIONS), "node {{node}}"),
+                      "Expected when a node stops. Otherwise they indicate a network or disk"
+                          + " problem.")
+                  .with(rates(NODE, MetricName.ELECTIONS), NODE_NAME),
               graph(
-                      "Farthest follower",
+                      "Replication lag in entries",
                       Unit.COUNT,
-                      "Entries by which the last follower is behind, by the leader's node; dead"
-                          + " ones count.")
-                  .with(Q.gauge(MetricName.FOLLOWER_LAG_MAX), "node {{node}}"),
+                      "Largest follower lag, by the leader's node. Includes unreachable followers.")
+                  .with(Q.gauge(MetricName.FOLLOWER_LAG_MAX), NODE_NAME),
               graph(
-                      "Age of what followers lack",
+                      "Replication lag",
                       Unit.SECONDS,
-                      "Of followers that answer. Grows when one is slower than the writes that"
-                          + " come.")
-                  .with(Q.gauge(MetricName.FOLLOWER_LAG_SECONDS), "node {{node}}"),
-              graph("Round trip between nodes, 99 %", Unit.SECONDS, "Of heartbeats.")
-                  .with(
-                      Q.quantile(0.99, MetricName.HEARTBEAT_ROUND_TRIP, WINDOW, NODE),
-                      "node {{node}}"),
+                      "Largest lag of a reachable follower, by the leader's node.")
+                  .with(Q.gauge(MetricName.FOLLOWER_LAG_SECONDS), NODE_NAME)
+                  .scaled(Scale.of(GREEN).from(60, ORANGE)),
+              graph("p99 peer round-trip time", Unit.SECONDS, "Measured with heartbeats.")
+                  .with(Q.quantile(0.99, MetricName.HEARTBEAT_ROUND_TRIP, WINDOW, NODE), NODE_NAME),
               graph(
-                      "Difference of clock rates",
+                      "Clock drift",
                       Unit.MILLIONTHS,
-                      "How much faster a peer's clock runs. Beyond raft.lease-drift it is not"
-                          + " trusted.")
-                  .with(Q.gauge(MetricName.CLOCK_RATE), "{{peer}} seen from {{node}}"),
+                      "How much faster a peer's clock runs. Leases are disabled beyond"
+                          + " raft.lease-drift.")
+                  .with(Q.gauge(MetricName.CLOCK_RATE), NODE_NAME + " peer {{peer}}"),
               graph(
-                      "Leases trusted",
+                      "Lease reads enabled",
                       Unit.COUNT,
-                      "1 while a leader may answer reads by itself; at 0 each read takes a round.")
-                  .with(Q.gauge(MetricName.LEASE_TRUSTED), "node {{node}}"),
+                      "1 if leaders can serve reads locally; 0 if each STRONG read needs a round"
+                          + " trip.")
+                  .with(Q.gauge(MetricName.LEASE_TRUSTED), NODE_NAME),
               graph(
-                      "Groups left out below",
+                      "Reachable peers",
                       Unit.COUNT,
-                      "More than 0: the node has more groups than metrics.groups-max and shows none"
-                          + " of them singly.")
-                  .with(Q.gauge(MetricName.GROUPS_LEFT_OUT), "node {{node}}"),
-              table("Leader of each group", Unit.COUNT, "Its node, by number.")
-                  .with(max("group", Q.gauge(MetricName.GROUP_LEADER)), "{{group}}"),
-              table("Term of each group", Unit.COUNT, "Grows with each election.")
-                  .with(max("group", Q.gauge(MetricName.GROUP_TERM)), "{{group}}"),
-              table("Entries that followers lack", Unit.COUNT, "By group and the follower's node.")
+                      "1 while a node receives the peer's heartbeats, otherwise 0.")
+                  .with(Q.gauge(MetricName.PEER_HEARD), NODE_NAME + " from {{peer}}"),
+              graph(
+                      "Checksum mismatches",
+                      Unit.COUNT,
+                      "In the preceding hour. Must be 0: replicas hold different data otherwise.")
+                  .with(sum(NODE, Q.increase(MetricName.CHECKSUM_MISMATCHES, "1h")), NODE_NAME)
+                  .scaled(Scale.of(GREEN).from(1, RED)),
+              graph(
+                      "Groups without series",
+                      Unit.COUNT,
+                      "Above 0, the node has more groups than metrics.groups-max and is missing"
+                          + " from per-group panels.")
+                  .with(Q.gauge(MetricName.GROUPS_LEFT_OUT), NODE_NAME),
+              table(
+                      "Leader by group",
+                      Unit.COUNT,
+                      "ID of the leader's node; 0 if there is none. Group 0 is the meta group.")
+                  .with(max(CLUSTER + ", group", Q.gauge(MetricName.GROUP_LEADER)), "{{group}}"),
+              table(
+                      "Term by group",
+                      Unit.COUNT,
+                      "Increases with each election. Group 0 is the meta group.")
+                  .with(max(CLUSTER + ", group", Q.gauge(MetricName.GROUP_TERM)), "{{group}}"),
+              table(
+                      "Replication lag by group",
+                      Unit.COUNT,
+                      "In log entries, by group and follower node.")
                   .with(
-                      max("group, follower", Q.gauge(MetricName.GROUP_FOLLOWER_LAG)),
+                      max(CLUSTER + ", group, follower", Q.gauge(MetricName.GROUP_FOLLOWER_LAG)),
                       "{{group}} {{follower}}")),
           List.of());
 
@@ -287,102 +278,123 @@ final class Dashboards {
           "Pontoon / Disk and memory",
           "What is slow, and what is full?",
           List.of(
-              graph("Sync of the log", Unit.SECONDS, "Every write waits for one on a majority.")
-                  .with(Q.quantile(0.5, MetricName.WAL_FSYNC, WINDOW, NODE), "node {{node}} median")
-                  .with(Q.quantile(0.99, MetricName.WAL_FSYNC, WINDOW, NODE), "node {{node}} 99 %"),
               graph(
-                      "Records that share a sync",
+                      "WAL fsync latency",
+                      Unit.SECONDS,
+                      "Every write waits for an fsync on a majority of replicas.")
+                  .with(Q.quantile(0.5, MetricName.WAL_FSYNC, WINDOW, NODE), NODE_NAME + " p50")
+                  .with(Q.quantile(0.99, MetricName.WAL_FSYNC, WINDOW, NODE), NODE_NAME + " p99")
+                  .scaled(
+                      Scale.of(GREEN)
+                          .from(Health.FSYNC_SLOW_SECONDS, ORANGE)
+                          .from(Health.FSYNC_CRITICAL_SECONDS, RED)),
+              graph(
+                      "Records per WAL write",
                       Unit.COUNT,
-                      "On the average. Grows with the load, so that a slow disk costs time and not"
-                          + " commands.")
-                  .with(Q.mean(MetricName.WAL_BATCH_RECORDS, WINDOW, NODE), "node {{node}}"),
-              graph("Batches that wait for the log", Unit.COUNT, "Stays low unless the disk hangs.")
-                  .with(Q.gauge(MetricName.WAL_QUEUE), "node {{node}}"),
-              graph("Written to the log", Unit.BYTES_PER_SECOND, "By node.")
-                  .with(rates(NODE, MetricName.WAL_BYTES), "node {{node}}"),
-              graph("Free disk", Unit.BYTES, "Of the file system that the data directory is on.")
-                  .with(Q.gauge(MetricName.DISK_FREE), "node {{node}}"),
-              graph("Log on disk", Unit.BYTES, "Snapshots let it be cut.")
-                  .with(Q.gauge(MetricName.WAL_DISK_BYTES), "node {{node}}"),
+                      "Mean batch size. Rises with load and with disk latency.")
+                  .with(Q.mean(MetricName.WAL_BATCH_RECORDS, WINDOW, NODE), NODE_NAME),
+              graph(
+                      "WAL queue",
+                      Unit.COUNT,
+                      "Batches waiting to be written. Stays low unless the disk stalls.")
+                  .with(Q.gauge(MetricName.WAL_QUEUE), NODE_NAME),
+              graph("WAL write rate", Unit.BYTES_PER_SECOND, "By node.")
+                  .with(rates(NODE, MetricName.WAL_BYTES), NODE_NAME),
+              graph("Free disk space", Unit.BYTES, "On the data directory's file system.")
+                  .with(Q.gauge(MetricName.DISK_FREE), NODE_NAME),
+              graph("WAL size", Unit.BYTES, "The WAL is truncated after snapshots.")
+                  .with(Q.gauge(MetricName.WAL_DISK_BYTES), NODE_NAME),
               graph(
                       "Snapshots",
                       Unit.PER_SECOND,
-                      "Taken, and installed from a leader: the latter by replicas that were away"
-                          + " for long.")
-                  .with(rates(NODE, MetricName.SNAPSHOTS), "node {{node}} taken")
-                  .with(rates(NODE, MetricName.SNAPSHOTS_INSTALLED), "node {{node}} installed"),
+                      "Taken locally, and installed from a leader by replicas that fell far"
+                          + " behind.")
+                  .with(rates(NODE, MetricName.SNAPSHOTS), NODE_NAME + " taken")
+                  .with(rates(NODE, MetricName.SNAPSHOTS_INSTALLED), NODE_NAME + " installed"),
               graph(
-                      "Memory held for snapshots",
+                      "Snapshot copy-on-write memory",
                       Unit.BYTES,
-                      "Old forms of keys that changed while a snapshot is written.")
-                  .with(Q.gauge(MetricName.SNAPSHOT_HELD), "node {{node}}"),
+                      "Old versions of keys that changed while a snapshot is written.")
+                  .with(Q.gauge(MetricName.SNAPSHOT_HELD), NODE_NAME),
               graph(
-                      "Memory of data",
+                      "Data memory",
                       Unit.BYTES,
-                      "Keys and values, and the line from which writes are refused; 0 stands for"
-                          + " none.")
-                  .with(Q.gauge(MetricName.DATA_BYTES), "node {{node}}")
-                  .with(Q.gauge(MetricName.MEMORY_LIMIT), "node {{node}} limit"),
+                      "Memory used by keys and values, and the limit above which writes are"
+                          + " rejected (0: none).")
+                  .with(Q.gauge(MetricName.DATA_BYTES), NODE_NAME)
+                  .with(Q.gauge(MetricName.MEMORY_LIMIT), NODE_NAME + " limit"),
               graph(
-                      "Memory of processes",
+                      "Process memory",
                       Unit.BYTES,
-                      "What the system counts, and the heap as a part of it. Data lies outside of"
-                          + " the heap.")
+                      "Resident memory and JVM heap. Data is stored off-heap.")
                   .with(Q.gauge(MetricName.RESIDENT_BYTES), "{{process}} {{instance}}")
                   .with(Q.gauge(MetricName.HEAP_BYTES), "{{process}} {{instance}} heap"),
-              graph("Keys", Unit.COUNT, "Each replica counts.")
-                  .with(Q.gauge(MetricName.KEYS), "node {{node}}"),
+              graph("Keys per node", Unit.COUNT, "Counts all replicas on the node.")
+                  .with(Q.gauge(MetricName.KEYS), NODE_NAME),
               graph(
-                      "Sessions",
-                      Unit.COUNT,
-                      "Of routers, remembered so that a command that is sent again counts once.")
-                  .with(Q.gauge(MetricName.SESSIONS), "node {{node}}")),
+                      "Data by group",
+                      Unit.BYTES,
+                      "A group far above the others has a huge slot: a large key, or many keys"
+                          + " under one prefix rule or hash tag.")
+                  .with(
+                      max(
+                          CLUSTER + ", group",
+                          Q.gauge(MetricName.GROUP_DATA_BYTES, "group!=\"0\"")),
+                      SITE + " group {{group}}"),
+              graph("Sessions", Unit.COUNT, "Router sessions kept to deduplicate retried commands.")
+                  .with(Q.gauge(MetricName.SESSIONS), NODE_NAME)),
           List.of());
 
   private static final Dashboard CHANGE =
       new Dashboard(
           "pontoon-change",
           "Pontoon / Change",
-          "What is moving, and will it end?",
+          "Is rebalancing or an upgrade making progress?",
           List.of(
-              graph("Still to be moved", Unit.COUNT, "Replicas that join or leave, and slots.")
+              graph("Pending moves", Unit.COUNT, "Replicas and slots that still have to move.")
                   .with(
-                      max("cluster, kind", Q.gauge(MetricName.PLACEMENT_PENDING)),
-                      "{{cluster}} {{kind}}"),
+                      max(CLUSTER + ", kind", Q.gauge(MetricName.PLACEMENT_PENDING)),
+                      SITE + " {{kind}}"),
               graph(
                       "Pinned slots",
                       Unit.COUNT,
                       "Slots kept in one group because commands use them together; at most 256.")
-                  .with(max(CLUSTER, Q.gauge(MetricName.PINNED_SLOTS)), "{{cluster}}"),
-              graph("Slots moved", Unit.PER_SECOND, "By the node that gave them away.")
-                  .with(rates(NODE, MetricName.SLOTS_MIGRATED), "node {{node}}"),
-              graph("Data of slots moved", Unit.BYTES_PER_SECOND, "By the node that sends it.")
-                  .with(rates(NODE, MetricName.SLOT_BYTES), "node {{node}}"),
+                  .with(max(CLUSTER, Q.gauge(MetricName.PINNED_SLOTS)), SITE),
+              graph("Slot migrations", Unit.PER_SECOND, "By source node.")
+                  .with(rates(NODE, MetricName.SLOTS_MIGRATED), NODE_NAME),
+              graph("Slot migration traffic", Unit.BYTES_PER_SECOND, "By source node.")
+                  .with(rates(NODE, MetricName.SLOT_BYTES), NODE_NAME),
               graph(
-                      "Slots frozen, 99 %",
-                      Unit.SECONDS, "For so long commands for a slot wait at the end of its move.")
-                  .with(Q.quantile(0.99, MetricName.SLOT_FREEZE, WINDOW, CLUSTER), "{{cluster}}"),
-              graph("Replicas that catch up", Unit.COUNT, "They have no vote yet.")
-                  .with(Q.gauge(MetricName.REPLICAS_JOINING), "node {{node}}"),
-              graph("Nodes", Unit.COUNT, "That are to hold data, and that are scraped.")
-                  .with(max(CLUSTER, Q.gauge(MetricName.MAP_NODES)), "{{cluster}} wanted")
-                  .with(count(CLUSTER, Q.gauge(MetricName.GROUPS)), "{{cluster}} there"),
-              graph("Members", Unit.COUNT, "Nodes and routers, as gossip has them.")
-                  .with(
-                      max("cluster, state", Q.gauge(MetricName.MEMBERS)), "{{cluster}} {{state}}"),
+                      "p99 slot freeze time",
+                      Unit.SECONDS,
+                      "Commands for a slot wait this long at the end of its migration.")
+                  .with(Q.quantile(0.99, MetricName.SLOT_FREEZE, WINDOW, CLUSTER), SITE),
               graph(
-                      "Taken in",
+                      "Joining replicas",
                       Unit.COUNT,
-                      "0 while the cluster does not know a node by its data directory: it is new,"
-                          + " or has lost its disk.")
-                  .with(Q.gauge(MetricName.NODE_MEMBER), "node {{node}}"),
-              table("Started", Unit.TIME, "Each process.")
+                      "Replicas that are catching up and are not voters yet.")
+                  .with(Q.gauge(MetricName.REPLICAS_JOINING), NODE_NAME),
+              graph(
+                      "Nodes",
+                      Unit.COUNT,
+                      "Nodes in the cluster map, and nodes that Prometheus scrapes.")
+                  .with(max(CLUSTER, Q.gauge(MetricName.MAP_NODES)), SITE + " expected")
+                  .with(count(CLUSTER, Q.gauge(MetricName.GROUPS)), SITE + " up"),
+              graph("Members", Unit.COUNT, "Nodes and routers by gossip state.")
+                  .with(max(CLUSTER + ", state", Q.gauge(MetricName.MEMBERS)), SITE + " {{state}}"),
+              graph(
+                      "Cluster member",
+                      Unit.COUNT,
+                      "0 while a node with a new, empty data directory is joining.")
+                  .with(Q.gauge(MetricName.NODE_MEMBER), NODE_NAME),
+              table("Start times", Unit.TIME, "By process.")
                   .with(
                       max(PROCESS, Q.gauge(MetricName.START_TIME)) + " * 1000",
                       "{{process}} {{instance}}"),
-              table("Versions", Unit.COUNT, "Which process runs which.")
+              table("Versions", Unit.COUNT, "By process.")
                   .with(
-                      count("cluster, process, instance, version", Q.gauge(MetricName.BUILD_INFO)),
+                      count(
+                          CLUSTER + ", process, instance, version", Q.gauge(MetricName.BUILD_INFO)),
                       "")),
           List.of());
 
@@ -390,48 +402,47 @@ final class Dashboards {
       new Dashboard(
           "pontoon-processes",
           "Pontoon / Processes",
-          "Is it the JVM, or the machine?",
+          "Is a process short of CPU, heap or file descriptors?",
           List.of(
-              graph("Processors used", Unit.COUNT, "1 is one processor, all of the time.")
+              graph("CPU usage", Unit.COUNT, "In cores.")
                   .with(rates(PROCESS, MetricName.CPU_SECONDS), "{{process}} {{instance}}"),
               graph(
-                      "Time in pauses of the collector",
+                      "GC pause time",
                       Unit.SHARE,
-                      "In it nothing is served. Collections that go on beside the work do not"
-                          + " count.")
+                      "Share of time in stop-the-world pauses. Excludes concurrent collection.")
                   .with(
                       sum(PROCESS, Q.share(MetricName.GC, WINDOW, "gc!~\".*Cycles\"")),
                       "{{process}} {{instance}}"),
-              graph("Heap", Unit.BYTES, "Used, and the most that it may be.")
+              graph("JVM heap", Unit.BYTES, "Used heap and its limit.")
                   .with(Q.gauge(MetricName.JVM_MEMORY, "area=\"heap\""), "{{process}} {{instance}}")
                   .with(
                       Q.gauge(MetricName.JVM_MEMORY_MAX, "area=\"heap\""),
                       "{{process}} {{instance}} limit"),
               graph(
-                      "Open files and sockets",
+                      "Open file descriptors",
                       Unit.SHARE,
-                      "Of those allowed; at 1 no client gets in.")
+                      "Share of the limit. At 100%, new connections fail.")
                   .with(
                       Q.gauge(MetricName.OPEN_FILES) + " / " + Q.gauge(MetricName.OPEN_FILES_MAX),
                       "{{process}} {{instance}}"),
-              graph("Threads", Unit.COUNT, "Their number does not depend on clients.")
+              graph("Threads", Unit.COUNT, "Independent of the number of clients.")
                   .with(Q.gauge(MetricName.JVM_THREADS), "{{process}} {{instance}}"),
               graph(
-                      "Messages that wait for a lane",
+                      "Lane queue",
                       Unit.COUNT,
-                      "Grows when a lane is at its limit.")
-                  .with(Q.gauge(MetricName.LANE_INBOX), "node {{node}} lane {{lane}}"),
+                      "Messages queued for a lane. Rises when the lane is saturated.")
+                  .with(Q.gauge(MetricName.LANE_INBOX), NODE_NAME + " lane {{lane}}"),
               graph(
-                      "Messages dropped",
+                      "Dropped lane messages",
                       Unit.PER_SECOND,
-                      "A lane's inbox was full; their senders say it again.")
+                      "Dropped because a lane's queue was full. Senders retry them.")
                   .with(
-                      rates("cluster, node, lane", MetricName.LANE_DROPPED),
-                      "node {{node}} lane {{lane}}"),
-              graph("Waits to leave for other nodes", Unit.BYTES, "Grows when a network is slow.")
-                  .with(Q.gauge(MetricName.PEER_OUTBOX), "node {{node}}"),
-              graph("Gossip dropped", Unit.PER_SECOND, "A little of it does no harm.")
-                  .with(rates(NODE, MetricName.GOSSIP_DROPPED), "node {{node}}")
+                      rates(CLUSTER + ", node, lane", MetricName.LANE_DROPPED),
+                      NODE_NAME + " lane {{lane}}"),
+              graph("Peer send queue", Unit.BYTES, "Rises when the network or a peer is slow.")
+                  .with(Q.gauge(MetricName.PEER_OUTBOX), NODE_NAME),
+              graph("Dropped gossip messages", Unit.PER_SECOND, "A low rate is harmless.")
+                  .with(rates(NODE, MetricName.GOSSIP_DROPPED), NODE_NAME)
                   .with(rates(ROUTER, MetricName.ROUTER_GOSSIP_DROPPED), "router {{instance}}")),
           List.of());
 
@@ -439,54 +450,53 @@ final class Dashboards {
       new Dashboard(
           "pontoon-security",
           "Pontoon / Security",
-          "Who is kept out, and when do certificates end?",
+          "Are logins failing, and when do certificates expire?",
           List.of(
               graph(
-                      "Logins refused",
+                      "Authentication failures",
                       Unit.PER_SECOND,
-                      "A client with an old password, or somebody who guesses.")
+                      "An outdated password or a brute-force attempt.")
                   .with(rates(ROUTER, MetricName.AUTH_FAILURES), "router {{instance}}"),
               graph(
-                      "Until a certificate ends",
+                      "ACL denials",
+                      Unit.PER_SECOND,
+                      "Commands denied by ACL rules. ACL LOG shows the users.")
+                  .with(rates(CLUSTER + ", reason", MetricName.ACL_DENIALS), SITE + " {{reason}}"),
+              graph(
+                      "Time to certificate expiry",
                       Unit.SECONDS,
-                      "The one in use that ends first; it rises when all processes have a new one."
-                          + " 0 without TLS.")
+                      "For the certificate in use that expires first; 0 without TLS.")
                   .with(
                       "clamp_min("
-                          + min("cluster, use", Q.gauge(MetricName.CERTIFICATE_EXPIRY))
+                          + min(CLUSTER + ", use", Q.gauge(MetricName.CERTIFICATE_EXPIRY))
                           + " - time(), 0)",
-                      "{{cluster}} {{use}}"),
+                      SITE + " {{use}}"),
               graph(
                       "TLS handshakes",
                       Unit.PER_SECOND,
-                      "Each costs milliseconds of a processor: clients should keep their"
-                          + " connections. Plain ones must have ended before TLS is required.")
+                      "Each costs milliseconds of CPU, so clients should reuse connections. Plain"
+                          + " connections must stop before TLS is required.")
                   .with(
-                      rates("cluster, use, outcome", MetricName.TLS_HANDSHAKES),
-                      "{{cluster}} {{use}} {{outcome}}"),
+                      rates(CLUSTER + ", use, outcome", MetricName.TLS_HANDSHAKES),
+                      SITE + " {{use}} {{outcome}}"),
               graph(
-                      "Certificates read anew",
+                      "Certificate reloads",
                       Unit.PER_SECOND,
-                      "After a failure the process goes on with those from before; its log says"
-                          + " what is wrong.")
+                      "After a failed reload, the process keeps its previous certificate and logs"
+                          + " the cause.")
                   .with(
-                      rates("cluster, use, outcome", MetricName.CERTIFICATE_RELOADS),
-                      "{{cluster}} {{use}} {{outcome}}")),
+                      rates(CLUSTER + ", use, outcome", MetricName.CERTIFICATE_RELOADS),
+                      SITE + " {{use}} {{outcome}}")),
           List.of());
 
   private Dashboards() {}
 
   static List<Dashboard> all() {
-    return List.of(OVERVIEW, CLIENTS, RAFT, STORAGE, CHANGE, PROCESSES, SECURITY);
+    return List.of(Overview.dashboard(), CLIENTS, RAFT, STORAGE, CHANGE, PROCESSES, SECURITY);
   }
 
   private static String rates(String by, MetricName name, String... matchers) {
     return sum(by, Q.rate(name, WINDOW, matchers));
-  }
-
-  private static String duration(double q) {
-    return Q.quantile(
-        q, MetricName.COMMAND, WINDOW, CLUSTER, "command!~\"" + Alerts.blocking() + "\"");
   }
 
   private static String hits() {
@@ -494,11 +504,13 @@ final class Dashboards {
     return hits + " / (" + hits + " + " + rates(CLUSTER, MetricName.KEYSPACE_MISSES) + ")";
   }
 
-  private static String free() {
-    return Q.gauge(MetricName.DISK_FREE) + " / " + Q.gauge(MetricName.DISK_SIZE);
-  }
-
-  private static String memory() {
-    return Q.gauge(MetricName.DATA_BYTES) + " / (" + Q.gauge(MetricName.MEMORY_LIMIT) + " > 0)";
+  static Panel crossGroupShare(Health health) {
+    return graph(
+            "Commands that span groups",
+            Unit.SHARE,
+            "Share of all commands. Each is a distributed transaction and much slower; LOCALITY"
+                + " SUGGESTIONS proposes prefix rules that avoid them.")
+        .with(health.crossGroup(WINDOW) + " / " + health.commands(WINDOW), SITE)
+        .scaled(Scale.of(GREEN).from(Health.CROSS_GROUP_RATIO, ORANGE));
   }
 }

@@ -2,8 +2,8 @@ package io.pontoon.ops.monitoring;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import io.pontoon.ops.monitoring.Panel.Kind;
 import io.pontoon.ops.monitoring.Panel.Query;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,21 +17,21 @@ import java.util.TreeMap;
  */
 public final class GrafanaFiles {
   private static final Gson GSON =
-      new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+      new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
 
   /** Of Grafana 10; later ones bring it up to date by themselves. */
   private static final int SCHEMA = 39;
 
   private static final int COLUMNS = 24;
-  private static final Map<String, Object> SOURCE =
-      Map.of("type", "prometheus", "uid", "${datasource}");
 
   private GrafanaFiles() {}
 
-  /** The text of each file, by its name. */
-  public static Map<String, String> json() {
+  /** The text of each file, by its name. {@code root}: the repository, for the runbooks. */
+  public static Map<String, String> json(Path root) {
+    List<Dashboard> all = new ArrayList<>(Dashboards.all());
+    all.add(Runbooks.dashboard(root));
     Map<String, String> files = new TreeMap<>();
-    for (Dashboard dashboard : Dashboards.all()) {
+    for (Dashboard dashboard : all) {
       files.put(dashboard.id() + ".json", GSON.toJson(ordered(dashboard(dashboard))) + "\n");
     }
     return files;
@@ -67,7 +67,7 @@ public final class GrafanaFiles {
     json.put("refresh", "30s");
     json.put("time", Map.of("from", "now-1h", "to", "now"));
     json.put("links", List.of(links()));
-    json.put("templating", Map.of("list", variables()));
+    json.put("templating", Map.of("list", variables(dashboard)));
     json.put("annotations", Map.of("list", annotations(dashboard)));
     json.put("panels", panels(dashboard));
     return json;
@@ -89,17 +89,32 @@ public final class GrafanaFiles {
     return link;
   }
 
-  private static List<Object> variables() {
+  private static List<Object> variables(Dashboard dashboard) {
     Map<String, Object> source = new LinkedHashMap<>();
     source.put("type", "datasource");
     source.put("name", "datasource");
     source.put("label", "Data source");
     source.put("query", "prometheus");
-    return List.of(
-        source,
-        variable("namespace", "Namespace", ""),
-        variable("cluster", "Cluster", "namespace=~\"$namespace\""),
-        variable("node", "Node", "namespace=~\"$namespace\",cluster=~\"$cluster\""));
+    List<Object> variables = new ArrayList<>(List.of(source));
+    variables.add(variable("namespace", "Namespace", ""));
+    variables.add(variable("cluster", "Cluster", "namespace=~\"$namespace\""));
+    if (dashboard.panels().stream()
+        .flatMap(panel -> panel.queries().stream())
+        .anyMatch(query -> query.expression().contains("$node"))) {
+      variables.add(variable("node", "Node", String.join(",", Dashboards.SELECTED)));
+    }
+    // Selects one of several releases in a namespace, by the label service.
+    variables.add(
+        Map.of(
+            "type",
+            "adhoc",
+            "name",
+            "filters",
+            "label",
+            "Filters",
+            "datasource",
+            PanelJson.SOURCE));
+    return variables;
   }
 
   /** Its values are those that the label has; outside of Kubernetes there is no namespace. */
@@ -109,7 +124,7 @@ public final class GrafanaFiles {
     variable.put("type", "query");
     variable.put("name", label);
     variable.put("label", title);
-    variable.put("datasource", SOURCE);
+    variable.put("datasource", PanelJson.SOURCE);
     variable.put("query", Map.of("query", query, "refId", label));
     variable.put("definition", query);
     variable.put("refresh", 2);
@@ -126,7 +141,7 @@ public final class GrafanaFiles {
     for (Query event : dashboard.events()) {
       Map<String, Object> annotation = new LinkedHashMap<>();
       annotation.put("name", event.legend().replaceAll("\\{\\{(\\w+)}}", "$1"));
-      annotation.put("datasource", SOURCE);
+      annotation.put("datasource", PanelJson.SOURCE);
       annotation.put("enable", true);
       annotation.put("iconColor", annotations.isEmpty() ? "blue" : "orange");
       annotation.put("expr", event.expression());
@@ -142,86 +157,19 @@ public final class GrafanaFiles {
     int y = 0;
     int rowHeight = 0;
     for (Panel panel : dashboard.panels()) {
-      int width = panel.kind() == Kind.NUMBER ? COLUMNS / 4 : COLUMNS / 3;
-      int height = panel.kind() == Kind.NUMBER ? 4 : 8;
+      int width = panel.width();
+      int height = panel.kind().height();
       if (x + width > COLUMNS || rowHeight > 0 && rowHeight != height) {
         x = 0;
         y += rowHeight;
       }
-      Map<String, Object> json = panel(panel, panels.size() + 1);
+      Map<String, Object> json = PanelJson.of(panel, panels.size() + 1);
       json.put("gridPos", Map.of("x", x, "y", y, "w", width, "h", height));
       panels.add(json);
       x += width;
       rowHeight = height;
     }
     return panels;
-  }
-
-  private static Map<String, Object> panel(Panel panel, int id) {
-    Map<String, Object> defaults = new LinkedHashMap<>();
-    defaults.put("unit", panel.unit().id());
-    if (panel.kind() == Kind.GRAPH) {
-      defaults.put("min", panel.unit() == Panel.Unit.MILLIONTHS ? null : 0);
-      defaults.put("custom", Map.of("fillOpacity", 8, "showPoints", "never"));
-    }
-    defaults.values().removeIf(java.util.Objects::isNull);
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("id", id);
-    json.put("type", panel.kind().type());
-    json.put("title", panel.title());
-    json.put("description", panel.description());
-    json.put("datasource", SOURCE);
-    json.put("fieldConfig", Map.of("defaults", defaults, "overrides", List.of()));
-    json.put("options", options(panel.kind()));
-    json.put("targets", targets(panel));
-    if (panel.kind() == Kind.TABLE) {
-      Map<String, Object> hidden = Map.of("excludeByName", Map.of("Time", true));
-      json.put("transformations", List.of(Map.of("id", "organize", "options", hidden)));
-    }
-    return json;
-  }
-
-  private static Map<String, Object> options(Kind kind) {
-    return switch (kind) {
-      case GRAPH ->
-          Map.of(
-              "legend",
-              Map.of(
-                  "calcs",
-                  List.of("lastNotNull"),
-                  "displayMode",
-                  "list",
-                  "placement",
-                  "bottom",
-                  "showLegend",
-                  true),
-              "tooltip",
-              Map.of("mode", "multi", "sort", "desc"));
-      case NUMBER ->
-          Map.of(
-              "colorMode",
-              "value",
-              "reduceOptions",
-              Map.of("calcs", List.of("lastNotNull"), "fields", "", "values", false));
-      case TABLE -> Map.of("showHeader", true);
-    };
-  }
-
-  private static List<Object> targets(Panel panel) {
-    List<Object> targets = new ArrayList<>();
-    for (Query query : panel.queries()) {
-      Map<String, Object> target = new LinkedHashMap<>();
-      target.put("refId", String.valueOf((char) ('A' + targets.size())));
-      target.put("datasource", SOURCE);
-      target.put("expr", query.expression());
-      target.put("legendFormat", query.legend());
-      if (panel.kind() == Kind.TABLE) {
-        target.put("format", "table");
-        target.put("instant", true);
-      }
-      targets.add(target);
-    }
-    return targets;
   }
 
   /** Sorts the maps that have no order of their own, so that the text is the same each time. */

@@ -17,6 +17,17 @@ import java.util.regex.Pattern;
  * IllegalArgumentException}.
  */
 final class PromQl {
+  /**
+   * The labels that identify a cluster. Helm releases share the default cluster name, and differ in
+   * the other two, which the Prometheus Operator adds. Elsewhere those are absent.
+   */
+  static final String CLUSTER = "namespace, service, cluster";
+
+  static final String NODE = CLUSTER + ", node";
+
+  /** Other programs export {@code process_*} and {@code jvm_*} too, but without these labels. */
+  private static final String OWN_PROCESS = "process=~\"(node|router)[0-9]+|dev\"";
+
   private static final Pattern MATCHER = Pattern.compile("([a-z_]+)(=|!=|=~|!~)\"[^\"]*\"");
 
   private final List<String> ofAll;
@@ -104,6 +115,16 @@ final class PromQl {
     return aggregate("count", by, of);
   }
 
+  /** 1 for each combination of these labels. */
+  static String group(String by, String of) {
+    return aggregate("group", by, of);
+  }
+
+  /** {@code operator}: and, or, or unless; it matches series by these labels only. */
+  static String on(String labels, String left, String operator, String right) {
+    return "(" + left + ") " + operator + " on (" + labels + ") (" + right + ")";
+  }
+
   static String aggregate(String how, String by, String of) {
     Set<String> known = labels();
     for (String label : by.split(", *")) {
@@ -116,7 +137,9 @@ final class PromQl {
 
   /** All labels that series can have; Prometheus adds from where it has them. */
   private static Set<String> labels() {
-    Set<String> labels = new java.util.TreeSet<>(Set.of("cluster", "le", "instance"));
+    Set<String> labels =
+        new java.util.TreeSet<>(
+            Set.of("namespace", "service", "cluster", "le", "instance", "alertname"));
     for (MetricName name : MetricName.values()) {
       labels.add(name.of().word());
       labels.addAll(Arrays.asList(name.label().split(",")));
@@ -135,6 +158,9 @@ final class PromQl {
     List<String> all = new ArrayList<>(ofAll);
     if (name.of() == Of.NODE) {
       all.addAll(ofNodes);
+    }
+    if (!name.text().startsWith("pontoon_")) {
+      all.add(OWN_PROCESS);
     }
     for (String matcher : matchers) {
       Matcher parts = MATCHER.matcher(matcher);

@@ -117,8 +117,9 @@ class DocsTest {
       assertFile(file, AlertRules.yaml(1));
     }
     for (String folder : List.of("ops/grafana", "charts/pontoon/files/dashboards")) {
-      GrafanaFiles.json().forEach((name, text) -> assertFile(folder + "/" + name, text));
-      assertEquals(GrafanaFiles.json().keySet(), names(folder));
+      GrafanaFiles.json(Sources.root())
+          .forEach((name, text) -> assertFile(folder + "/" + name, text));
+      assertEquals(GrafanaFiles.json(Sources.root()).keySet(), names(folder));
     }
   }
 

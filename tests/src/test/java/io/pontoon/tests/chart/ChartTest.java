@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -26,6 +27,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
+import io.pontoon.ops.monitoring.GrafanaFiles;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -37,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -277,7 +280,13 @@ class ChartTest {
           prometheusRule: {enabled: true, labels: {release: monitoring}, disabled: [PontoonRestarts]}
           dashboards: {enabled: true}
         """);
-    String rendered = new Helm(CHART).template().withName("db").withValuesFile(values).call();
+    String rendered =
+        new Helm(CHART)
+            .template()
+            .withName("db")
+            .withNamespace("shop")
+            .withValuesFile(values)
+            .call();
     JsonNode rule =
         Stream.of(rendered.split("(?m)^---$"))
             .filter(document -> document.contains("kind: PrometheusRule"))
@@ -293,24 +302,51 @@ class ChartTest {
     all.at("/groups/0/rules").forEach(wanted::add);
     assertTrue(wanted.removeIf(one -> one.get("alert").asText().equals("PontoonRestarts")));
     List<JsonNode> rules = new ArrayList<>();
-    rule.at("/spec/groups/0/rules").forEach(rules::add);
-    assertEquals(wanted, rules);
-
-    ConfigMap dashboards =
-        new KubernetesSerialization()
-            .unmarshal(
-                Stream.of(rendered.split("(?m)^---$"))
-                    .filter(document -> document.contains("name: db-pontoon-dashboards"))
-                    .findFirst()
-                    .get(),
-                ConfigMap.class);
-    assertEquals("1", dashboards.getMetadata().getLabels().get("grafana_dashboard"));
-    for (String name : dashboards.getData().keySet()) {
-      assertEquals(
-          Files.readString(CHART.resolve("files/dashboards").resolve(name)),
-          dashboards.getData().get(name));
+    String own = "namespace=\"shop\",service=\"db-pontoon-metrics\"";
+    for (JsonNode one : rule.at("/spec/groups/0/rules")) {
+      String expression = one.get("expr").asText();
+      assertFalse(
+          Pattern.compile("\\b(pontoon|process)_\\w++(?!\\{" + own + ")")
+              .matcher(expression)
+              .find(),
+          expression);
+      rules.add(
+          ((ObjectNode) one)
+              .put("expr", expression.replace("{" + own + "}", "").replace(own + ",", "")));
     }
-    assertTrue(dashboards.getData().size() > 3);
+    assertEquals(wanted, rules);
+    assertHasAllDashboards(rendered);
+  }
+
+  private static void assertHasAllDashboards(String rendered) {
+    Map<String, String> dashboards = new TreeMap<>();
+    for (String document : rendered.split("(?m)^---$")) {
+      if (document.contains("grafana_dashboard")) {
+        ConfigMap map = new KubernetesSerialization().unmarshal(document, ConfigMap.class);
+        assertEquals("1", map.getMetadata().getLabels().get("grafana_dashboard"));
+        assertTrue(
+            new KubernetesSerialization().asJson(map).length() < 256 * 1024,
+            "too large for kubectl apply");
+        dashboards.putAll(map.getData());
+      }
+    }
+    assertEquals(GrafanaFiles.json(CHART.getParent().getParent()), dashboards);
+  }
+
+  @Test
+  void alertsLinkToTheGivenGrafanaOrCopyOfTheRunbooks() {
+    String rules = "metrics.prometheusRule.enabled";
+    String grafana =
+        render("db", TODAY, Map.of(rules, true, "metrics.grafanaUrl", "https://example.org/g/"));
+    assertTrue(
+        grafana.contains("runbook_url: https://example.org/g/d/pontoon-runbooks/NoLeader?"),
+        grafana);
+    String copy =
+        render(
+            "db",
+            TODAY,
+            Map.of(rules, true, "metrics.prometheusRule.runbookBaseUrl", "https://example.org/r"));
+    assertTrue(copy.contains("runbook_url: https://example.org/r/NoLeader.md"), copy);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.ops.monitoring.GrafanaFiles;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Prometheus;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
@@ -41,7 +42,8 @@ class PicturesTest {
       Await.elapse(WORK.dividedBy(4));
       cluster.restart("node3");
       Await.elapse(WORK);
-      for (Map.Entry<String, String> file : GrafanaFiles.json().entrySet()) {
+      for (Map.Entry<String, String> file :
+          GrafanaFiles.json(Places.launcher().getParent().getParent()).entrySet()) {
         Files.writeString(
             PICTURES.resolve(file.getKey().replace(".json", ".svg")),
             DashboardPicture.draw(file.getValue(), prometheus, WORK.multipliedBy(3)));

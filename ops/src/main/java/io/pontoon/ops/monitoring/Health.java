@@ -1,0 +1,174 @@
+package io.pontoon.ops.monitoring;
+
+import static io.pontoon.ops.monitoring.PromQl.CLUSTER;
+import static io.pontoon.ops.monitoring.PromQl.NODE;
+import static io.pontoon.ops.monitoring.PromQl.aggregate;
+import static io.pontoon.ops.monitoring.PromQl.count;
+import static io.pontoon.ops.monitoring.PromQl.group;
+import static io.pontoon.ops.monitoring.PromQl.max;
+import static io.pontoon.ops.monitoring.PromQl.min;
+import static io.pontoon.ops.monitoring.PromQl.on;
+import static io.pontoon.ops.monitoring.PromQl.sum;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.metrics.MetricName;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The expressions and thresholds that alerts and dashboards share, so that they agree on what is
+ * broken. A dead process reports nothing: it is found in the cluster map of the surviving nodes, or
+ * in Prometheus's history.
+ *
+ * @param history for how long a cluster that is no longer scraped counts as down
+ */
+@NullMarked
+record Health(PromQl q, String history) {
+  static final double DISK_LOW = 0.2;
+  static final double DISK_FULL = 0.07;
+  static final double MEMORY_HIGH = 0.85;
+  static final double LATENCY_SECONDS = 0.1;
+  static final double FSYNC_SLOW_SECONDS = 0.1;
+  static final double FSYNC_CRITICAL_SECONDS = 0.5;
+  static final double FAILURE_RATIO = 0.01;
+  static final double CROSS_GROUP_RATIO = 0.1;
+
+  private static final String NOT_A_NODE = "process!~\"node.*\"";
+
+  /** 1 for each cluster that was scraped within the history. */
+  String clusters() {
+    return group(CLUSTER, seen(MetricName.GROUPS) + " or " + seen(MetricName.BUILD_INFO));
+  }
+
+  private String seen(MetricName name, String... matchers) {
+    return "last_over_time(" + q.over(name, history, matchers) + ")";
+  }
+
+  /** 1 for each node that is scraped. */
+  String nodesUp() {
+    return group(NODE, q.gauge(MetricName.GROUPS));
+  }
+
+  String nodeCount() {
+    return count(CLUSTER, nodesUp());
+  }
+
+  /** By cluster: how many nodes it has more than are scraped. */
+  String nodeShortfall() {
+    return max(CLUSTER, q.gauge(MetricName.MAP_NODES)) + " - " + nodeCount();
+  }
+
+  /** 1 for each active node of the cluster map that is not scraped. */
+  String nodesMissingFromMap() {
+    return on(
+        NODE, byPeer("group", q.gauge(MetricName.MAP_NODE_ACTIVE) + " == 1"), "unless", nodesUp());
+  }
+
+  /** 1 for each node that is not scraped; taken from the history if no node lists the map's. */
+  String nodesDown() {
+    String gone = on(NODE, group(NODE, seen(MetricName.GROUPS)), "unless", nodesUp());
+    String known = q.gauge(MetricName.MAP_NODE_ACTIVE) + " or " + nodeShortfall() + " <= 0";
+    return on(NODE, nodesMissingFromMap(), "or", on(CLUSTER, gone, "unless", known));
+  }
+
+  /** By node: the share of the other nodes that receive its heartbeats. */
+  String heardByPeers() {
+    return byPeer("avg", q.gauge(MetricName.PEER_HEARD));
+  }
+
+  /** Aggregates what nodes report about a peer, and labels the result as that peer's. */
+  private static String byPeer(String how, String reports) {
+    String peers = aggregate(how, CLUSTER + ", peer", reports);
+    return max(NODE, "label_replace(" + peers + ", \"node\", \"$1\", \"peer\", \"(.*)\")");
+  }
+
+  String clusterDown() {
+    return on(CLUSTER, clusters(), "unless", q.gauge(MetricName.GROUPS));
+  }
+
+  String routerCount() {
+    return count(CLUSTER, q.gauge(MetricName.BUILD_INFO, NOT_A_NODE));
+  }
+
+  /** A cluster that never had a router does not miss one. */
+  String routersDown() {
+    return on(
+        CLUSTER, group(CLUSTER, seen(MetricName.BUILD_INFO, NOT_A_NODE)), "unless", routerCount());
+  }
+
+  /** By cluster: the nodes that know no leader for one of their groups. */
+  String nodesWithoutLeader() {
+    return sum(CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");
+  }
+
+  /** By cluster: the groups that no scraped node leads. */
+  String groupsNotLed() {
+    return max(CLUSTER, q.gauge(MetricName.MAP_GROUPS))
+        + " - "
+        + sum(CLUSTER, q.gauge(MetricName.GROUPS_LED));
+  }
+
+  /**
+   * One node that knows no leader, among others that do, is only isolated. But in a large cluster a
+   * group may have one replica left, or none, so the leaders are also counted when several nodes
+   * are unreachable. They are not counted otherwise, since a leader may just not be scraped.
+   */
+  Condition noLeader() {
+    String share = aggregate("avg", CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");
+    return Condition.of(nodesWithoutLeader(), ">= 2")
+        .or(Condition.of(share, "> 0.5"))
+        .or(
+            Condition.of(groupsNotLed(), "> 0")
+                .and(Condition.of(sum(CLUSTER, heardByPeers() + " < bool 0.5"), ">= 2")));
+  }
+
+  /** By node: the share of its disk that is free. */
+  String diskFree() {
+    return min(NODE, q.gauge(MetricName.DISK_FREE))
+        + " / "
+        + max(NODE, q.gauge(MetricName.DISK_SIZE));
+  }
+
+  /** By node: the share of its limit that the data uses; nothing without a limit. */
+  String memoryUsed() {
+    return max(NODE, q.gauge(MetricName.DATA_BYTES))
+        + " / ("
+        + max(NODE, q.gauge(MetricName.MEMORY_LIMIT))
+        + " > 0)";
+  }
+
+  String commands(String window) {
+    return sum(CLUSTER, q.rate(MetricName.COMMANDS, window));
+  }
+
+  String failures(String window, String... matchers) {
+    return sum(CLUSTER, q.rate(MetricName.COMMAND_FAILURES, window, matchers));
+  }
+
+  String crossGroup(String window) {
+    return sum(CLUSTER, q.rate(MetricName.CROSS_GROUP_COMMANDS, window));
+  }
+
+  /** Excludes blocking commands, which wait for as long as their clients ask. */
+  String latency(double quantile, String window) {
+    String blocking =
+        CommandTable.standard().rows().stream()
+            .filter(row -> row.has(CommandSpec.Flag.BLOCKING) && !row.isInternal())
+            .map(row -> row.name().toLowerCase(Locale.ROOT))
+            .sorted()
+            .collect(Collectors.joining("|"));
+    return q.quantile(
+        quantile, MetricName.COMMAND, window, CLUSTER, "command!~\"" + blocking + "\"");
+  }
+
+  /** Ratios and quantiles over fewer commands mean nothing. */
+  Condition hasTraffic(String window) {
+    return Condition.of(commands(window), "> 1");
+  }
+
+  Condition slow(String window) {
+    return Condition.of(latency(0.99, window), "> " + LATENCY_SECONDS).and(hasTraffic(window));
+  }
+}

@@ -55,6 +55,15 @@ class AppliedScriptsTest {
   }
 
   @Test
+  void aNewCommandStaysUnknownInAnOldLogEntry() {
+    byte[] call = script("return redis.pcall('increx', 'k')");
+    group.upgraded(false);
+    assertEquals("-ERR Unknown Redis command called from script", group.write(call));
+    group.upgraded(true);
+    assertEquals("*2 :1 :1", group.write(call));
+  }
+
+  @Test
   void timeIncreasesWithinOneMillisecondAndAcrossASnapshot() {
     long entry = group.now * 1000;
     String store = "redis.call('set', 'k', (function() " + TIME + " end)()) " + TIME;

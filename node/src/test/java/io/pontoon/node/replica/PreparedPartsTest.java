@@ -51,6 +51,19 @@ class PreparedPartsTest {
   }
 
   @Test
+  void aPartCommitsWithTheOptionsThatItWasTriedWith() {
+    group.upgraded(false);
+    assertEquals("*1 -ERR syntax error", group.write(prepare(1, 0, "set k v ifne x")));
+    group.upgraded(true);
+    group.write(commit(1));
+    assertEquals("$-1", group.read("get k"));
+    assertEquals("*1 +OK", group.write(prepare(2, 0, "set k v ifne x")));
+    group.restore();
+    group.write(commit(2));
+    assertEquals("$1 v", group.read("get k"));
+  }
+
+  @Test
   void aPartThatIsGivenUpHasDoneNothingAndNeverWill() {
     group.write(prepare(1, 0, "set k v"));
     group.write(abort(1));

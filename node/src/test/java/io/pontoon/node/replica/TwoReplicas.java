@@ -120,6 +120,11 @@ final class TwoReplicas implements AutoCloseable {
     apply();
   }
 
+  /** Whether the following entries are proposed at cluster version 6. */
+  void upgraded(boolean isUpgraded) {
+    builder.extendedCommands(isUpgraded);
+  }
+
   /** One entry with settings. */
   void configure(ClusterSettings settings) {
     builder.addSettings(settings);

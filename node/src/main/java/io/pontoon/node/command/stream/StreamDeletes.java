@@ -42,7 +42,7 @@ final class StreamDeletes {
     long entry = x.use(0, STREAM);
     if (entry == WRONG_TYPE
         || !readOptions(acknowledges ? 2 : 1)
-        || !x.result.fits(count * REPLY_BYTES)) {
+        || !x.result.fits((long) count * REPLY_BYTES)) {
       return;
     }
     Streams stream = entry == ABSENT ? null : x.keyspace.streams().open(entry);

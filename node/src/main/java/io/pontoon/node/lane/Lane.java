@@ -2,12 +2,12 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.command.SizeLimits;
-import io.pontoon.node.heartbeat.PeerPauses;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;

@@ -1,7 +1,7 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.Frame;
-import io.pontoon.node.heartbeat.PeerPauses;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 

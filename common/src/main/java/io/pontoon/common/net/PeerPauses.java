@@ -1,4 +1,4 @@
-package io.pontoon.node.heartbeat;
+package io.pontoon.common.net;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The lanes of other nodes that have announced a pause: they are about to execute a large command
- * and will send nothing meanwhile. Their silence starts no election until the pause is over. This
- * only delays elections, so it cannot affect safety. Thread-safe.
+ * and will send nothing meanwhile. Until the pause is over their silence starts no election, and
+ * routers' deadlines stand still. Both are only delayed, so this cannot affect safety. Thread-safe.
  */
 @NullMarked
 public final class PeerPauses {

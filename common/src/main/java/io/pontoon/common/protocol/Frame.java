@@ -134,7 +134,7 @@ public final class Frame {
   /** The answer to {@link #REPLY_FETCH}. Body: id (8), offset (4), the bytes. */
   public static final byte REPLY_PIECE = 61;
 
-  /** Between nodes: a lane will be silent for a while. Body: {@code PeerPauses.Pause}. */
+  /** From a node: one of its lanes will be silent for a while. Body: {@code PeerPauses.Pause}. */
   public static final byte PAUSE = 62;
 
   /** Bytes before the body. */

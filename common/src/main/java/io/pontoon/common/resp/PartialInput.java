@@ -2,6 +2,7 @@ package io.pontoon.common.resp;
 
 import io.pontoon.common.codec.ByteWriter;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What one connection has sent and could not be read yet, at the beginning of an array of its own;
@@ -31,6 +32,9 @@ final class PartialInput {
 
   private boolean large;
 
+  /** A much longer array that is to replace the present one; else null. */
+  private CompletableFuture<byte[]> next;
+
   /** What could last not be taken for a large command; else 0. */
   private long refused;
 
@@ -59,9 +63,18 @@ final class PartialInput {
     if (needed > max || needed > ARRAY_MAX) {
       return false;
     }
+    if (next != null && (next.isDone() || needed > array.length)) {
+      byte[] before = array;
+      array = next.join();
+      next = null;
+      System.arraycopy(before, 0, array, 0, length);
+    }
     int wanted = needed > array.length ? grownLength((int) needed, exact) : array.length;
     if ((wanted > array.length || large) && !resize(wanted, wanted > LARGE ? beside : 0)) {
       return false;
+    }
+    if (needed > array.length) { // the next array has not come yet
+      array = Arrays.copyOf(array, (int) needed + LARGE);
     }
     System.arraycopy(from, offset, array, length, more);
     length += more;
@@ -82,6 +95,10 @@ final class PartialInput {
   /** The memory that the last {@link #add} was refused for a large command; else 0. */
   long refused() {
     return refused;
+  }
+
+  boolean awaitsArray() {
+    return next != null && !next.isDone();
   }
 
   boolean isLarge() {
@@ -108,6 +125,7 @@ final class PartialInput {
 
   void release() {
     giveBack();
+    next = null;
     array = NOTHING;
     length = 0;
   }
@@ -138,12 +156,15 @@ final class PartialInput {
     } else if (budget.takeLarge(all)) { // both arrays exist while one is copied
       giveBack();
       large = true;
+      next = wanted > 2L * array.length + LARGE ? budget.allocate(wanted) : null;
     } else {
       refused = all + (large ? taken : 0);
       return false;
     }
     taken = all;
-    array = Arrays.copyOf(array, wanted);
+    if (next == null) {
+      array = Arrays.copyOf(array, wanted);
+    }
     return true;
   }
 }

@@ -1,6 +1,7 @@
 package io.pontoon.common.resp;
 
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Cuts what a client sends into commands: multibulk or inline, as many as came, however the bytes
@@ -73,6 +74,11 @@ public final class RespReader {
     /** The same for a command of more than a megabyte. */
     default boolean takeLarge(long bytes) {
       return take(bytes);
+    }
+
+    /** Allocates the array for a long bulk string, perhaps on another thread. */
+    default CompletableFuture<byte[]> allocate(int length) {
+      return CompletableFuture.completedFuture(new byte[length]);
     }
 
     /** As much as is asked for. */
@@ -270,6 +276,11 @@ public final class RespReader {
   /** Whether a part of a command has come, and its rest has not. */
   public boolean isWithinCommand() {
     return wordsLeft > 0 || skipping || kept.length() > 0;
+  }
+
+  /** Whether {@link Budget#allocate} is under way: to feed much meanwhile would wait for it. */
+  public boolean awaitsArray() {
+    return kept.awaitsArray();
   }
 
   /** Whether the reader's own array was taken by {@link Budget#takeLarge}. */

@@ -72,12 +72,14 @@ public final class LargeCommand {
     }
   }
 
-  /** What was announced is done, and its heap is free. */
-  public void announceEnd() {
-    if (announced) {
-      announced = false;
-      beforeLongWork.accept(0);
+  /** What was announced is done, and its heap is free. Returns whether there was anything. */
+  public boolean announceEnd() {
+    if (!announced) {
+      return false;
     }
+    announced = false;
+    beforeLongWork.accept(0);
+    return true;
   }
 
   Uploads uploads() {
@@ -276,19 +278,15 @@ public final class LargeCommand {
     return loaded;
   }
 
-  /**
-   * The command is done: frees its upload, unless that is kept. Returns whether there was one; its
-   * arguments are then gone from the executions that {@code x} holds.
-   */
-  public boolean end(Execution x) {
+  /** The command is done: frees its upload, unless that is kept, and forgets its arguments. */
+  public void end(Execution x) {
     if (upload == null) {
-      return false;
+      return;
     }
     uploads.drop(upload.id);
     upload = null;
     x.forgetArguments(array);
     array = NOTHING;
     value = -1;
-    return true;
   }
 }

@@ -10,7 +10,6 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.LongReplies;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.node.store.NativeBytes;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -134,7 +133,7 @@ final class LaneFrames {
       }
       return;
     }
-    NativeBytes reply = held == null ? null : held.find(id);
+    LongReplies.Held reply = held == null ? null : held.find(id);
     ByteBuf frame = Frame.begin(router.alloc(), Frame.REPLY_PIECE, 12 + count).writeLong(id);
     if (reply == null || offset > reply.length() - count) {
       frame.writeInt(LongReply.GONE);

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a lane does around work on megabytes. It tells the other nodes that it will be silent, see
+ * What a lane does around work on megabytes. It tells nodes and routers that it will be silent, see
  * {@link PeerPauses}. And it lets one lane of the process at a time fill the heap: the size limits
  * leave room for one large command, and apply cannot refuse a second, or replicas would differ.
  */
@@ -55,5 +55,6 @@ final class LanePause {
   private void announce(long bytes) {
     PeerPauses.Pause pause = PeerPauses.Pause.of(group, bytes);
     parts.links().sendAll(() -> Frame.of(parts.allocator(), Frame.PAUSE, pause));
+    parts.leaderBroadcast().tell(router -> Frame.of(router.alloc(), Frame.PAUSE, pause));
   }
 }

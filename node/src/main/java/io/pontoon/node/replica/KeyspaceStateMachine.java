@@ -357,10 +357,10 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /** Gives back the heap that large commands and replies have taken. */
   private void endLarge() {
-    if (large.end(execution) || reply.array().length > REPLY_KEEP_MAX) {
+    large.end(execution);
+    if (large.announceEnd() || reply.array().length > REPLY_KEEP_MAX) {
       freshReply();
     }
-    large.announceEnd();
   }
 
   private void change(SlotChange change) {
@@ -643,6 +643,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       alike &= spec.isWrite();
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execute(spec, room, now, seed, overMemory);
+      large.end(execution); // a value that it has stored must not stay shared with its upload
       afterCommand(now, seed);
     }
   }
@@ -668,10 +669,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       commands.run(execution);
       noteAllChanged();
       if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
-        addLong(
-            reply.length(),
-            reply.array()[0] == '$',
-            to -> to.write(0, reply.array(), 0, reply.length()));
+        addLong();
       }
     }
     events.endCommand();
@@ -681,36 +679,33 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private boolean addLongString(long string, int from, int count) {
     byte[] head = ("$" + count + "\r\n").getBytes(StandardCharsets.US_ASCII);
-    return addLong(
-        head.length + count + 2,
-        true,
-        to -> {
-          to.write(0, head, 0, head.length);
-          keyspace.readValue(string, from, to, head.length, count);
-          to.write(head.length + count, head, head.length - 2, 2);
-        });
+    if (awaited) {
+      NativeBytes value = keyspace.lendValue(string, from, count);
+      longReplies.put(execution.seed, new LongReplies.Held(head, value));
+    }
+    replyLong(head.length + count + 2, true);
+    return true;
   }
 
-  /**
-   * Holds a reply for its router to fetch, and puts a {@link LongReply} in its place. Sessions do
-   * not keep it. Returns false when a read is refused instead.
-   */
-  private boolean addLong(int length, boolean isString, Consumer<NativeBytes> fill) {
-    boolean ofWrite = execution.spec().isWrite();
-    if (!ofWrite && !LongReplies.hasRoom(length)) {
+  /** Moves the current reply off the heap. A read is refused when too many are held. */
+  private void addLong() {
+    if (!execution.spec().isWrite() && !LongReplies.hasRoom(reply.length())) {
       execution.result.fail(LongReplies.NO_ROOM);
-      return false;
+      return;
     }
     if (awaited) {
-      large.announce(length);
-      NativeBytes bytes = new NativeBytes(length);
-      fill.accept(bytes);
-      longReplies.put(execution.seed, bytes);
+      NativeBytes bytes = new NativeBytes(reply.length());
+      bytes.write(0, reply.array(), 0, reply.length());
+      longReplies.put(execution.seed, new LongReplies.Held(new byte[0], bytes));
     }
+    replyLong(reply.length(), reply.array()[0] == '$');
+  }
+
+  /** Has the router fetch the reply, which sessions do not keep. */
+  private void replyLong(int length, boolean isString) {
     execution.result.discard();
     execution.result.repliedInAnyOrder();
-    reply.raw(new LongReply(execution.seed, length, ofWrite, isString).encode());
-    return true;
+    reply.raw(new LongReply(execution.seed, length, execution.spec().isWrite(), isString).encode());
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.pontoon.node.store;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Cells of memory outside the heap, named by references of {@link #REF_BITS} bits; 0 names none.
@@ -62,6 +64,13 @@ final class CellArena {
   /** Negative while retired: no longer in use, but not yet given back. */
   private long[] largeBytes = new long[1];
 
+  /** The blocks of large cells that came from, or were lent as, {@link NativeBytes}; by id. */
+  private final Map<Integer, NativeBytes.Block> lent = new HashMap<>();
+
+  /** Where the next large cell is to lie, and in which block; else null. */
+  private NativeBytes.Block offered;
+
+  private long offeredAt;
   private int largeCount = 1;
   private final IntStack largeIdle = new IntStack();
   private final IntStack largeRetired = new IntStack();
@@ -113,14 +122,42 @@ final class CellArena {
 
   /** Whether the cell can be made longer without being copied. */
   boolean stretches(long ref) {
-    return (ref & LARGE) != 0;
+    if ((ref & LARGE) == 0) {
+      return false;
+    }
+    NativeBytes.Block block = lent.isEmpty() ? null : lent.get((int) ref);
+    return block == null || !block.isShared();
+  }
+
+  /** Has the next large cell lie at this address of a block with room for it; null for none. */
+  void offer(NativeBytes.Block block, long address) {
+    offered = block;
+    offeredAt = address;
+  }
+
+  /** Lends a large cell's memory, which the caller must release. See {@link #isLent}. */
+  NativeBytes.Block lend(long ref) {
+    assert (ref & LARGE) != 0;
+    return lent.computeIfAbsent((int) ref, id -> new NativeBytes.Block(largeAddress[id])).retain();
+  }
+
+  /** Whether the cell's value must not change. The cell may be freed all the same. */
+  boolean isLent(long ref) {
+    return (ref & LARGE) != 0 && !stretches(ref);
   }
 
   /** Lengthens a cell for which {@link #stretches}; its reference stays, its address may not. */
   void stretch(long ref, long bytes) {
     int id = (int) ref;
     long wanted = wholePages(bytes);
-    largeAddress[id] = NativeMemory.reallocate(largeAddress[id], wanted);
+    NativeBytes.Block block = lent.isEmpty() ? null : lent.get(id);
+    long base = block == null ? largeAddress[id] : block.address;
+    long skew = largeAddress[id] - base;
+    base = NativeMemory.reallocate(base, skew + wanted);
+    largeAddress[id] = base + skew;
+    if (block != null) {
+      lent.put(id, new NativeBytes.Block(base));
+    }
     usedBytes += wanted - largeBytes[id];
     largeHeld += wanted - largeBytes[id];
     largeBytes[id] = wanted;
@@ -312,7 +349,7 @@ final class CellArena {
 
   private long allocateLarge(long bytes) {
     long rounded = wholePages(bytes);
-    long address = NativeMemory.allocate(rounded);
+    long address = offered == null ? NativeMemory.allocate(rounded) : offeredAt;
     if (largeIdle.size() == 0) {
       if (largeCount == largeAddress.length) {
         largeAddress = Arrays.copyOf(largeAddress, largeCount * 2);
@@ -321,6 +358,10 @@ final class CellArena {
       largeIdle.push(largeCount++);
     }
     int id = largeIdle.pop();
+    if (offered != null) {
+      lent.put(id, offered.retain());
+      offered = null;
+    }
     largeAddress[id] = address;
     largeBytes[id] = rounded;
     usedBytes += rounded;
@@ -343,7 +384,12 @@ final class CellArena {
   }
 
   private void release(int id) {
-    NativeMemory.free(largeAddress[id]);
+    NativeBytes.Block block = lent.isEmpty() ? null : lent.remove(id);
+    if (block == null) {
+      NativeMemory.free(largeAddress[id]);
+    } else {
+      block.release();
+    }
     largeHeld -= Math.abs(largeBytes[id]);
     largeBytes[id] = 0;
     largeIdle.push(id);

@@ -270,7 +270,8 @@ final class EntryWriter {
     leaving(entry, slot, hash, 0, 0);
     databases.expires(cell, expireAt != Keyspace.NO_EXPIRY);
     index.changeExpiry(slot, hash, Cell.expireAt(cell), expireAt);
-    if (Cell.hasRoomForExpiry(cell, expireAt != Keyspace.NO_EXPIRY) && !needed(entry, slot, hash)) {
+    if (Cell.hasRoomForExpiry(cell, expireAt != Keyspace.NO_EXPIRY)
+        && !isInSnapshot(entry, slot, hash)) {
       Cell.expireAt(cell, expireAt);
       made(entry, slot, hash);
       return entry;
@@ -353,11 +354,15 @@ final class EntryWriter {
   }
 
   private boolean needed(long entry, int slot, long hash) {
+    return isInSnapshot(entry, slot, hash) || arena.isLent(entry);
+  }
+
+  private boolean isInSnapshot(long entry, int slot, long hash) {
     return snapshot != null && snapshot.needs(entry, slot, hash);
   }
 
   private void dispose(long entry, int slot, long hash) {
-    if (needed(entry, slot, hash)) {
+    if (isInSnapshot(entry, slot, hash)) {
       snapshot.keep(entry);
     } else {
       arena.free(entry);
@@ -370,7 +375,11 @@ final class EntryWriter {
   }
 
   private long writable(long entry, int from, int count) {
-    if (snapshot == null && walk == null && listener == null && journal == null) {
+    if (snapshot == null
+        && walk == null
+        && listener == null
+        && journal == null
+        && !arena.isLent(entry)) {
       return entry;
     }
     locate(entry);

@@ -294,11 +294,14 @@ public final class Keyspace implements AutoCloseable {
     NativeMemory.copyOut(Cell.valueAt(cell) + from, to, at, count);
   }
 
-  /** The same into memory outside the heap. */
-  public void readValue(long entry, int from, NativeBytes to, int at, int count) {
+  /**
+   * A part of a string of megabytes, without a copy. Until the caller has released it, a change of
+   * the string is made to a copy.
+   */
+  public NativeBytes lendValue(long entry, int from, int count) {
     long cell = cell(entry);
     checkWithin(cell, from, count);
-    NativeMemory.copy(Cell.valueAt(cell) + from, to.address(at, count), count);
+    return new NativeBytes(arena.lend(entry), Cell.valueAt(cell) + from, count);
   }
 
   /** When the key expires (ms since 1970), or {@link #NO_EXPIRY}. */
@@ -337,13 +340,25 @@ public final class Keyspace implements AutoCloseable {
         expireAt);
   }
 
-  /** The same for a value that lies outside the heap. */
+  /**
+   * The same for a value that lies outside the heap. A long one becomes the key's cell where it is,
+   * so the caller must not use the bytes afterwards, and must release them at once.
+   */
   public void putString(byte[] key, NativeBytes value, int offset, int length, long expireAt) {
     long from = value.address(offset, length);
     int slot = rules.slot(key, 0, key.length);
     detachPages(slot, key, 0, key.length);
+    long before = Cell.size(key.length, length, true) - length;
+    if (length > HEAP_COPY_MAX
+        && !value.block().isShared()
+        && from - before >= value.block().address) {
+      arena.offer(value.block(), from - before);
+    }
     long entry = writer.put(ValueType.STRING, slot, key, 0, key.length, null, 0, length, expireAt);
-    NativeMemory.copy(from, valueAddress(entry), length);
+    arena.offer(null, 0);
+    if (valueAddress(entry) != from) {
+      NativeMemory.copy(from, valueAddress(entry), length);
+    }
   }
 
   /** Makes a key hold an empty collection, in the place of what has expired there. */

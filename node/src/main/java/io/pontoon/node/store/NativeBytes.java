@@ -6,17 +6,54 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A long array of bytes outside the heap, freed when its last user releases it. Only the part that
- * has been written is resident. Not thread-safe.
+ * A long array of bytes outside the heap, freed when the last user of its memory releases it. Only
+ * the part that has been written is resident. A keyspace may be one of the users: a long string is
+ * then stored, or sent, without being copied. Not thread-safe.
  */
 @NullMarked
 public final class NativeBytes {
+  /** Room in front of and behind the bytes, so that a part of them can become a cell in place. */
+  private static final int MARGIN = NativeMemory.PAGE;
+
+  /** A block of the C library, and how many use it. */
+  static final class Block {
+    final long address;
+    private int users = 1;
+
+    Block(long address) {
+      this.address = address;
+    }
+
+    boolean isShared() {
+      return users > 1;
+    }
+
+    Block retain() {
+      users++;
+      return this;
+    }
+
+    void release() {
+      if (--users == 0) {
+        NativeMemory.free(address);
+      }
+    }
+  }
+
+  private final Block block;
   private final long address;
   private final int length;
-  private int users = 1;
 
   public NativeBytes(int length) {
-    this.address = NativeMemory.allocate(length);
+    this.block = new Block(NativeMemory.allocate(length + 2L * MARGIN));
+    this.address = block.address + MARGIN;
+    this.length = length;
+  }
+
+  /** A part of a block that the caller has retained for it. */
+  NativeBytes(Block block, long address, int length) {
+    this.block = block;
+    this.address = address;
     this.length = length;
   }
 
@@ -37,9 +74,13 @@ public final class NativeBytes {
     to.accept(NativeMemory.view(address(at, count), count));
   }
 
+  Block block() {
+    return block;
+  }
+
   /** The address of a range. Always checked: a mistake would access foreign memory. */
   long address(int at, int count) {
-    if (users == 0) {
+    if (block.users == 0) {
       throw new IllegalStateException("the bytes have been freed");
     }
     return address + Objects.checkFromIndexSize(at, count, length);
@@ -47,13 +88,11 @@ public final class NativeBytes {
 
   /** Adds a user, who must call {@link #release}. */
   public NativeBytes retain() {
-    users++;
+    block.retain();
     return this;
   }
 
   public void release() {
-    if (--users == 0) {
-      NativeMemory.free(address);
-    }
+    block.release();
   }
 }

@@ -140,11 +140,7 @@ final class NativeMemory {
 
   static long allocate(long bytes) {
     try {
-      long address = checked((long) MALLOC.invokeExact(bytes), bytes);
-      if (bytes >= LARGE) { // page faults would take several times as long as filling it
-        preferHugePages(address & -PAGE, bytes + (address & PAGE - 1));
-      }
-      return address;
+      return checked((long) MALLOC.invokeExact(bytes), bytes);
     } catch (Throwable e) {
       throw broken(e);
     }

@@ -11,7 +11,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.command.Uploads;
-import io.pontoon.node.store.NativeBytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -137,11 +136,34 @@ final class UploadsTest {
     byte[] marker = group.writeRaw(CommandLine.encode("GETDEL l"));
     assertTrue(LongReply.is(marker, 0, marker.length));
     LongReply reply = LongReply.read(marker, 0);
-    NativeBytes held = group.machine.longReplies().find(reply.id());
-    byte[] end = new byte[4];
-    held.read(reply.length() - end.length, end, 0, end.length);
-    assertEquals("\0x\r\n", new String(end, StandardCharsets.ISO_8859_1));
-    assertEquals(("$" + length).length() + length + 4, held.length());
+    assertEquals(("$" + length).length() + length + 4, reply.length());
+    assertEquals("$" + length + "\r\n\0", fetch(reply, 0, 12));
+    assertEquals("\0x\r\n", fetch(reply, reply.length() - 4, 4));
+    assertEquals("\n", fetch(reply, reply.length() - 1, 1));
     assertTrue(group.machine.usedBytes() < length);
+  }
+
+  private String fetch(LongReply reply, int at, int count) {
+    StringBuilder text = new StringBuilder();
+    LongReplies.Held held = group.machine.longReplies().find(reply.id());
+    held.writeTo(at, count, view -> text.append(StandardCharsets.ISO_8859_1.decode(view)));
+    return text.toString();
+  }
+
+  @Test
+  void aValueThatWasStoredInPlaceCanGrowAndChangeWhileItsOldFormIsFetched() {
+    group.limit(SizeLimits.of(1 << 30, 0));
+    int length = 33 << 20;
+    assertEquals("+OK", upload("SETEX k 9 " + "a".repeat(2 << 20)));
+    assertEquals(":" + length, group.write("SETRANGE k " + (length - 1) + " z"));
+    assertEquals("$2 a\0", group.read("GETRANGE k 2097151 2097152"));
+    LongReply reply = LongReply.read(group.writeRaw(CommandLine.encode("GETEX k PERSIST")), 0);
+    group.write("SETRANGE k 0 b");
+    group.write("APPEND k c");
+    assertEquals("$1 b", group.read("GETRANGE k 0 0"));
+    group.write("FLUSHALL");
+    group.machine.tidy();
+    assertEquals("\r\naa", fetch(reply, 9, 4));
+    assertEquals("z\r\n", fetch(reply, reply.length() - 3, 3));
   }
 }

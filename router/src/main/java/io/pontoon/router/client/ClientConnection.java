@@ -193,6 +193,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     if (!paused) {
       input.feed(bytes);
       work();
+      if (input.command().awaitsArray()) {
+        chooseReading();
+      }
     } else if (!input.keep(bytes)) {
       sentTooMuch();
     } else {
@@ -255,6 +258,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     chooseReading();
   }
 
+  /** The array for its large command is there. */
+  void readOn() {
+    if (!closing && !closed) {
+      chooseReading();
+    }
+  }
+
   Channel channel() {
     return context.channel();
   }
@@ -271,6 +281,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         .setAutoRead(
             !closing
                 && !gracefulClose.isInputEnded()
+                && !input.command().awaitsArray()
                 && (!paused || !takesReplies() || blocked.waiting() != null || isHeldAndSilent()));
   }
 

@@ -6,6 +6,7 @@ import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.router.cluster.LargeLimits;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One client's received commands that were not executed yet. Bytes that come while it is paused are
@@ -48,6 +49,13 @@ final class ClientInput {
               large.giveBack(-bytes);
             }
             return bytes < 0 || large.take(bytes);
+          }
+
+          @Override
+          public CompletableFuture<byte[]> allocate(int length) {
+            CompletableFuture<byte[]> array = LargeLimits.allocate(length);
+            var _ = array.thenRun(() -> connections.loop().scheduler().execute(client::readOn));
+            return array;
           }
         };
     this.reader = new RespReader(connections.loop().limits().reader(), budget);

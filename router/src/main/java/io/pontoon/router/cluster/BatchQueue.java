@@ -62,6 +62,16 @@ final class BatchQueue {
     return -1;
   }
 
+  /** Moves all deadlines. */
+  void postpone(long nanos) {
+    for (int i = 0; i < size; i++) {
+      get(i).deadline += nanos;
+    }
+    if (open != null) {
+      open.deadline += nanos;
+    }
+  }
+
   void connectionLost(int node) {
     for (int i = 0; i < size; i++) {
       get(i).connectionLost(node);

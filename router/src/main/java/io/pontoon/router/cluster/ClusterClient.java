@@ -13,6 +13,7 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
@@ -63,6 +64,8 @@ public final class ClusterClient implements NodeSender {
   private final Runnable wake;
   private final ReplyArena replyArena = new ReplyArena();
   private final Downloads downloads = new Downloads(this);
+  private final PeerPauses pauses = new PeerPauses();
+  private long timedAt;
   private final StatusCollector statusCollector;
   private final AdminClient changes;
   private final BackupRequests backups;
@@ -309,6 +312,15 @@ public final class ClusterClient implements NodeSender {
     downloads.add(reply, sink, now());
   }
 
+  void onPause(int node, PeerPauses.Pause pause) {
+    pauses.onPause(node, pause, now());
+  }
+
+  /** Whether the node has announced that it is busy with a large command. */
+  boolean isPaused(int node, long now) {
+    return pauses.isPaused(node, now);
+  }
+
   void onReplyPiece(int node, ByteBuf body) {
     wake.run();
     downloads.onPiece(node, body, now());
@@ -399,10 +411,14 @@ public final class ClusterClient implements NodeSender {
     }
     for (GroupLink link : groups.all()) {
       if (!link.idle()) {
+        if (!pauses.isEmpty() && link.hasReplica(node -> isPaused(node, now))) {
+          link.postpone(now - timedAt, now);
+        }
         link.onTimer(now);
         waits = true;
       }
     }
+    timedAt = now;
     waits |= !slotBarrier.isEmpty() || !later.isEmpty();
     slotBarrier.release();
     runLater();
@@ -584,6 +600,7 @@ public final class ClusterClient implements NodeSender {
     changes.onNodeDown(node.node(), clock.monotonicNanos());
     backups.onNodeDown(node.node());
     downloads.onNodeDown(node.node());
+    pauses.onBroken(node.node());
     for (GroupLink link : groups.all()) {
       link.onNodeDown(node.node(), clock.monotonicNanos());
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.LongReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,10 @@ final class Downloads {
     final long began;
     long heardAt;
     long keptAt;
+
+    /** Null until heap is reserved for it. */
+    @Nullable CompletableFuture<byte[]> room;
+
     byte[] bytes = NOT_YET;
     int asked;
     int received;
@@ -65,8 +70,11 @@ final class Downloads {
 
   private void begin(Download download, long now) {
     LargeLimits limits = cluster.large();
-    if (limits.take(download.heap())) {
-      download.bytes = new byte[download.reply.length()];
+    if (download.room == null && limits.take(download.heap())) {
+      download.room = LargeLimits.allocate(download.reply.length());
+    }
+    if (download.room != null && download.room.isDone()) {
+      download.bytes = download.room.join();
       download.heardAt = cluster.now();
       ask(download);
     } else if (!limits.couldTake(download.heap())
@@ -134,7 +142,7 @@ final class Downloads {
   private void end(Download download) {
     downloads.remove(download);
     fetch(download, LongReply.GONE, 0);
-    if (download.bytes.length > 0) { // by then the client's connection counts it
+    if (download.room != null) { // by then the client's connection counts it
       cluster.later(() -> cluster.large().giveBack(download.heap()));
     }
   }
@@ -166,6 +174,8 @@ final class Downloads {
     for (Download each : List.copyOf(downloads)) {
       if (each.bytes.length == 0) {
         begin(each, now);
+      } else if (cluster.isPaused(each.source.node(), now)) {
+        each.heardAt = now;
       } else if (now - each.heardAt > cluster.deadline()) {
         lost(each);
       }

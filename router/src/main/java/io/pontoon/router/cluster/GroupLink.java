@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.resp.Args;
 import java.util.Collection;
+import java.util.function.IntPredicate;
 
 /**
  * One loop's requests to one group. Collects commands into batches, sends them to the leader, and
@@ -513,6 +514,17 @@ public final class GroupLink {
       notBefore = now;
       pump(now);
     }
+  }
+
+  boolean hasReplica(IntPredicate onNode) {
+    return leaderCache.anyReplica(onNode);
+  }
+
+  /** A replica's node was busy for so long, as it had announced: that time does not count. */
+  void postpone(long nanos, long now) {
+    lastHeard = now;
+    reads.postpone(nanos);
+    ordered.postpone(nanos);
   }
 
   /** Every few milliseconds while the link is not idle: deadlines, silent leaders, and retries. */

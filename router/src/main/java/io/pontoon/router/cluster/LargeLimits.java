@@ -2,6 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.resp.Args;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,6 +17,8 @@ public final class LargeLimits {
 
   /** How often a command or reply is on the heap at once when it is split up or rewritten. */
   public static final int COPIES = 4;
+
+  private static final int ALLOCATED_AT_ONCE = 48 << 20;
 
   private final int pieceBytes;
   private final int wholeMax;
@@ -54,6 +57,16 @@ public final class LargeLimits {
 
   public void giveBack(long bytes) {
     taken.addAndGet(-bytes);
+  }
+
+  /**
+   * Allocates an array for reserved heap. A long one takes about a millisecond a megabyte, which
+   * must not hold up a loop, so another thread does that.
+   */
+  public static CompletableFuture<byte[]> allocate(int length) {
+    return length <= ALLOCATED_AT_ONCE
+        ? CompletableFuture.completedFuture(new byte[length])
+        : CompletableFuture.supplyAsync(() -> new byte[length]);
   }
 
   /** Whether so much could be reserved if nothing else were. */

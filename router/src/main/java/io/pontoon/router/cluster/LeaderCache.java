@@ -1,5 +1,8 @@
 package io.pontoon.router.cluster;
 
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+
 /**
  * A group's leader as one loop knows it: from refusals that name the leader, from leader info that
  * nodes send, or by trying one replica after the other.
@@ -31,6 +34,10 @@ final class LeaderCache {
 
   void replicas(int[] nodes) {
     replicas = nodes;
+  }
+
+  boolean anyReplica(IntPredicate onNode) {
+    return Arrays.stream(replicas).anyMatch(onNode);
   }
 
   /** The replica to try next while no leader is known. */

@@ -8,6 +8,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminRequest;
@@ -179,6 +180,7 @@ final class NodeLink implements PeerHandler {
     switch (kind) {
       case Frame.REPLY -> onReplies(body);
       case Frame.REPLY_PIECE -> clusterClient.onReplyPiece(node, body);
+      case Frame.PAUSE -> clusterClient.onPause(node, Frame.message(PeerPauses.Pause.class, body));
       case Frame.LEADER_INFO ->
           Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Upload {
   /** Pieces are added while the link has fewer bytes than so many without a reply. */
-  private static final int WINDOW = 4;
+  private static final int WINDOW = 3;
 
   private static final int PIECE = CommandTable.standard().internal("upload").id();
   private static final int RUN = CommandTable.standard().internal("run_upload").id();

@@ -126,6 +126,11 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
   }
 
   @Override
+  public int bytesFor(int group) {
+    return parts.part(group).commands.length();
+  }
+
+  @Override
   public void onGranted(int group, byte[] replies) {
     batch.members().forEach(each -> each.session.granted());
     Part part = parts.part(group);

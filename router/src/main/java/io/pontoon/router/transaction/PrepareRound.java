@@ -3,6 +3,7 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.message.EventOrder;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +71,7 @@ public final class PrepareRound {
     PARALLEL,
     /**
      * As {@link #PARALLEL}, but groups without a leader come first, so that no other group holds
-     * keys for as long as they have none.
+     * keys for as long as they have none. So do the largest parts, if they must be uploaded.
      */
     LEADERLESS_FIRST,
     /** One at a time, ascending; all may wait. */
@@ -84,6 +86,11 @@ public final class PrepareRound {
   public interface Owner {
     /** Called when the group's turn has come. */
     PartRequest partFor(int group);
+
+    /** About how long the group's part is. */
+    default int bytesFor(int group) {
+      return 0;
+    }
 
     /** {@code replies}: to the part's commands, in an array. While locking, it may abort. */
     void onGranted(int group, byte[] replies);
@@ -201,8 +208,13 @@ public final class PrepareRound {
     switch (how) {
       case ASCENDING -> groups.forEach(group -> waves.add(List.of(group)));
       case LEADERLESS_FIRST -> {
-        waves.add(groups.stream().filter(context::isLeaderless).toList());
-        waves.add(groups.stream().filter(group -> !context.isLeaderless(group)).toList());
+        int largest = groups.stream().mapToInt(owner::bytesFor).max().orElse(0);
+        Predicate<Integer> isSlow =
+            group ->
+                context.isLeaderless(group)
+                    || (largest > ClientBatch.COMMAND_MAX && owner.bytesFor(group) > largest / 2);
+        waves.add(groups.stream().filter(isSlow).toList());
+        waves.add(groups.stream().filter(isSlow.negate()).toList());
       }
       case PARALLEL, ALREADY_LOCKED, NO_WAIT -> waves.add(groups);
     }

@@ -4,7 +4,6 @@ import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -59,7 +58,7 @@ public final class SlotCopy implements KeyChangeListener {
   private final LinkedHashSet<ByteBuffer> todo = new LinkedHashSet<>();
 
   /** Names of long values that this attempt has begun to send. */
-  private final Set<ByteBuffer> begunLong = new HashSet<>();
+  private final Set<ByteBuffer> begunLong = new LinkedHashSet<>();
 
   private long attempt;
   private int number;

@@ -308,8 +308,8 @@ class ClusterCommandsTest {
     assertEquals("-ERR no such node '7'", client.call("NODE", "REMOVE", "7"));
     assertEquals("-ERR no such node 'x'", client.call("NODE", "DECOMMISSION", "x"));
     assertEquals("-ERR no such group '0'", client.call("SHARDS", "REMOVE", "0"));
-    assertTrue(client.call("SHARDS", "ADD", "0").startsWith("-ERR a number of groups is wanted"));
-    assertTrue(client.call("SHARDS", "WEIGHT", "1", "0").startsWith("-ERR a weight is wanted"));
+    assertTrue(client.call("SHARDS", "ADD", "0").startsWith("-ERR expected a number of groups"));
+    assertTrue(client.call("SHARDS", "WEIGHT", "1", "0").startsWith("-ERR expected a weight"));
     assertEquals("-ERR no such group '9'", client.call("FAILOVER", "9"));
     assertEquals("-ERR syntax error", client.call("FAILOVER", "1", "FROM", "2"));
     assertTrue(client.call("NODE").startsWith("-ERR wrong number of arguments for 'node'"));

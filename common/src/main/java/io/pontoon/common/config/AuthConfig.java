@@ -15,34 +15,34 @@ public final class AuthConfig {
           "requirepass",
           text(),
           "",
-          "start value: the password of the default user; as a flag it shows in the process list");
+          "initial password of the default user; as a flag it is visible in the process list");
   public static final Setting<List<String>> USER =
-      Setting.of(
-          "user", lines(), "", "start values: users, each a name and the rules of ACL SETUSER");
+      Setting.of("user", lines(), "", "initial users, each a name followed by ACL SETUSER rules");
   public static final Setting<Path> ACLFILE =
       Setting.of(
           "aclfile",
           optionalPath(),
           "",
-          "start values: an ACL file as Redis's; it is read again when it changes");
+          "a Redis ACL file with initial users; reloaded when it changes");
   public static final Setting<Switch> PROTECTED_MODE =
       Setting.of(
           "protected-mode",
           choice(Switch.class, Switch.SYNONYMS),
           "on",
-          "whether only clients on loopback are served while the default user needs no password");
+          "whether to accept only loopback clients while the default user has no password");
   public static final Setting<Switch> SIGNUP =
       Setting.of(
           "signup",
           choice(Switch.class, Switch.SYNONYMS),
           "off",
-          "whether anybody may make himself a user with a private keyspace, by SIGNUP");
+          "whether any client may create a user with a private keyspace by SIGNUP");
   public static final Setting<Switch> METRICS_AUTH =
       Setting.of(
           "metrics.auth",
           choice(Switch.class, Switch.SYNONYMS),
           "on",
-          "whether /metrics wants a user who may call INFO, once the default user has a password");
+          "whether /metrics requires a user who may call INFO, once the default user has a"
+              + " password");
 
   public static final List<Setting<?>> ALL =
       List.of(REQUIREPASS, USER, ACLFILE, PROTECTED_MODE, SIGNUP, METRICS_AUTH);

@@ -99,7 +99,9 @@ final class ConfigReader {
                   + ": "
                   + (schema.find(name) == null
                       ? schema.unknown(name)
-                      : name + " is no section, it must be " + schema.find(name).kind().allowed()));
+                      : name
+                          + " is not a section, it must be "
+                          + schema.find(name).kind().allowed()));
         }
         readMapping(file, scalars, name + ".", section, seen);
         continue;

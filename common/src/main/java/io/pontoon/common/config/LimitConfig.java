@@ -50,19 +50,19 @@ public final class LimitConfig {
           "limit.burst",
           duration("1ms", "1h"),
           "1s",
-          "for how long commands and bytes that were not used are saved up, to be used at once");
+          "burst size of the rate limits, as a time at the full rate");
   public static final Setting<List<QuotaOverride>> OVERRIDES =
       Setting.of(
           "limit.overrides",
           QuotaOverride.LIST,
           "",
-          "other figures for some users and addresses; the first that fits holds");
+          "limits for specific users and addresses; the first match applies");
   public static final Setting<Integer> QUEUE_DELAY =
       Setting.of(
           "limit.queue-delay",
           duration("0", "5m"),
           "1s",
-          "lasting delay of commands above which those who have the most connections waiting get"
+          "sustained command latency above which the clients with the most waiting connections get"
               + " BUSY; 0: never");
   public static final Setting<Switch> FAIR_PIPELINES =
       Setting.of(
@@ -87,12 +87,12 @@ public final class LimitConfig {
             prefix + "commands",
             integer("commands", 0, 10_000_000),
             "0",
-            "commands a second of one " + who + ", above which it gets RATELIMITED; 0: no limit"),
+            "commands per second of one " + who + ", above which it gets RATELIMITED; 0: no limit"),
         Setting.of(
             prefix + "bytes",
             size("0", "10gb"),
             "0",
-            "the same for the bytes of its arguments and replies"),
+            "bytes per second of its arguments and replies; 0: no limit"),
         Setting.of(
             prefix + "connections",
             integer("clients", 0, 1_000_000),
@@ -102,12 +102,12 @@ public final class LimitConfig {
             prefix + "output",
             size("0", "1024gb"),
             "0",
-            "unread replies of all its connections before those with the most are disconnected; 0:"
+            "total output buffer of its connections, above which the largest are disconnected; 0:"
                 + " no limit"),
         Setting.of(
             prefix + "time",
             duration("0", "24d"),
             "0",
-            "how long one of its commands may wait for a key or run a script; 0: no limit"));
+            "how long one of its commands may block or run a script; 0: no limit"));
   }
 }

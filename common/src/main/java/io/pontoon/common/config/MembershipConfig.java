@@ -12,37 +12,38 @@ public final class MembershipConfig {
           "membership.probe-interval",
           duration("20ms", "1m"),
           "400ms",
-          "how often a process probes another one, each in turn");
+          "interval between a process's probes, which go to each member in turn");
   public static final Setting<Integer> PROBE_TIMEOUT =
       Setting.of(
           "membership.probe-timeout",
           duration("20ms", "1m"),
           "500ms",
-          "silence after which others are asked to probe too; a probe is said four times in it");
+          "probe timeout, after which other members probe indirectly; a probe is sent four times"
+              + " within it");
   public static final Setting<Integer> GOSSIP_INTERVAL =
       Setting.of(
           "membership.gossip-interval",
           duration("20ms", "1m"),
           "400ms",
-          "how often what is new is told to some others");
+          "interval between gossip messages");
   public static final Setting<Integer> FAN_OUT =
       Setting.of(
           "membership.fan-out",
           integer("members", 1, 32),
           "3",
-          "to how many others what is new is told, and how many are asked to probe too");
+          "members that receive each gossip message, and that are asked for indirect probes");
   public static final Setting<Integer> FAILURE_TIMEOUT =
       Setting.of(
           "membership.failure-timeout",
           duration("100ms", "1h"),
           "4s",
-          "how long a suspect may be silent before it is dead, while its connections stand");
+          "time until a suspect member is declared dead, if its connections are still open");
   public static final Setting<Integer> GONE_TIMEOUT =
       Setting.of(
           "membership.gone-timeout",
           duration("20ms", "1h"),
           "300ms",
-          "the same for one whose connections have broken, as when its process has ended");
+          "time until a suspect member is declared dead, if its connections have closed");
 
   static final List<Setting<?>> ALL =
       List.of(

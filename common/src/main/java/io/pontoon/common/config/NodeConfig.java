@@ -25,7 +25,11 @@ public final class NodeConfig {
   public static final Setting<Integer> NODE_ID =
       Setting.of("node.id", ValueKind.nodeId(), "1", "this node's number in cluster.nodes");
   public static final Setting<String> NODE_HOST =
-      Setting.of("node.host", host(), "127.0.0.1", "the host under which others reach this node");
+      Setting.of(
+          "node.host",
+          host(),
+          "127.0.0.1",
+          "the host name or address that other members use to reach this node");
   public static final Setting<String> NODE_BIND =
       Setting.of(
           "node.bind", host(), "127.0.0.1", "the address to listen on for peers and routers");
@@ -36,29 +40,28 @@ public final class NodeConfig {
           "client.port",
           integer(0, 65_535),
           "0",
-          "the port for clients that know the slots, as of a Redis Cluster; each lane has one, the"
-              + " others behind this; 0: none");
+          "the port for cluster-aware clients; further lanes use the following ports; 0: none");
   public static final Setting<ReadLevel> CLIENT_CONSISTENCY =
       Setting.of(
           "client.consistency",
           choice(ReadLevel.class, ReadLevel.SYNONYMS),
           "strong",
-          "the default level of reads at client.port");
+          "the default read consistency at client.port");
   public static final Setting<Integer> CLIENT_MAX =
       Setting.of(
           "client.max-clients",
           integer("clients", 1, 1_000_000),
           "10000",
-          "clients connected at once at client.port");
+          "maximum number of clients at client.port");
   public static final Setting<String> NODE_ZONE =
-      Setting.of("node.zone", word(64), "", "the failure zone this node stands in");
+      Setting.of("node.zone", word(64), "", "this node's failure zone");
 
   public static final Setting<String> CLUSTER_NAME =
       Setting.of(
           "cluster.name",
           ValueKind.name(64),
           "pontoon",
-          "nodes and data directories of another name are refused");
+          "the cluster's name; nodes and data directories of other clusters are rejected");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
           "cluster.nodes",
@@ -70,50 +73,45 @@ public final class NodeConfig {
           "cluster.seeds",
           addresses(),
           "",
-          "where to find nodes of a running cluster, which this one joins unless it stands in"
-              + " cluster.nodes; a name may stand for several");
+          "addresses of a running cluster, which this node joins unless it is listed in"
+              + " cluster.nodes; a name may resolve to several");
   public static final Setting<Integer> CLUSTER_SHARDS =
       Setting.of(
           "cluster.shards",
           integer(1, 10_000),
           "6",
-          "groups that share the keys, made at the first start");
+          "number of shard groups, created at the first start");
   public static final Setting<Integer> CLUSTER_REPLICAS =
       Setting.of(
-          "cluster.replicas",
-          integer(1, 9),
-          "3",
-          "replicas of each group, as far as there are nodes");
+          "cluster.replicas", integer(1, 9), "3", "replicas per group, at most one per node");
   public static final Setting<Integer> CLUSTER_VERSION =
       Setting.of(
           "cluster.version",
           integer(0, 1_000_000),
           "0",
-          "the version that a new cluster begins with, the same at all its nodes, so that processes"
-              + " of an earlier build can be members; 0: the highest that this build knows");
+          "initial cluster version, equal on all nodes; a lower one admits older builds; 0: the"
+              + " highest that this build supports");
   public static final Setting<PrefixRules> CLUSTER_PREFIX_RULES =
       Setting.of(
           "cluster.prefix-rules",
           ValueKind.prefixRules(),
           "bull:*:,rq:",
-          "the prefix rules that a new cluster begins with, the same at all its nodes; empty:"
-              + " none");
+          "initial prefix rules of a new cluster, equal on all nodes; empty: none");
   public static final Setting<Integer> CLUSTER_DEFAULT_EXPIRY =
       Setting.of(
           "cluster.default-expiry",
           integer("seconds", 0, Integer.MAX_VALUE),
           "0",
-          "the default-expiry of CONFIG SET that a new cluster begins with, the same at all its"
-              + " nodes; 0: none");
+          "initial value of the CONFIG option default-expiry, equal on all nodes; 0: none");
   public static final Setting<Integer> RING_VIRTUAL_NODES =
       Setting.of(
           "ring.virtual-nodes",
           integer(1, 1_000),
           "32",
-          "parts of the hash ring that a new group's share is taken in, at most");
+          "maximum number of virtual nodes per group on the hash ring");
 
   public static final Setting<Path> DATA_DIR =
-      Setting.of("data-dir", path(), "./data", "where log and snapshots are kept");
+      Setting.of("data-dir", path(), "./data", "directory for the log and snapshots");
   public static final Setting<Integer> LANES =
       Setting.of(
           "lanes",
@@ -126,21 +124,21 @@ public final class NodeConfig {
           "lane.inbox-max",
           integer("frames", 16, 1_000_000),
           "4096",
-          "frames that may wait for a lane before BUSY is answered");
+          "maximum queued frames per lane, above which requests get BUSY");
 
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
           "wal.fsync",
           choice(FsyncPolicy.class, Map.of("no", FsyncPolicy.OS)),
           "always",
-          "when the log reaches the disk; everysec and os may lose acknowledged writes with the"
-              + " power");
+          "when the log is synced to disk; everysec and os can lose acknowledged writes in a power"
+              + " failure");
   public static final Setting<Long> WAL_SEGMENT_BYTES =
       Setting.of(
           "wal.segment-bytes",
           size("64kb", "1gb"),
           "16mb",
-          "size of one file of the log; less on a disk below 512 MB");
+          "size of a log segment; smaller on a disk below 512 MB");
   public static final Setting<Long> WAL_MAX_RECORD_BYTES =
       Setting.of(
           "wal.max-record-bytes",
@@ -153,54 +151,53 @@ public final class NodeConfig {
           "wal.bytes-max",
           size("1mb", "16tb"),
           "1gb",
-          "size of the log above which groups that hold its oldest file take a snapshot; less on a"
-              + " disk that has no room for so much");
+          "log size above which the groups in its oldest segment take a snapshot; lower on a small"
+              + " disk");
 
   public static final Setting<Integer> RAFT_TICK =
-      Setting.of(
-          "raft.tick", duration("1ms", "1s"), "25ms", "how often a group looks at its timers");
+      Setting.of("raft.tick", duration("1ms", "1s"), "25ms", "interval of a group's timers");
   public static final Setting<Integer> RAFT_HEARTBEAT =
       Setting.of(
           "raft.heartbeat",
           duration("5ms", "10s"),
           "50ms",
-          "how often a leader lets its followers know");
+          "interval between a leader's heartbeats");
   public static final Setting<Integer> RAFT_ELECTION_TIMEOUT =
       Setting.of(
           "raft.election-timeout",
           duration("20ms", "1m"),
           "300ms",
-          "silence of a leader after which others stand for election, at least");
+          "minimum time without a heartbeat before a follower starts an election");
   public static final Setting<Switch> RAFT_LEASE =
       Setting.of(
           "raft.lease",
           choice(Switch.class, Switch.SYNONYMS),
           "on",
-          "whether STRONG reads rest on clocks; off: each takes a round to a majority");
+          "whether STRONG reads use a leader lease; off: each needs a round trip to a majority");
   public static final Setting<Integer> RAFT_HIBERNATE_AFTER =
       Setting.of(
           "raft.hibernate-after",
           duration("0", "1h"),
           "3s",
-          "time without work after which a group falls silent until there is some; 0: never");
+          "idle time after which a group stops sending heartbeats; 0: never");
   public static final Setting<Integer> RAFT_LEASE_DRIFT =
       Setting.of(
           "raft.lease-drift",
           integer("percent", 1, 90),
           "10",
-          "how far the rates of two machines' clocks may differ; STRONG reads rest on it");
+          "maximum clock drift between two machines; leases for STRONG reads rely on it");
   public static final Setting<Long> RAFT_APPEND_BYTES_MAX =
       Setting.of(
           "raft.append-bytes-max",
           size("1kb", "64mb"),
           "1mb",
-          "entries that one message to a follower carries, as long as there is more than one");
+          "maximum size of a message to a follower, unless it has a single entry");
   public static final Setting<Integer> RAFT_INFLIGHT_MAX =
       Setting.of(
           "raft.inflight-max",
           integer("messages", 1, 10_000),
           "64",
-          "unanswered messages to one follower of one group");
+          "maximum unacknowledged messages per follower and group");
   public static final Setting<Integer> RAFT_BATCH_INTERVAL =
       Setting.of(
           "raft.batch-interval",
@@ -213,22 +210,23 @@ public final class NodeConfig {
           "raft.log-bytes-max",
           size("64kb", "16gb"),
           "8mb",
-          "a group's log in memory; a follower further behind gets a snapshot");
+          "maximum size of maximum size of a group's log in memory; a follower further behind gets"
+              + " a snapshot");
 
   public static final Setting<Integer> RAFT_CHECKSUM_EVERY =
       Setting.of(
           "raft.checksum-every",
           duration("0ms", "7d"),
           "60s",
-          "how often the replicas of a group that is written to take a checksum of their state at"
-              + " the same index; 0: only when asked to");
+          "interval between checksum comparisons of an active group's replicas; 0: only on"
+              + " request");
 
   public static final Setting<Long> SNAPSHOT_AFTER_BYTES =
       Setting.of(
           "snapshot.after-bytes",
           size("16kb", "64gb"),
           "64mb",
-          "log of a group after which a snapshot is taken and the log cut");
+          "log size of a group that triggers a snapshot and log truncation");
   public static final Setting<Integer> SNAPSHOT_AFTER_AGE =
       Setting.of(
           "snapshot.after-age",
@@ -241,21 +239,20 @@ public final class NodeConfig {
           "snapshot.disk-share",
           integer("percent", 1, 100),
           "25",
-          "of the disk's time that writing snapshots may take, unless the log has grown to twice"
-              + " its bound");
+          "share of disk time for writing snapshots, unless the log has reached twice its limit");
   public static final Setting<Integer> SNAPSHOT_TRANSFERS_MAX =
       Setting.of(
           "snapshot.transfers-max",
           integer("snapshots", 1, 64),
           "3",
-          "snapshots that may be on their way from this node at once, and as many to it");
+          "maximum concurrent snapshot transfers from this node, and to it");
   public static final Setting<Long> MEMORY_MAX =
       Setting.of(
           "memory.max",
           size("0", "16tb"),
           "0",
-          "data this node holds before writes are refused with OOM; 0: what this machine's or"
-              + " container's memory has room for");
+          "data size above which writes fail with OOM; 0: derived from the machine's or container's"
+              + " memory");
   public static final Setting<EvictionPolicy> MEMORY_POLICY =
       Setting.of(
           "memory.policy",
@@ -268,29 +265,24 @@ public final class NodeConfig {
           "memory.samples",
           integer("keys", 1, 64),
           "5",
-          "keys looked at for each that is evicted: more of them find a better one and take"
-              + " longer");
+          "keys sampled per eviction; more samples are more accurate and slower");
 
   public static final Setting<Integer> STOP_WAIT =
       Setting.of(
           "node.stop-wait",
           duration("0", "1h"),
           "0",
-          "how long this node, asked to stop, waits while a group would have no majority without"
-              + " it");
+          "how long shutdown waits while a group would lose its majority without this node");
 
   public static final Setting<Integer> SESSION_MAX =
       Setting.of(
           "session.max",
           integer("sessions", 16, 1_000_000),
           "10000",
-          "sessions a group remembers, so that a retried command counts once");
+          "maximum sessions per group; sessions deduplicate retried commands");
   public static final Setting<Integer> SESSION_EXPIRY =
       Setting.of(
-          "session.expiry",
-          duration("1s", "7d"),
-          "1h",
-          "silence after which a session is forgotten");
+          "session.expiry", duration("1s", "7d"), "1h", "idle time after which a session expires");
 
   public static final Setting<Path> BACKUP_DIR =
       Setting.of(
@@ -300,7 +292,8 @@ public final class NodeConfig {
           "the directory below which BACKUP PATH saves; none: clients may not save here");
 
   public static final Setting<String> METRICS_BIND =
-      Setting.of("metrics.bind", host(), "127.0.0.1", "the address on which /metrics is read");
+      Setting.of(
+          "metrics.bind", host(), "127.0.0.1", "the address to listen on for HTTP (/metrics)");
   public static final Setting<Integer> METRICS_PORT =
       Setting.of(
           "metrics.port",
@@ -313,7 +306,7 @@ public final class NodeConfig {
           "fault.file",
           optionalPath(),
           "",
-          "for tests only: a file that breaks clock, disk and network on command; nothing: off");
+          "for tests only: a file that controls clock, disk and network faults; empty: off");
 
   public static final Setting<Switch> FAULT_COMMAND =
       Setting.of(
@@ -327,8 +320,8 @@ public final class NodeConfig {
           "metrics.groups-max",
           integer("groups", 0, 1_000_000),
           "256",
-          "groups that a node may hold with series for each of them in /metrics; with more there"
-              + " are none");
+          "maximum groups on a node for which /metrics has per-group series; above it there are"
+              + " none");
 
   public static final Schema SCHEMA =
       new Schema(
@@ -501,7 +494,7 @@ public final class NodeConfig {
     int id = get(NODE_ID);
     if (!joins() && clusterNodes().stream().noneMatch(node -> node.id() == id)) {
       throw StartupException.configuration(
-          "node.id: node " + id + " does not stand in cluster.nodes, which has " + clusterNodes());
+          "node.id: node " + id + " is not in cluster.nodes, which has " + clusterNodes());
     }
     if (get(CLIENT_PORT) + lanes() > 65_536) {
       throw StartupException.configuration(
@@ -519,7 +512,7 @@ public final class NodeConfig {
       throw StartupException.configuration(
           "raft.election-timeout: "
               + get(RAFT_ELECTION_TIMEOUT)
-              + " ms is less than two of raft.heartbeat, "
+              + " ms is less than twice raft.heartbeat, "
               + get(RAFT_HEARTBEAT)
               + " ms");
     }

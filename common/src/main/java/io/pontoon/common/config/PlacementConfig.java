@@ -21,19 +21,19 @@ public final class PlacementConfig {
           "placement.dead-after",
           duration("1s", "7d"),
           "60s",
-          "how long a node may be dead before its replicas are made anew elsewhere");
+          "how long a node may be dead before its replicas are rebuilt on other nodes");
   public static final Setting<Integer> REPLICA_MOVES =
       Setting.of(
           "placement.replica-moves",
           integer("groups", 1, 1_000),
           "16",
-          "groups of the cluster whose replicas change at the same time");
+          "maximum concurrent replica changes in the cluster");
   public static final Setting<Integer> REPLICA_MOVES_PER_NODE =
       Setting.of(
           "placement.replica-moves-per-node",
           integer("groups", 1, 100),
           "2",
-          "replicas that one node receives at the same time");
+          "maximum replicas that one node receives concurrently");
   public static final Setting<PinMode> PINS =
       Setting.of(
           "placement.pins",
@@ -46,26 +46,26 @@ public final class PlacementConfig {
           "rebalance.slots",
           integer("slots", 1, 1_000),
           "12",
-          "slots of the cluster that are on their way at the same time");
+          "maximum concurrent slot moves in the cluster");
   public static final Setting<Integer> SLOT_MOVES_PER_GROUP =
       Setting.of(
           "rebalance.slots-per-group",
           integer("slots", 1, 100),
           "2",
-          "of them, those that leave the same group");
+          "maximum concurrent slot moves out of one group");
   public static final Setting<Integer> SLOTS_PER_SECOND =
       Setting.of(
           "rebalance.slots-per-second",
           integer("slots", 1, 100_000),
           "80",
-          "how many slots set out in a second at the most, so that clients notice nothing");
+          "maximum slot moves started per second");
   public static final Setting<Integer> GROUP_LINGERS =
       Setting.of(
           "rebalance.group-lingers",
           duration("0s", "1h"),
           "30s",
-          "how long a group without slots stays before it is removed, for those who still ask it;"
-              + " keep it above the 10 s after which groups ask how a transaction has ended");
+          "how long an empty group is kept for late requests; keep it above 10 s, after which"
+              + " groups query a transaction's outcome");
 
   static final List<Setting<?>> ALL =
       List.of(

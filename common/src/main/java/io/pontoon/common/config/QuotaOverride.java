@@ -23,7 +23,7 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
   static final ValueKind<List<QuotaOverride>> LIST =
       new ValueKind<>(
           "",
-          "a list of user:NAME or address:IP[/BITS], each followed by figures such as commands=500",
+          "a list of user:NAME or address:IP[/BITS], each followed by limits such as commands=500",
           QuotaOverride::parseAll,
           true);
 
@@ -92,7 +92,7 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
     try {
       figures.put(parts[0], row.kind().reader().apply(parts[1]).longValue());
     } catch (IllegalArgumentException wrong) {
-      throw new ValueKind.Refused("in '" + word + "' must stand " + row.kind().allowed());
+      throw new ValueKind.Refused("in '" + word + "', expected " + row.kind().allowed());
     }
   }
 
@@ -106,7 +106,7 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
           address, parts.length == 1 ? all : ValueKind.integer(0, all).reader().apply(parts[1]));
     } catch (IllegalArgumentException wrong) {
       throw new ValueKind.Refused(
-          "'" + text + "' is no IP address or network, as are 10.1.2.3 and 10.0.0.0/8");
+          "'" + text + "' is not an IP address or network, such as 10.1.2.3 or 10.0.0.0/8");
     }
   }
 }

@@ -29,8 +29,7 @@ public final class RouterConfig {
           "text.port",
           integer(0, 65_535),
           "0",
-          "a port for telnet, with a login dialogue and replies in plain text, as a rule 6000; 0:"
-              + " none");
+          "a port for telnet, with a login prompt and plain-text replies, usually 6000; 0: none");
   public static final Setting<Integer> LOOPS =
       Setting.of(
           "router.loops",
@@ -40,83 +39,85 @@ public final class RouterConfig {
 
   public static final Setting<String> CLUSTER_NAME =
       Setting.of(
-          "cluster.name", ValueKind.name(64), "pontoon", "nodes of another name are refused");
+          "cluster.name",
+          ValueKind.name(64),
+          "pontoon",
+          "the cluster's name; nodes of other clusters are rejected");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
           "cluster.nodes",
           nodes(),
           "1@127.0.0.1:7001",
-          "nodes to ask for the cluster's map at each start; some that live are enough, so name"
-              + " new ones when nodes are replaced");
+          "seed nodes for fetching the cluster map at startup; one live node is enough; update the"
+              + " list when nodes are replaced");
 
   public static final Setting<Integer> DEADLINE =
       Setting.of(
           "router.deadline",
           duration("10ms", "5m"),
           "5s",
-          "how long a command is tried before it is answered with an error");
+          "how long a command is retried before it fails");
   public static final Setting<ReadLevel> CONSISTENCY =
       Setting.of(
           "router.consistency",
           choice(ReadLevel.class, ReadLevel.SYNONYMS),
           "strong",
-          "how strong the reads of a client are that asks for nothing else");
+          "the default read consistency");
   public static final Setting<Long> NEAR_CACHE =
       Setting.of(
           "router.near-cache",
           size("0", "64gb"),
           "64mb",
-          "replies kept in the router for reads at ANY with a MAXLAG; 0: none");
+          "size of the router's cache for reads at ANY with MAXLAG; 0: none");
   public static final Setting<Long> NEAR_CACHE_VALUE_MAX =
       Setting.of(
-          "router.near-cache-value-max", size("0", "16mb"), "64kb", "longest reply that is kept");
+          "router.near-cache-value-max", size("0", "16mb"), "64kb", "largest reply that is cached");
   public static final Setting<Integer> HEDGE =
       Setting.of(
           "router.hedge",
           integer("percent", 0, 100),
           "5",
-          "how many reads may be sent to a second replica when the first is slow; 0: none");
+          "share of reads that may be hedged to a second replica when the first is slow; 0: none");
   public static final Setting<String> ZONE =
       Setting.of(
           "router.zone",
           word(64),
           "",
-          "the failure zone this router stands in; reads that any replica may answer stay there");
+          "this router's failure zone; follower reads prefer replicas in it");
 
   public static final Setting<Integer> STOP_DELAY =
       Setting.of(
           "router.stop-delay",
           duration("0", "10m"),
           "0",
-          "how long this router, asked to stop, still takes clients: until whoever spreads them has"
-              + " noticed");
+          "how long a stopping router still accepts clients, so that the load balancer can notice");
   public static final Setting<Integer> STOP_WAIT =
       Setting.of(
           "router.stop-wait",
           duration("0", "10m"),
           "5s",
-          "how long this router, after router.stop-delay, waits for a moment at which each client"
-              + " has nothing under way, before it disconnects the rest");
+          "how long a stopping router waits, after router.stop-delay, for clients to become idle"
+              + " before it disconnects them");
   public static final Setting<Integer> CONNECTION_AGE_MAX =
       Setting.of(
           "router.connection-age-max",
           duration("0", "24d"),
           "0",
-          "age at which a client is disconnected, at a moment when it has nothing under way, so"
-              + " that clients spread over new routers; some a quarter earlier; 0: never");
+          "age at which a connection is closed when idle, so that clients spread over new routers;"
+              + " up to a quarter earlier; 0: never");
 
   public static final Setting<Integer> MAX_CLIENTS =
       Setting.of(
           "router.max-clients",
           integer("clients", 1, 1_000_000),
           "10000",
-          "clients connected at once");
+          "maximum number of clients");
   public static final Setting<Integer> PIPELINE_MAX =
       Setting.of(
           "router.pipeline-max",
           integer("commands", 16, 1_000_000),
           "10000",
-          "unanswered commands of one client before its socket is read no further");
+          "pending commands per client, above which its socket is not read");
   public static final Setting<CommandOrder> PIPELINE_ORDER =
       Setting.of(
           "pipeline.order",
@@ -129,7 +130,7 @@ public final class RouterConfig {
           "timeout",
           integer("seconds", 0, Integer.MAX_VALUE),
           "0",
-          "silence after which a client is disconnected, unless it waits for a key; 0: never");
+          "idle time after which a client is disconnected, unless it is blocked; 0: never");
 
   public static final Setting<Long> PROTO_MAX_BULK_LEN =
       Setting.of(
@@ -148,27 +149,26 @@ public final class RouterConfig {
           "client-query-buffer-limit",
           size("1mb", "2047mb"),
           "1gb",
-          "bytes that one client has sent and that wait to be carried out, before it is"
-              + " disconnected");
+          "query buffer size above which a client is disconnected");
   public static final Setting<Long> CLIENT_OUTPUT_LIMIT =
       Setting.of(
           "client-output-limit",
           size("64kb", "16gb"),
           "256mb",
-          "unread replies of one client before it is disconnected");
+          "output buffer size above which a client is disconnected");
   public static final Setting<Long> CLIENT_OUTPUT_PAUSE =
       Setting.of(
           "client-output-pause",
           size("4kb", "1gb"),
           "1mb",
-          "unread replies of one client before its next commands wait, unless those take more"
-              + " room");
+          "output buffer size above which a client's next commands wait, unless its query buffer is"
+              + " larger");
   public static final Setting<Long> MAXMEMORY_CLIENTS =
       Setting.of(
           "maxmemory-clients",
           size("0", "1024gb"),
           "0",
-          "unread replies of all clients together before the one with the most is disconnected; 0:"
+          "total size of output buffers above which the client with the largest is disconnected; 0:"
               + " half the heap");
 
   public static final Setting<EvictionPolicy> MEMORY_POLICY =
@@ -176,7 +176,7 @@ public final class RouterConfig {
           "memory.policy",
           choice(EvictionPolicy.class, Map.of()),
           "noeviction",
-          "what the nodes' setting of this name is, for CONFIG GET and INFO");
+          "the nodes' setting of this name, for CONFIG GET and INFO");
 
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
@@ -193,7 +193,8 @@ public final class RouterConfig {
           "the directory below which BACKUP PATH saves; none: clients may not save here");
 
   public static final Setting<String> METRICS_BIND =
-      Setting.of("metrics.bind", host(), "127.0.0.1", "the address on which /metrics is read");
+      Setting.of(
+          "metrics.bind", host(), "127.0.0.1", "the address to listen on for HTTP (/metrics)");
   public static final Setting<Integer> METRICS_PORT =
       Setting.of(
           "metrics.port",

@@ -78,7 +78,7 @@ public final class Schema {
 
   private void add(String name, Setting<?> setting) {
     if (byName.put(name, setting) != null) {
-      throw new IllegalArgumentException("two settings are called " + name);
+      throw new IllegalArgumentException("two settings are named " + name);
     }
   }
 

@@ -44,8 +44,7 @@ public final class TlsConfig {
           "tls.clients.cert-file",
           optionalPath(),
           "",
-          "the certificate that clients are shown, and its chain, as PEM; none: no TLS for"
-              + " clients");
+          "the server certificate for clients and its chain, as PEM; none: no TLS for clients");
   public static final Setting<Path> CLIENTS_KEY =
       Setting.of("tls.clients.key-file", optionalPath(), "", "its private key, as PEM");
   public static final Setting<Path> CLIENTS_CA =
@@ -53,33 +52,34 @@ public final class TlsConfig {
           "tls.clients.ca-file",
           optionalPath(),
           "",
-          "the authorities that sign clients' certificates, as PEM");
+          "the CA certificates for verifying clients, as PEM");
   public static final Setting<ClientAuth> CLIENTS_AUTH =
       Setting.of(
           "tls.clients.auth",
           choice(ClientAuth.class, Map.of("true", ClientAuth.YES, "false", ClientAuth.NO)),
           "no",
-          "whether a client must show a certificate; optional: one that is shown must be valid");
+          "whether a client must present a certificate; optional: one that is presented must be"
+              + " valid");
   public static final Setting<UserField> CLIENTS_USER =
       Setting.of(
           "tls.clients.user",
           choice(UserField.class, Map.of("no", UserField.OFF, "false", UserField.OFF)),
           "off",
-          "cn: a client is logged in as the user that its certificate's common name names");
+          "cn: the common name of a client's certificate is its user name");
   public static final Setting<Mode> CLIENTS_MODE =
       Setting.of(
           "tls.clients.mode",
           choice(Mode.class, Map.of()),
           "required",
-          "optional: the same port serves clients without TLS too, while they change over");
+          "optional: the same port also accepts clients without TLS, for a migration");
 
   public static final Setting<Path> PEERS_CERT =
       Setting.of(
           "tls.peers.cert-file",
           optionalPath(),
           "",
-          "the certificate that nodes and routers are shown, and its chain, as PEM; none: no TLS"
-              + " among them");
+          "the certificate for links between nodes and routers and its chain, as PEM; none: no TLS"
+              + " between them");
   public static final Setting<Path> PEERS_KEY =
       Setting.of("tls.peers.key-file", optionalPath(), "", "its private key, as PEM");
   public static final Setting<Path> PEERS_CA =
@@ -87,34 +87,31 @@ public final class TlsConfig {
           "tls.peers.ca-file",
           optionalPath(),
           "",
-          "the authorities that sign the certificates of nodes and routers, as PEM");
+          "the CA certificates for verifying nodes and routers, as PEM");
   public static final Setting<String> PEERS_NAME =
       Setting.of(
           "tls.peers.name",
           host(),
           "pontoon-peer",
-          "the DNS name that a certificate must have to be that of a node or router");
+          "the DNS name that the certificates of nodes and routers must have");
   public static final Setting<Mode> PEERS_MODE =
       Setting.of(
           "tls.peers.mode",
           choice(Mode.class, Map.of()),
           "required",
-          "optional: peers without TLS are still trusted, while a running cluster changes over");
+          "optional: peers without TLS are still trusted, for migrating a running cluster");
 
   public static final Setting<Integer> HANDSHAKE_TIMEOUT =
       Setting.of(
-          "tls.handshake-timeout",
-          duration("100ms", "5m"),
-          "10s",
-          "time after which a connection whose handshake is not complete is closed");
+          "tls.handshake-timeout", duration("100ms", "5m"), "10s", "timeout of a TLS handshake");
 
   public static final Setting<Engine> ENGINE =
       Setting.of(
           "tls.engine",
           choice(Engine.class, Map.of()),
           "auto",
-          "auto: BoringSSL on Linux, if the own key is RSA, P-256 or P-384; jdk: slower, but takes"
-              + " EdDSA, P-521 and RSA-PSS keys from the other end");
+          "auto: BoringSSL on Linux, if this process's key is RSA, P-256 or P-384; jdk: slower, but"
+              + " accepts EdDSA, P-521 and RSA-PSS keys of the other side");
 
   static final List<Setting<?>> ALL =
       List.of(

@@ -272,7 +272,7 @@ public record ValueKind<T>(
     }
     for (NodeAddress other : before) {
       if (other.id() == node.id()) {
-        throw new Refused("node " + node.id() + " stands twice in the list");
+        throw new Refused("node " + node.id() + " is listed twice");
       }
       if (other.host().equals(node.host()) && other.port() == node.port()) {
         throw new Refused(

@@ -73,7 +73,10 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length > FILE_BYTES_MAX) {
         throw StartupException.configuration(
-            file + ": larger than " + FILE_BYTES_MAX + " bytes, this is no configuration");
+            file
+                + ": larger than "
+                + FILE_BYTES_MAX
+                + " bytes, too large for a configuration file");
       }
       int mark = bytes.length < 2 ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());
       String text =

@@ -14,7 +14,7 @@ public final class FileFailure {
     return switch (failure) {
       case AccessDeniedException e -> "permission denied";
       case NoSuchFileException e -> "no such file";
-      case FileAlreadyExistsException e -> "there is something else of this name";
+      case FileAlreadyExistsException e -> "a file of another type has this name";
       default -> failure.getReason() == null ? failure.toString() : failure.getReason();
     };
   }

@@ -94,13 +94,13 @@ final class HostLookup {
       InetAddress[] found = resolver.addresses(host);
       asked.remove(host);
       if (unknown.remove(host)) {
-        log.info("host {} is found again", host);
+        log.info("host {} resolves again", host);
       }
       result.complete(found);
     } catch (UnknownHostException | RuntimeException failed) {
       asked.remove(host);
       if (unknown.size() < UNKNOWN_MAX && unknown.add(host)) {
-        log.warn("host {} is not found: {}", host, failed.getMessage());
+        log.warn("cannot resolve host {}: {}", host, failed.getMessage());
       }
       result.completeExceptionally(failed);
     }

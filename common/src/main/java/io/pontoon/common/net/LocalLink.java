@@ -117,7 +117,7 @@ final class LocalLink implements PeerLink {
           receiver.onFrame(this == between.far ? between.near : between.far, kind, frame);
         }
       } catch (RuntimeException | AssertionError broken) {
-        log.error("{}: link within the process closed", this, broken);
+        log.error("{}: in-process link closed", this, broken);
         between.end();
       } finally {
         frame.release();

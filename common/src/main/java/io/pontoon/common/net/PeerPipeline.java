@@ -99,7 +99,7 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
 
   private void awaitNoLonger(ChannelHandlerContext context) {
     if (peer.hello() == null && context.channel().isActive()) {
-      refuse(context, "it did not greet in time");
+      refuse(context, "its handshake timed out");
     }
   }
 
@@ -108,7 +108,7 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
     ByteBuf frame = (ByteBuf) message;
     try {
       if (!Frame.intact(frame)) {
-        refuse(context, "a frame's checksum is wrong");
+        refuse(context, "frame checksum mismatch");
         return;
       }
       frame.skipBytes(4);
@@ -126,7 +126,7 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   private void greet(ChannelHandlerContext context, byte kind, ByteBuf body) {
     Hello theirs = kind == Frame.HELLO ? Frame.message(Hello.class, body) : null;
     if (theirs == null) {
-      refuse(context, "it did not greet");
+      refuse(context, "it sent no handshake");
       return;
     }
     boolean ours = theirs.cluster().equals(self.cluster());
@@ -149,7 +149,8 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   private void refuseStranger(ChannelHandlerContext context, Hello theirs) {
     if (STRANGERS.size() < STRANGERS_MAX && STRANGERS.add(theirs)) {
       refuse(
-          context, "it is of cluster '" + theirs.cluster() + "', this is '" + self.cluster() + "'");
+          context,
+          "it belongs to cluster '" + theirs.cluster() + "', this is '" + self.cluster() + "'");
     } else {
       context.close();
     }

@@ -22,7 +22,9 @@ public final class AcceptFailures extends ChannelInboundHandlerAdapter {
     if (!why.equals(last)) {
       last = why;
       log.warn(
-          "nobody can connect to {}: {}; this is said once", context.channel().localAddress(), why);
+          "cannot accept connections on {}: {}; this is logged only once",
+          context.channel().localAddress(),
+          why);
     }
     if (context.channel().config().isAutoRead()) {
       context.channel().config().setAutoRead(false);

@@ -81,7 +81,7 @@ record Credentials(Identity identity, Engines engines, Instant expiry) {
       trust.checkServerTrusted(own.chain(), "UNKNOWN");
     } catch (CertificateException e) {
       throw file.refused(
-          "it must be signed by an authority of "
+          "it must be signed by a CA in "
               + TlsConfig.PEERS_CA.name()
               + ", for servers and for clients: "
               + TlsClient.reason(e));

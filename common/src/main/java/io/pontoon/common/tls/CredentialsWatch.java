@@ -50,7 +50,7 @@ final class CredentialsWatch {
         current = check(read);
         files = read;
         loaded.increment();
-        log.info("certificates for {} read anew; valid until {}", use.word(), current.expiry());
+        log.info("certificates for {} reloaded; valid until {}", use.word(), current.expiry());
       }
       refusal = null;
     } catch (StartupException | RuntimeException bad) { // whatever it is, the watch goes on
@@ -58,7 +58,8 @@ final class CredentialsWatch {
       if (!why.equals(refusal)) {
         refusal = why;
         refused.increment();
-        log.warn("{}; what was read before stays in use, until {}", refusal, current.expiry());
+        log.warn(
+            "{}; the previous certificates stay in use, valid until {}", refusal, current.expiry());
       }
     }
   }

@@ -123,7 +123,7 @@ final class Handshake {
   private void timeOut() {
     fail(
         Outcome.TIMEOUT,
-        received == 0 ? "it says nothing, as one without TLS does" : "it took too long");
+        received == 0 ? "it sent no data; it may not be using TLS" : "the handshake timed out");
   }
 
   private Future<?> after(long millis, Runnable task) {
@@ -235,7 +235,7 @@ final class Handshake {
   /** Who connects and leaves without a byte has only looked whether the port is open. */
   private void brokenOff() {
     if (received > 0) {
-      fail(Outcome.FAILED, "it broke off");
+      fail(Outcome.FAILED, "it closed the connection");
     } else if (!ended) {
       forget();
       wire.context.close();

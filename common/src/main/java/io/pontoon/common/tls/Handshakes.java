@@ -70,7 +70,7 @@ final class Handshakes {
   void begun(Handshake handshake) {
     SequencedSet<Handshake> own = pending.get();
     if (own.size() >= PENDING_MAX) {
-      own.getFirst().fail(Outcome.EVICTED, "too many handshakes are under way");
+      own.getFirst().fail(Outcome.EVICTED, "too many concurrent handshakes");
     }
     own.add(handshake);
   }
@@ -94,7 +94,11 @@ final class Handshakes {
     long now = Clock.system().monotonicNanos();
     long next = nextLog.get();
     if (now - next >= 0 && nextLog.compareAndSet(next, now + LOG_EVERY_NANOS)) {
-      log.warn("no TLS with {} ({}): {}; for 10 s others are only counted", other, use.word(), why);
+      log.warn(
+          "TLS handshake with {} ({}) failed: {}; further failures are not logged for 10 s",
+          other,
+          use.word(),
+          why);
     }
   }
 

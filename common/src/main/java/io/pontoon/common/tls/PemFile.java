@@ -64,7 +64,7 @@ public final class PemFile {
     } catch (NoSuchFileException e) {
       throw StartupException.configuration(origin + ": no such file", e);
     } catch (AccessDeniedException e) {
-      throw StartupException.configuration(origin + ": this user may not read it", e);
+      throw StartupException.configuration(origin + ": permission denied", e);
     } catch (IOException e) {
       throw StartupException.configuration(origin + ": cannot be read: " + e.getMessage(), e);
     }
@@ -96,7 +96,7 @@ public final class PemFile {
     }
     Block block = keys.getFirst();
     if (block.label.startsWith("ENCRYPTED") || block.base64.contains("ENCRYPTED")) {
-      throw refused("the key has a passphrase; 'openssl pkey' writes it without");
+      throw refused("the key has a passphrase; remove it with 'openssl pkey'");
     }
     PublicKey shown = certificate.getPublicKey();
     byte[] pkcs8 = block.label.equals("PRIVATE KEY") ? decode(block) : pkcs8(decode(block), shown);
@@ -164,7 +164,7 @@ public final class PemFile {
     while (begin.find()) {
       int end = text.indexOf("-----END " + begin.group(1) + "-----", begin.end());
       if (end < 0) {
-        throw refused("it is cut short");
+        throw refused("it is truncated");
       }
       if (begin.group(1).endsWith(kind)) {
         blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));

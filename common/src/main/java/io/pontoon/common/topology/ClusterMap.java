@@ -133,9 +133,9 @@ public record ClusterMap(
       throw new IllegalArgumentException(
           "the cluster has been upgraded to version "
               + version
-              + ", and this build knows "
+              + ", and this build supports "
               + ClusterVersion.CURRENT
-              + " at most: start a newer one");
+              + " at most: use a newer build");
     }
     version = Math.max(ClusterVersion.FIRST, version);
     nodes = List.copyOf(nodes);

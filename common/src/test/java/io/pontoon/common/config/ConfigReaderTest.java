@@ -75,15 +75,15 @@ class ConfigReaderTest {
           memory.max: 99999999999999999999     | F:1: memory.max:
           memory.max: 9999999999tb             | F:1: memory.max:
           lanes: [1, 2]                        | F:1: lanes must be a whole number from 0 to 256
-          lanes: {a: 1}                        | F:1: lanes is no section, it must be a whole number
+          lanes: {a: 1}                        | F:1: lanes is not a section, it must be a whole number
           lanes: 1\\nlanes: 2                  | F:2: lanes is set a second time, first at F:1
           wal: {fsync: os}\\nwal.fsync: os     | F:2: wal.fsync is set a second time, first at F:1
           cluster.nodes:\\n  - 1@a:1\\n  - 2@b | F:3: cluster.nodes: '2@b' is not of the form
-          cluster.nodes: 1@a:1,1@b:1           | F:1: cluster.nodes: node 1 stands twice in the list
+          cluster.nodes: 1@a:1,1@b:1           | F:1: cluster.nodes: node 1 is listed twice
           cluster.nodes: 1@a:1,2@a:1           | F:1: cluster.nodes: nodes 1 and 2 have the same address a:1
           cluster.nodes: 1@a:99999             | F:1: cluster.nodes: '99999' in '1@a:99999' is not a number from 1 to 65535
-          cluster.nodes: 2@a:1                 | node.id: node 1 does not stand in cluster.nodes
-          raft.election-timeout: 60            | raft.election-timeout: 60 ms is less than two of raft.heartbeat
+          cluster.nodes: 2@a:1                 | node.id: node 1 is not in cluster.nodes
+          raft.election-timeout: 60            | raft.election-timeout: 60 ms is less than twice raft.heartbeat
           fsync: os                            | F:1: unknown setting 'fsync'; did you mean 'wal.fsync'?
           router.loops: 1                      | F:1: unknown setting 'router.loops'; only a router has it
           wal: os                              | F:1: wal is a section; indent its settings

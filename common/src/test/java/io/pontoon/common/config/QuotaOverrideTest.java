@@ -23,9 +23,9 @@ class QuotaOverrideTest {
     "user:alice, it must be a list of user:NAME",
     "alice commands=1, it must be a list of user:NAME",
     "user:alice rate=1, is none of commands=",
-    "user:alice commands=-1, must stand a whole number from 0",
-    "address:localhost commands=1, is no IP address",
-    "address:10.0.0.0/33 commands=1, is no IP address"
+    "user:alice commands=-1, expected a whole number from 0",
+    "address:localhost commands=1, is not an IP address",
+    "address:10.0.0.0/33 commands=1, is not an IP address"
   })
   void whatIsWrongIsSaid(String text, String complaint) {
     String said =

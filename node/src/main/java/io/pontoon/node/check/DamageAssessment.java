@@ -19,8 +19,8 @@ import java.util.TreeMap;
  */
 final class DamageAssessment {
   static final String WIPE =
-      "remove everything in this directory and start the node again: it comes back as a new"
-          + " replica and gets its groups from the others";
+      "empty this directory and restart the node: it rejoins with new replicas and gets its data"
+          + " from the other nodes";
 
   private static final String REFUSES = "the node refuses to start";
 
@@ -42,7 +42,7 @@ final class DamageAssessment {
       alone |= part.content() != Content.OWN_NOTE && isAlone(part.group());
     }
     if (damage.more()) {
-      held.add("what else stood there is not known: later entries of any group, terms and votes");
+      held.add("other contents are unknown: later entries of any group, terms and votes");
       alone |= groups.keySet().stream().anyMatch(this::isAlone);
     }
     if (lost.isEmpty() && !damage.more()) {
@@ -74,8 +74,8 @@ final class DamageAssessment {
     return switch (part.content()) {
       case ENTRIES -> entries(part.first(), part.last()) + " of group " + part.group();
       case TERM_AND_VOTE -> "term and vote of group " + part.group();
-      case SNAPSHOT_NOTE -> "a note that a snapshot of group " + part.group() + " was there";
-      case OWN_NOTE -> "a note of the log for itself";
+      case SNAPSHOT_NOTE -> "a marker that a snapshot of group " + part.group() + " was there";
+      case OWN_NOTE -> "an internal log marker";
     };
   }
 
@@ -91,10 +91,10 @@ final class DamageAssessment {
         boolean known = state != null && state.log() != null && state.log().stateKnown();
         yield List.of(
             known
-                ? "term and vote of group " + part.group() + " stand in a later place too"
+                ? "term and vote of group " + part.group() + " are also stored later in the log"
                 : "the vote of group "
                     + part.group()
-                    + ": under its old name this replica may not vote again");
+                    + ": this replica must not vote again under its old ID");
       }
       case SNAPSHOT_NOTE, OWN_NOTE -> List.of();
     };
@@ -141,9 +141,9 @@ final class DamageAssessment {
         + " on this node"
         + (isAlone(state.group())
             ? ", and no other node has them"
-            : "; what was acknowledged of them stands on "
+            : "; those that were acknowledged are on "
                 + nodes(state.elsewhere())
-                + " as far as a majority is whole");
+                + " if a majority is intact");
   }
 
   private static String nodes(List<Integer> nodes) {
@@ -161,19 +161,19 @@ final class DamageAssessment {
     List<String> held =
         tail.unsyncedRecords() == 0
             ? List.of()
-            : List.of(tail.unsyncedRecords() + " whole records of a write that was never synced");
+            : List.of(
+                tail.unsyncedRecords() + " complete records of a write that was never synced");
     return new Finding(
         Severity.NOTE,
         "wal/" + tail.file(),
         tail.offset(),
         -1,
-        "a torn tail: the node was stopped while it wrote, and nothing says that this was ever"
-            + " synced",
+        "a torn tail: the node stopped during a write, and there is no sign that it was synced",
         held,
         List.of(
-            "nothing that was acknowledged with wal.fsync: always; with everysec or os what came"
+            "nothing that was acknowledged with wal.fsync: always; with everysec or os, the writes"
                 + " after the last sync"),
-        "nothing: the next start cuts it here");
+        "nothing: the next start truncates it here");
   }
 
   List<Finding> of(SnapshotFile snapshot) {
@@ -219,24 +219,23 @@ final class DamageAssessment {
     SnapshotId other = state.snapshotId();
     long mark = mark(state);
     if (id.index() < mark) {
-      return "nothing: the log is needed from entry " + (mark + 1) + " on, behind a later snapshot";
+      return "nothing: the log is needed from entry " + (mark + 1) + " on, after a later snapshot";
     }
     if (hasSnapshotToStartFrom(state)) {
       return "nothing: the node starts from the snapshot of index "
           + other.index()
-          + " and the log behind it";
+          + " and the log after it";
     }
     if (logHasAll(state)) {
-      return "nothing: the log holds all from entry 1 on; but as long as this file is here "
-          + REFUSES;
+      return "nothing: the log is complete from entry 1 on; but while this file exists " + REFUSES;
     }
     return "the state of group "
         + id.group()
-        + " on this node: what the log holds, from entry "
+        + " on this node: the log, from entry "
         + (mark + 1)
-        + " on, is of no use without it; "
+        + " on, is unusable without it; "
         + REFUSES
-        + (isAlone(state.group()) ? "" : "; it stands on " + nodes(state.elsewhere()));
+        + (isAlone(state.group()) ? "" : "; it is also on " + nodes(state.elsewhere()));
   }
 
   /** When the log was cut behind a snapshot that is not there at all. */
@@ -256,7 +255,7 @@ final class DamageAssessment {
             -1,
             "the log of group "
                 + state.group()
-                + " begins behind index "
+                + " begins after index "
                 + mark
                 + ", but the snapshot of that index is missing",
             List.of("the state of group " + state.group() + " up to index " + mark),

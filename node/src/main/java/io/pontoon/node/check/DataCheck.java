@@ -45,7 +45,7 @@ public final class DataCheck {
       return new DataCheck(disk).run();
     } catch (NoSuchFileException none) {
       throw new IOException(
-          directory + " is no data directory of a node: there is no " + none.getFile(), none);
+          directory + " is not a node's data directory: there is no " + none.getFile(), none);
     }
   }
 
@@ -78,9 +78,9 @@ public final class DataCheck {
               "snapshots/" + name,
               -1,
               -1,
-              "a snapshot that was not finished; the next start drops it",
+              "an unfinished snapshot; the next start deletes it",
               List.of(),
-              List.of("nothing: the log was not cut for it"),
+              List.of("nothing: the log was not truncated for it"),
               ""));
     }
     return new CheckReport(
@@ -97,12 +97,12 @@ public final class DataCheck {
     try {
       identity = new NodeFiles(disk).identity();
       if (identity == null) {
-        small("identity", "it is missing", "whose directory this is: a node takes it for new");
+        small("identity", "it is missing", "the directory's identity: a node treats it as new");
       }
     } catch (NodeFiles.MigrationNeededException old) {
       throw old;
     } catch (IOException damaged) {
-      small("identity", wrong(damaged), "whose directory this is: the node refuses to start");
+      small("identity", wrong(damaged), "the directory's identity: the node refuses to start");
     }
   }
 
@@ -113,7 +113,7 @@ public final class DataCheck {
       small(
           "cluster-map",
           wrong(damaged),
-          "the last map in a form that can be had again from group 0; the node refuses to start");
+          "the cached cluster map, which group 0 can provide again; the node refuses to start");
     }
   }
 
@@ -126,7 +126,7 @@ public final class DataCheck {
     String todo =
         file.equals("identity")
             ? DamageAssessment.WIPE
-            : "remove this one file: the node makes it anew from its settings and from group 0";
+            : "remove this one file: the node recreates it from its settings and from group 0";
     findings.add(new Finding(Severity.DAMAGE, file, -1, -1, what, List.of(), List.of(lost), todo));
   }
 

@@ -134,7 +134,7 @@ final class AdminRequests {
               + held
               + " groups: NODE DECOMMISSION "
               + id
-              + " sends them elsewhere first");
+              + " moves them first");
     }
     if (map.nodes().size() == 1) {
       return AdminOutcome.refused("node " + id + " is the last one");
@@ -152,10 +152,10 @@ final class AdminRequests {
     int copies = Math.min(map.ring().replication(), live.size());
     long replicas = ((long) map.groups().size() + count) * copies;
     if (count < 1) {
-      return AdminOutcome.refused("at least one group is to be added");
+      return AdminOutcome.refused("add at least one group");
     }
     if (count > GroupInfo.ID_MAX - map.nextGroup() + 1) {
-      return AdminOutcome.refused("the ids of groups end at " + GroupInfo.ID_MAX);
+      return AdminOutcome.refused("the highest group ID is " + GroupInfo.ID_MAX);
     }
     int last = map.nextGroup() + count - 1;
     if (live.isEmpty() || replicas > (long) REPLICAS_A_NODE_MAX * live.size()) {
@@ -210,7 +210,7 @@ final class AdminRequests {
       return noGroup(id);
     }
     if (weight < 0) {
-      return AdminOutcome.refused("a weight is not below 0");
+      return AdminOutcome.refused("the weight must not be negative");
     }
     boolean last =
         map.groups().stream()
@@ -300,7 +300,7 @@ final class AdminRequests {
     int version = ClusterVersion.CURRENT;
     return map.version() < version && !upgrade.behind().isEmpty()
         ? AdminOutcome.refused(
-            "not all are ready for version "
+            "not all members are ready for version "
                 + version
                 + ": "
                 + String.join(", ", upgrade.behind())
@@ -330,7 +330,7 @@ final class AdminRequests {
               + " cannot lead group "
               + id
               + ": it is "
-              + (chosen.role() == Role.VOTER ? "not alive" : "on its way in or out"));
+              + (chosen.role() == Role.VOTER ? "not alive" : "joining or leaving the group"));
     }
     int node = chosen.node();
     // The balancer ignores the meta group.

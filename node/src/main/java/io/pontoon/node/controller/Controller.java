@@ -238,7 +238,7 @@ public final class Controller {
       if (node.isActive() || holds) {
         drained.remove(node.id());
       } else if (drained.add(node.id())) {
-        log.info("node {} holds nothing any more: it may be stopped, and removed", node.id());
+        log.info("node {} has no replicas left: it can be stopped and removed", node.id());
       }
     }
     for (GroupInfo group : map.groups()) {
@@ -329,14 +329,14 @@ public final class Controller {
     } else if (SlotUsage.isReport(words)) {
       adminOutcome = pins.report(words, map.ring().pins());
     } else if (waiting.size() >= WAITING_MAX) {
-      adminOutcome = AdminOutcome.refused("too many changes are under way; try again");
+      adminOutcome = AdminOutcome.refused("too many changes are in progress; try again");
     } else {
       AdminRequests requests =
           new AdminRequests(map, this::deadMillis, around::leader, upgrade, pins);
       boolean ofUsers = words.equals(AdminRequest.CHANGE_USERS);
       adminOutcome = ofUsers ? requests.judge(request.users()) : requests.judge(words);
       log.info(
-          "asked for {}: {}",
+          "requested {}: {}",
           String.join(" ", words) + (ofUsers ? " " + request.users().names() : ""),
           adminOutcome.refusal() == null ? "granted" : adminOutcome.refusal());
     }

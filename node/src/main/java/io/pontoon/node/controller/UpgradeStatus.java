@@ -25,13 +25,13 @@ record UpgradeStatus(int version, List<String> behind) {
                           && member.id() == node.id()
                           && member.state() == Member.State.ALIVE);
       if (!heard) {
-        behind.add("node " + node.id() + " is not heard of");
+        behind.add("node " + node.id() + " is unreachable");
       }
     }
     for (Member member : members) {
       if (member.state() == Member.State.ALIVE
           && ClusterVersion.of(member.about().version()) < ClusterVersion.CURRENT) {
-        behind.add(member + " is of an older version");
+        behind.add(member + " runs an older version");
       }
     }
     return new UpgradeStatus(map.version(), behind);

@@ -84,9 +84,9 @@ public final class FaultSwitch {
         clock.bend(next.clockRate());
       }
       faults = next;
-      log.warn("faults on command: {}", next.equals(Faults.NONE) ? "none" : next);
+      log.warn("injected faults: {}", next.equals(Faults.NONE) ? "none" : next);
     } catch (IllegalArgumentException wrong) {
-      log.warn("{}: {}; all stays as it was", file, wrong.getMessage());
+      log.warn("{}: {}; nothing is changed", file, wrong.getMessage());
     }
   }
 

@@ -99,7 +99,7 @@ record Faults(
     return switch (text) {
       case "full" -> Broken.FULL;
       case "sync-fails" -> Broken.SYNC_FAILS;
-      default -> throw new IllegalArgumentException("unknown fault of a disk '" + text + "'");
+      default -> throw new IllegalArgumentException("unknown disk fault '" + text + "'");
     };
   }
 }

@@ -82,7 +82,7 @@ final class FaultyDisk implements Disk {
 
   private void beforeSync() throws IOException {
     if (faults.now().disk() == Faults.Broken.SYNC_FAILS) {
-      throw new IOException("Input/output error (on command)");
+      throw new IOException("Input/output error (injected)");
     }
   }
 

@@ -154,7 +154,7 @@ final class BackupSnapshots {
     try {
       taken.reader = parts.snapshots().open(taken.snapshot);
     } catch (IOException failed) {
-      log.warn("a backup lacks group {}: {}", taken.snapshot.group(), failed.getMessage());
+      log.warn("the backup of group {} failed: {}", taken.snapshot.group(), failed.getMessage());
     }
   }
 
@@ -182,7 +182,7 @@ final class BackupSnapshots {
       }
       replyLater(from, request, Status.DONE, bytes);
     } catch (IOException failed) {
-      log.warn("a backup lacks group {}: {}", taken.snapshot.group(), failed.getMessage());
+      log.warn("the backup of group {} failed: {}", taken.snapshot.group(), failed.getMessage());
       replyLater(from, request, Status.GONE, NOTHING);
     }
   }

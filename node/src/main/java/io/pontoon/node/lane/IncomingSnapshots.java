@@ -283,7 +283,7 @@ final class IncomingSnapshots {
 
   private void fail(Stream stream, Exception failure) {
     log.warn(
-        "group {}: the arriving snapshot of index {} failed: {}",
+        "group {}: receiving the snapshot of index {} failed: {}",
         stream.id.group(),
         stream.id.index(),
         failure.getMessage());

@@ -231,7 +231,7 @@ public final class Lane implements ReplicaHost {
     } catch (RuntimeException | AssertionError broken) {
       closed = true;
       pause.endTurn();
-      parts.fatal().accept(new IllegalStateException("a lane is broken: " + broken, broken));
+      parts.fatal().accept(new IllegalStateException("a lane has failed: " + broken, broken));
     }
   }
 

@@ -40,7 +40,8 @@ public record LaneContext(
               try {
                 work.run();
               } catch (RuntimeException | AssertionError broken) {
-                fatal.accept(new IllegalStateException("work on files broke: " + broken, broken));
+                fatal.accept(
+                    new IllegalStateException("a file operation failed: " + broken, broken));
               }
             });
   }

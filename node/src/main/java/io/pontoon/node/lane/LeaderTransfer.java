@@ -75,7 +75,7 @@ final class LeaderTransfer {
       known = new Candidate(target, now);
     }
     if (now - known.since >= HEALTHY_NANOS) {
-      log.info("group {}: replica {} is to lead", replica.group(), target);
+      log.info("group {}: transferring leadership to replica {}", replica.group(), target);
       replica.transferLeadership(target);
       replicas.activate(replica);
       known = new Candidate(target, now);

@@ -158,7 +158,11 @@ final class MembershipChanger {
 
   private void begin(Replica replica, Step.Begin begin) {
     if (replica.proposeConfig(begin.change()).isEmpty()) {
-      log.info("group {}: {}, on the way to {}", replica.group(), begin.change(), replica.config());
+      log.info(
+          "group {}: {}, target configuration {}",
+          replica.group(),
+          begin.change(),
+          replica.config());
       replicas.activate(replica);
     }
   }

@@ -219,7 +219,7 @@ public final class NodeHeartbeat {
     for (Arrival arrival = arrived.poll(); arrival != null; arrival = arrived.poll()) {
       if (arrival.message == null) {
         if (failureDetector.broken(arrival.node)) {
-          heard(arrival.node, false, "its connection broke");
+          heard(arrival.node, false, "its connection closed");
         }
       } else if (peers.contains(arrival.node)) {
         onHeartbeat(arrival);
@@ -233,7 +233,7 @@ public final class NodeHeartbeat {
         failureDetector.onHeartbeat(node, now);
       }
       if (failureDetector.expired(node, now)) {
-        heard(node, false, "it has been silent for " + settings.silence() / 1_000_000 + " ms");
+        heard(node, false, "no heartbeat for " + settings.silence() / 1_000_000 + " ms");
       }
       if (due) {
         send(node, news);
@@ -264,20 +264,19 @@ public final class NodeHeartbeat {
     double set = time.adjust(now, wall, peers.size());
     shown = time.time();
     if (Math.abs(set) > FAR) {
-      log.warn("the time by which keys expire was set by {} ms, to what most nodes have", set);
+      log.warn("the expiry clock was adjusted by {} ms to match the majority of nodes", set);
     }
     long ahead = wall - shown.millis(now);
     if (Math.abs(ahead) > FAR != wallIsFar) {
       wallIsFar = !wallIsFar;
       if (wallIsFar) {
         log.warn(
-            "this machine's wall clock is {} s {} the time by which keys expire: it was set, or"
-                + " differs from most nodes'. Keys live as long as they were to; look at this"
-                + " machine's time synchronisation",
+            "this machine's wall clock is {} s {} the expiry clock: it was changed, or differs from"
+                + " most nodes. TTLs are not affected; check this machine's time synchronisation",
             Math.abs(ahead) / 1_000.0,
             ahead > 0 ? "ahead of" : "behind");
       } else {
-        log.info("this machine's wall clock agrees again with the time by which keys expire");
+        log.info("this machine's wall clock matches the expiry clock again");
       }
     }
   }
@@ -307,8 +306,8 @@ public final class NodeHeartbeat {
     if (checksums.differs(told)) {
       mismatches.increment();
       log.error(
-          "the replicas of group {} here and on node {} have different data at index {}: stop"
-              + " nothing, keep a copy of both data directories, and report it",
+          "the replicas of group {} here and on node {} have different data at index {}: do not"
+              + " stop them, keep a copy of both data directories, and report a bug",
           told.group(),
           node,
           told.index());
@@ -330,9 +329,9 @@ public final class NodeHeartbeat {
       time.forget(node);
     }
     if (heard) {
-      log.info("node {} is heard again", node);
+      log.info("node {} is reachable again", node);
     } else {
-      log.info("node {} is not heard any more: {}", node, why);
+      log.info("node {} is unreachable: {}", node, why);
     }
   }
 
@@ -340,13 +339,16 @@ public final class NodeHeartbeat {
     view = view.clockTrusted(node, trusted);
     judgeLease();
     String leases =
-        leaseTrusted ? "" : "; most clocks here differ, so each STRONG read takes a round";
+        leaseTrusted
+            ? ""
+            : "; most clocks drift from this one, so each STRONG read needs a round trip to a"
+                + " majority";
     if (trusted) {
       log.info("node {}'s clock is trusted again{}", node, leases);
     } else {
       log.warn(
-          "node {}'s clock has run at least {} % faster than this one's, more than"
-              + " raft.lease-drift allows: no lease counts on it{}",
+          "node {}'s clock has run at least {} % faster than this one's, more than raft.lease-drift"
+              + " allows: leases do not rely on it{}",
           node, guard.fasterAtLeast(node) / 10_000.0, leases);
     }
   }

@@ -73,7 +73,7 @@ final class ReplicaLifecycle {
     } else if (replica != null) {
       replica.info(group);
     } else if (here != null && hosts && !leaving.contains(group.id())) {
-      log.info("group {}: replica {} begins on this node", group.id(), here.id());
+      log.info("group {}: replica {} was created on this node", group.id(), here.id());
       belongs(group.id(), here.id());
       lane.add(parts.opener().begin(group, lane));
     }
@@ -86,7 +86,7 @@ final class ReplicaLifecycle {
 
   private void end(Replica replica) {
     int group = replica.group();
-    log.info("group {}: replica {} has left this node", group, replica.replica());
+    log.info("group {}: replica {} was removed from this node", group, replica.replica());
     replicas.remove(replica);
     snapshots.drop(replica);
     replica.close();

@@ -238,7 +238,7 @@ final class SnapshotTaker {
       return null;
     }
     log.info(
-        "group {}: snapshot of index {}, {} KiB in {} ms, old forms held at most {} KiB",
+        "group {}: snapshot of index {}, {} KiB in {} ms, peak copy-on-write memory {} KiB",
         id.group(),
         id.index(),
         task.bytes >> 10,

@@ -311,7 +311,8 @@ public final class SlotOwnership implements OwnedSlots {
       return;
     }
     if (in.get() != VERSION) {
-      throw new IllegalArgumentException("a snapshot of a version this build does not know");
+      throw new IllegalArgumentException(
+          "a snapshot of a version that this build does not support");
     }
     lastChange = in.getLong();
     in.get(states);

@@ -45,7 +45,7 @@ final class Survivor {
     identity = files.identity();
     map = files.map();
     if (identity == null || map == null) {
-      throw new IOException(disk.describe() + " is no data directory of a cluster's member");
+      throw new IOException(disk.describe() + " is not the data directory of a cluster member");
     }
     WalConfig usual = WalConfig.of(identity.clusterId(), identity.node());
     wal =

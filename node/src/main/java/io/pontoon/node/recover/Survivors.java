@@ -44,7 +44,7 @@ public final class Survivors implements AutoCloseable {
     for (Survivor other : all) {
       if (!other.map().cluster().equals(added.map().cluster())
           || other.map().clusterId() != added.map().clusterId()) {
-        throw new IOException(other + " and " + added + " are of different clusters");
+        throw new IOException(other + " and " + added + " belong to different clusters");
       }
     }
     all.add(added);

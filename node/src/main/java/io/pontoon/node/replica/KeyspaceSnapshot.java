@@ -150,7 +150,8 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
           System.arraycopy(block, 1, head, had, block.length - 1);
           complete = block[0] == HEAD_END;
           if (complete && (head[0] < 1 || head[0] > VERSION_MAX)) {
-            throw new IllegalArgumentException("a snapshot of a version this build does not know");
+            throw new IllegalArgumentException(
+                "a snapshot of a version that this build does not support");
           }
           return complete;
         }

@@ -76,6 +76,10 @@ public final class KeyspaceStateMachine implements StateMachine {
       "BUSY the replies to this pipeline exceed 32 MiB at once; not executed";
 
   private static final String GIVEN_UP =
+      "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
+
+  /** Stored replies are part of the checksum, so entries of cluster version 5 keep their text. */
+  private static final String GIVEN_UP_VERSION_5 =
       "TRYAGAIN the command came after a client was told that it never would; not executed";
 
   private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
@@ -535,7 +539,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     replies.clear();
     alike = true;
     reply.truncate(0);
-    reply.error(GIVEN_UP);
+    reply.error(settings.extendedCommands() ? GIVEN_UP : GIVEN_UP_VERSION_5);
     for (int i = 0; i < commands; i++) {
       replies.add(reply);
     }

@@ -304,7 +304,8 @@ final class LogPayload {
      */
     void reset(byte[] payload) {
       if (payload.length < HEADER || payload[0] != VERSION) {
-        throw new IllegalStateException("a log entry of a version this build does not know");
+        throw new IllegalStateException(
+            "a log entry of a version that this build does not support");
       }
       this.payload = payload;
       this.at = HEADER;

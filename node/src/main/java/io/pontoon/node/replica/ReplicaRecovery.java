@@ -124,7 +124,7 @@ public final class ReplicaRecovery {
       throw new IOException(
           "the log of group "
               + info.id()
-              + " begins behind index "
+              + " begins after index "
               + log.markIndex()
               + ", but the snapshot of that index is missing");
     }
@@ -148,7 +148,7 @@ public final class ReplicaRecovery {
         throw new IOException(
             "group "
                 + info.id()
-                + ": snapshot and log differ in what was settled at index "
+                + ": snapshot and log disagree on the committed entry at index "
                 + settled.index());
       }
       return;

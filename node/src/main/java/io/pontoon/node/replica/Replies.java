@@ -24,7 +24,7 @@ final class Replies {
   static final int READ_CHARGE = 256;
 
   private static final byte[] NOT_KEPT =
-      "-TRYAGAIN the reply to this read was lost on its way; ask again\r\n"
+      "-TRYAGAIN the reply to this read was lost; send it again\r\n"
           .getBytes(StandardCharsets.US_ASCII);
 
   private final ByteWriter buffer = new ByteWriter(4096);

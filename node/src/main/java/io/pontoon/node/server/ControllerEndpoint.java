@@ -157,7 +157,7 @@ final class ControllerEndpoint {
     if (known != null && known.store() != hello.store() && there.test(known)) {
       return "node "
           + known.id()
-          + " is there already, at "
+          + " already exists, at "
           + known.host()
           + ":"
           + known.port()

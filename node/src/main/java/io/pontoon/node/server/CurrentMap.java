@@ -96,12 +96,12 @@ final class CurrentMap {
       ClusterMap known = map();
       boolean foreign = known.clusterId() != 0 && known.clusterId() != next.clusterId();
       if (foreign || !next.cluster().equals(known.cluster())) {
-        log.warn("a map of another cluster, {}, is not taken", next.cluster());
+        log.warn("ignoring the map of another cluster, {}", next.cluster());
       } else {
         offer(next);
       }
     } catch (IllegalArgumentException damaged) {
-      log.warn("a map from another node: {}", damaged.getMessage());
+      log.warn("received received a map from another node: {}", damaged.getMessage());
     }
   }
 
@@ -169,7 +169,10 @@ final class CurrentMap {
       files.saveMap(taken.bytes());
       return true;
     } catch (Disk.NoSpaceException full) {
-      log.warn("the map of epoch {} waits for space: {}", taken.map.epoch(), full.getMessage());
+      log.warn(
+          "cannot store the map of epoch {} until there is disk space: {}",
+          taken.map.epoch(),
+          full.getMessage());
       thread.schedule(again, SAVE_NANOS);
       return false;
     } catch (IOException failed) {

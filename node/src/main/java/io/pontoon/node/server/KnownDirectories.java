@@ -55,7 +55,7 @@ final class KnownDirectories {
     }
     if (strangers.size() < STRANGERS_MAX && strangers.add(hello)) {
       log.warn(
-          "{} is not listened to: node {} is {}",
+          "ignoring {}: node {} is {}",
           node,
           hello.id(),
           expected == NOBODY ? "not in the map" : "another data directory");

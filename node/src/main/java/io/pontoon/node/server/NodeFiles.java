@@ -77,7 +77,7 @@ public final class NodeFiles {
     if (found == null) {
       if (hasLog) {
         throw new IOException(
-            "data directory " + disk.describe() + " has a log but says not whose: " + wayOut());
+            "data directory " + disk.describe() + " has a log but no identity: " + wayOut());
       }
       return save(new Identity(cluster, node, draw(randomness), false));
     }
@@ -104,7 +104,7 @@ public final class NodeFiles {
       throw new IOException(
           "data directory "
               + disk.describe()
-              + " has lost its log, and with it what this node has promised: "
+              + " has lost its log, with this node's votes and acknowledged entries: "
               + wayOut());
     }
     return found;
@@ -146,7 +146,7 @@ public final class NodeFiles {
   String wayOut() {
     return "if other nodes hold its groups too, wipe "
         + disk.describe()
-        + " and start again: the node comes back with new replicas";
+        + " and restart: the node rejoins with new replicas";
   }
 
   private static long draw(Randomness randomness) {

@@ -119,7 +119,7 @@ final class NodeIdentity implements NodeMessageHandler {
 
   private IOException replaced() {
     return new IOException(
-        "another data directory has taken the place of this one as node "
+        "another data directory has replaced this one as node "
             + self
             + "; to use this one again, "
             + files.wayOut());
@@ -169,7 +169,7 @@ final class NodeIdentity implements NodeMessageHandler {
     relocations = new Relocations(moved, all);
     if (!member) {
       log.info(
-          "node {} has a new data directory: it waits until {} of the other nodes have noted it",
+          "node {} has a new data directory: waiting until {} other nodes have registered it",
           self,
           identityVotes.missing());
     }
@@ -359,7 +359,7 @@ final class NodeIdentity implements NodeMessageHandler {
       if (inUse && !toldInUse) {
         toldInUse = true;
         log.warn(
-            "node {} is at work on another data directory: this one waits until that one is gone",
+            "node {} is running with another data directory: waiting until that process stops",
             self);
       }
     }
@@ -370,8 +370,8 @@ final class NodeIdentity implements NodeMessageHandler {
     identityVotes.taken();
     if (lost == NodeInfo.UNKNOWN) {
       log.warn(
-          "node {} has lost its memory: the other nodes knew it by another data directory. It does"
-              + " not vote, and asks to be taken in again with new replicas",
+          "node {} has a new, empty data directory. It does not vote, and asks to rejoin with new"
+              + " replicas",
           self);
     }
     if (lost != theirs) {
@@ -443,7 +443,7 @@ final class NodeIdentity implements NodeMessageHandler {
     if (lost == NodeInfo.UNKNOWN) {
       log.info("node {} is registered with the other nodes", self);
     } else {
-      log.info("node {} has been taken in again: its new replicas catch up", self);
+      log.info("node {} has rejoined: its new replicas are catching up", self);
     }
     lanes.mapChanged(maps.map(), maps::bytes, true);
     announce();

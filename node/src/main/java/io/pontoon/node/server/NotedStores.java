@@ -31,7 +31,7 @@ final class NotedStores {
     try {
       files.saveStores(next);
     } catch (Disk.NoSpaceException full) {
-      log.warn("node {} cannot be noted: {}", node, full.getMessage());
+      log.warn("cannot register node {}: {}", node, full.getMessage());
       return false;
     }
     noted = next;

@@ -95,7 +95,7 @@ final class ReplicaLoader implements ReplicaOpener {
     }
     for (WalGroup group : recovered) {
       if (isOver(map.group(group.group()), group)) {
-        log.info("group {}: what a former replica left is deleted", group.group());
+        log.info("group {}: deleting the files of a former replica", group.group());
         lanes.of(group.group()).log().forget(group.group());
         snapshots.deleteBefore(group.group(), Long.MAX_VALUE);
         found.remove(group.group());
@@ -109,7 +109,7 @@ final class ReplicaLoader implements ReplicaOpener {
         here.add(group);
         claim(group, replica, lanes.of(group.id()), left);
       } else if (left != null) {
-        log.warn("group {}: it waits for a map that knows its replica", group.id());
+        log.warn("group {}: waiting for a map that lists its replica", group.id());
       }
     }
     open(here, lanes, wal.replay(), found, workers);

@@ -145,8 +145,8 @@ final class WalMaintenance {
 
   private void sayThatLogIsBound(long free) {
     log.warn(
-        "{} has {} MiB free: the log is held to {} MiB, less than wal.bytes-max, and snapshots are"
-            + " taken as often as that takes; give it more space, or set wal.bytes-max lower",
+        "{} has {} MiB free: the log is limited to {} MiB, less than wal.bytes-max, so snapshots"
+            + " are more frequent; give it more space, or set wal.bytes-max lower",
         ports.disk().describe(),
         free >> 20,
         diskSpace.logBound() >> 20);

@@ -45,7 +45,7 @@ final class WalThread implements WalDriver {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | AssertionError broken) {
       // Nobody would ever be told of its batches: better no node than one that hangs.
-      fatal.accept(new IllegalStateException("the log's thread is broken: " + broken, broken));
+      fatal.accept(new IllegalStateException("the WAL thread has failed: " + broken, broken));
     }
   }
 

@@ -97,11 +97,14 @@ public final class SnapshotCheck {
       damage(
           0,
           SnapshotFormat.HEADER + (long) metadata.length,
-          "its header is not what was written; the blocks behind it were not examined");
+          "its header is corrupt; the blocks were not examined");
       return -1;
     }
     if (header.getInt(8) != SnapshotFormat.VERSION) {
-      damage(8, 12, "it has format version " + header.getInt(8) + ", which is not known here");
+      damage(
+          8,
+          12,
+          "it has format version " + header.getInt(8) + ", which this build does not support");
       return -1;
     }
     if (clusterId != null && header.getLong(16) != clusterId) {
@@ -110,7 +113,7 @@ public final class SnapshotCheck {
     if (header.getInt(12) != id.group()
         || header.getLong(24) != id.index()
         || header.getLong(32) != id.term()) {
-      damage(12, 40, "it holds another snapshot than its name says");
+      damage(12, 40, "its contents do not match its name");
     }
     return length;
   }
@@ -126,7 +129,7 @@ public final class SnapshotCheck {
     damage(
         size - SnapshotFormat.FOOTER,
         size,
-        "its last bytes are no footer: they were changed, or the file was cut");
+        "its footer is missing: the file is corrupt or truncated");
     return null;
   }
 
@@ -141,7 +144,7 @@ public final class SnapshotCheck {
           || length < 1
           || length > SnapshotFormat.MAX_BLOCK
           || length > end - at - SnapshotFormat.BLOCK_HEADER) {
-        damage(at, end, "block " + met + " does not fit; what follows it was not examined");
+        damage(at, end, "block " + met + " has an invalid length; the rest was not examined");
         return;
       }
       byte[] block = new byte[length];
@@ -150,7 +153,7 @@ public final class SnapshotCheck {
       if (SnapshotFormat.blockCrc(crc, scratch, met, block, 0, length) == expected) {
         intact++;
       } else {
-        damage(at, next, "block " + met + " is not what was written");
+        damage(at, next, "block " + met + " is corrupt");
       }
       SnapshotFormat.chain(total, scratch, expected);
       met++;
@@ -166,7 +169,7 @@ public final class SnapshotCheck {
       damage(
           size - SnapshotFormat.FOOTER,
           size,
-          "the footer speaks of "
+          "the footer lists "
               + footer.getLong(8)
               + " blocks of "
               + footer.getLong(16)

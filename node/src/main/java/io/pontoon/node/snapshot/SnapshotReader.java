@@ -244,7 +244,7 @@ public final class SnapshotReader implements Closeable {
     if (header.getInt(12) != id.group()
         || header.getLong(24) != id.index()
         || header.getLong(32) != id.term()) {
-      throw damaged(12, "it holds another snapshot than its name says");
+      throw damaged(12, "its contents do not match its name");
     }
     byte[] whole = Arrays.copyOf(header.array(), SnapshotFormat.HEADER + length);
     System.arraycopy(bytes, 0, whole, SnapshotFormat.HEADER, length);

@@ -155,7 +155,7 @@ final class CheckedLog {
           file,
           at,
           at,
-          "entry " + record.a + " of group " + group.group + " in place of one that was settled",
+          "entry " + record.a + " of group " + group.group + " overwrites a committed entry",
           false);
     }
     group.entry(record.a);

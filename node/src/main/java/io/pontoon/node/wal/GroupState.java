@@ -33,7 +33,7 @@ final class GroupState {
       return "group " + group + ": entry " + index + " at or before the mark " + markIndex;
     }
     if (index <= settledIndex) {
-      return "group " + group + ": entry " + index + " in place of one that was settled";
+      return "group " + group + ": entry " + index + " overwrites a committed entry";
     }
     if (index > lastIndex + 1) {
       return "group " + group + ": entry " + index + " leaves a gap after " + lastIndex;

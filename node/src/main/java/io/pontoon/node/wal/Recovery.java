@@ -106,7 +106,7 @@ final class Recovery {
                 + config.nodeId());
       }
       if (!name.equals(Segment.nameOf(header.number()))) {
-        throw damaged(name, 0, "it says that it is segment " + header.number());
+        throw damaged(name, 0, "its header names segment " + header.number());
       }
       if (before != null && header.number() != before.number() + 1) {
         throw new IOException(
@@ -163,7 +163,7 @@ final class Recovery {
   private void endsAt(long at, RecordReader reader, Segment segment, boolean inCheckpoint)
       throws IOException {
     if (inCheckpoint) {
-      throw damaged(segment.name, at, "no intact record in what the segment was created with");
+      throw damaged(segment.name, at, "no intact record in the segment's initial records");
     }
     long proof = reader.findProofOfSync(at, at);
     if (proof >= 0) {

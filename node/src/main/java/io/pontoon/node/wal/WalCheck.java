@@ -118,11 +118,7 @@ public final class WalCheck {
       long end = 0;
       if (header == null) {
         damages.add(
-            file,
-            0,
-            reader.size(),
-            "its header is not what was written, without which nothing in it can be read",
-            true);
+            file, 0, reader.size(), "its header is corrupt, so the file cannot be read", true);
         log.doubt();
       } else {
         checkOwner(header);
@@ -135,7 +131,7 @@ public final class WalCheck {
 
   private void checkOwner(Segment.Header header) {
     if (!file.equals(Segment.nameOf(header.number()))) {
-      damages.add(file, 0, 0, "it says that it is segment " + header.number(), false);
+      damages.add(file, 0, 0, "its header names segment " + header.number(), false);
     }
     if (clusterId != null && header.clusterId() != clusterId) {
       damages.add(file, 0, 0, "it belongs to another cluster", false);
@@ -166,7 +162,7 @@ public final class WalCheck {
       }
     }
     if (at >= 0 && next == null && log.inCheckpoint()) {
-      damages.add(file, at, at, "it ends within what the segment was created with", true);
+      damages.add(file, at, at, "it ends within the segment's initial records", true);
       log.doubt();
     }
     if (newest) {
@@ -231,7 +227,7 @@ public final class WalCheck {
           + promised;
     }
     if (log.inCheckpoint()) {
-      return "no intact record in what the segment was created with";
+      return "no intact record in the segment's initial records";
     }
     long proof = reader.findProofOfSync(at, at);
     return proof >= 0

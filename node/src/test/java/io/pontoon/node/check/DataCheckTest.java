@@ -330,7 +330,7 @@ class DataCheckTest {
     Files.write(middle, checkpoint);
     damage = onlyDamage(examine(data));
     assertEquals(64, damage.from());
-    assertSays(damage.held(), "a note of the log for itself");
+    assertSays(damage.held(), "an internal log marker");
     assertSays(damage.lost(), "no entry, no term and no vote", REFUSES);
   }
 
@@ -346,7 +346,7 @@ class DataCheckTest {
     Finding damage = onlyDamage(examine(data));
     assertEquals("snapshots/" + snapshot.file(), damage.file());
     assertTrue(damage.from() <= whole.length / 2 && whole.length / 2 < damage.to());
-    assertSays(List.of(damage.what()), "is not what was written");
+    assertSays(List.of(damage.what()), "is corrupt");
     assertSays(damage.held(), "the state of group " + group + " up to index");
     assertSays(damage.lost(), "the state of group " + group + " on this node", REFUSES);
 
@@ -428,8 +428,8 @@ class DataCheckTest {
     }
     IOException none =
         assertThrows(IOException.class, () -> DataCheck.run(data.resolve("nothing")));
-    assertTrue(none.getMessage().contains("is no data directory"), none.getMessage());
+    assertTrue(none.getMessage().contains("is not a node's data directory"), none.getMessage());
     none = assertThrows(IOException.class, () -> DataCheck.run(data.resolve("wal")));
-    assertTrue(none.getMessage().contains("is no data directory"), none.getMessage());
+    assertTrue(none.getMessage().contains("is not a node's data directory"), none.getMessage());
   }
 }

@@ -116,9 +116,7 @@ class AdminRequestsTest {
     long held = map.groups().stream().filter(group -> group.replicaOn(1) != null).count();
     assertTrue(held > 0);
     refused(
-        "node 1 holds replicas of "
-            + held
-            + " groups: NODE DECOMMISSION 1 sends them elsewhere first",
+        "node 1 holds replicas of " + held + " groups: NODE DECOMMISSION 1 moves them first",
         "NODE REMOVE 1");
     int empty = 4;
     assertTrue(map.groups().stream().allMatch(group -> group.replicaOn(empty) == null));
@@ -134,7 +132,7 @@ class AdminRequestsTest {
     refused(reason, "SHARDS REMOVE 1");
     refused(reason, "SHARDS WEIGHT 1 0");
     granted("SHARDS WEIGHT 1 5");
-    refused("a weight is not below 0", "SHARDS WEIGHT 1 -1");
+    refused("the weight must not be negative", "SHARDS WEIGHT 1 -1");
   }
 
   @Test
@@ -150,10 +148,10 @@ class AdminRequestsTest {
 
   @Test
   void groupsAreAddedWithinBounds() {
-    refused("at least one group is to be added", "SHARDS ADD 0");
-    refused("at least one group is to be added", "SHARDS ADD -1");
-    refused("the ids of groups end at " + GroupInfo.ID_MAX, "SHARDS ADD 65534");
-    refused("the ids of groups end at " + GroupInfo.ID_MAX, "SHARDS ADD 2147483647");
+    refused("add at least one group", "SHARDS ADD 0");
+    refused("add at least one group", "SHARDS ADD -1");
+    refused("the highest group ID is " + GroupInfo.ID_MAX, "SHARDS ADD 65534");
+    refused("the highest group ID is " + GroupInfo.ID_MAX, "SHARDS ADD 2147483647");
     refused(
         "1400 groups more would be 4209 replicas on 4 nodes; a node takes 1000", "SHARDS ADD 1400");
     dead.addAll(List.of(1, 2, 3, 4));
@@ -216,7 +214,7 @@ class AdminRequestsTest {
     change(new MapChange.Move(1, from, to));
     for (int node : List.of(from, to)) {
       refused(
-          "node " + node + " cannot lead group 1: it is on its way in or out",
+          "node " + node + " cannot lead group 1: it is joining or leaving the group",
           "FAILOVER 1 TO " + node);
     }
   }
@@ -231,11 +229,11 @@ class AdminRequestsTest {
   @Test
   void anUpgradeEndsWhenAllAreReady() {
     map = MapChange.apply(oldMap(), new MapChange.Named(7));
-    upgrade = new UpgradeStatus(1, List.of("node 2 is of an older version"));
+    upgrade = new UpgradeStatus(1, List.of("node 2 runs an older version"));
     refused(
-        "not all are ready for version "
+        "not all members are ready for version "
             + ClusterVersion.CURRENT
-            + ": node 2 is of an older version; upgrade or remove them first",
+            + ": node 2 runs an older version; upgrade or remove them first",
         "UPGRADE FINISH");
     upgrade = new UpgradeStatus(1, List.of());
     granted("UPGRADE FINISH");

@@ -31,9 +31,9 @@ class UpgradeStatusTest {
     member(Hello.Role.ROUTER, 11, "0.1.0", Member.State.LEFT);
     assertEquals(
         List.of(
-            "node 3 is not heard of",
-            "node 2 is of an older version",
-            "router a is of an older version"),
+            "node 3 is unreachable",
+            "node 2 runs an older version",
+            "router a runs an older version"),
         UpgradeStatus.of(map, members).behind());
   }
 

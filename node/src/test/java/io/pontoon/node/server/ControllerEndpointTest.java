@@ -157,7 +157,7 @@ class ControllerEndpointTest {
   @Test
   void aNumberThatALivingNodeHasIsRefusedToAnotherOne() {
     refused(
-        "node 2 is there already, at b:7002; give this one another node.id",
+        "node 2 already exists, at b:7002; give this one another node.id",
         join(2, 23, new JoinRequest("c", 7003, 0, "", 0)));
   }
 

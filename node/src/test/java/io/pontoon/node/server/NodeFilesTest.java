@@ -79,7 +79,7 @@ class NodeFilesTest {
   void aLogOfNobodyIsRefused() throws IOException {
     writeLog();
     IOException refused = assertThrows(IOException.class, () -> files.claim("bridge", 3, DRAWN));
-    assertTrue(refused.getMessage().contains("says not whose"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("has a log but no identity"), refused.getMessage());
   }
 
   @Test

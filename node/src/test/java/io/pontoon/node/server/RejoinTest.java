@@ -240,7 +240,7 @@ class RejoinTest {
     CompletableFuture<Exception> failure = new CompletableFuture<>();
     nodes[3].onFailure(failure::complete);
     String why = failure.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getMessage();
-    assertTrue(why.contains("another data directory has taken the place"), why);
+    assertTrue(why.contains("another data directory has replaced"), why);
     stop(3);
     StartupException refused =
         assertThrows(StartupException.class, () -> Node.start(configs[3]), "it has read the map");

@@ -33,34 +33,34 @@ final class AccessOptions {
       names = "--user",
       paramLabel = "NAME",
       scope = ScopeType.INHERIT,
-      description = "Who logs in at the cluster (default: " + USER + ", or the default user).")
+      description = "The user name for the cluster (default: " + USER + ", or the default user).")
   private String user;
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Its first line is the password (default: " + PASSWORD + " is).")
+      description = "A file whose first line is the password (default: " + PASSWORD + " is).")
   private Path passwordFile;
 
   @Option(
       names = "--tls",
       scope = ScopeType.INHERIT,
-      description = "Connect with TLS; each of the next four says so too.")
+      description = "Use TLS. Implied by --cacert, --cert, --key and --sni.")
   private boolean tls;
 
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "The authorities to trust, as PEM (default: those that Java knows).")
+      description = "The CA certificates to trust, as PEM (default: Java's trust store).")
   private Path authorities;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "The certificate to show, as PEM.")
+      description = "The client certificate, as PEM.")
   private Path certificate;
 
   @Option(

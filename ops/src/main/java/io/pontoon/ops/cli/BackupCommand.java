@@ -32,15 +32,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Save all keys of a cluster, as they are at one moment, in one dump file on this machine.",
-      "The cluster goes on meanwhile. 'pontoon restore', Redis and Valkey read the file."
+      "Save a point-in-time backup of a cluster in one dump file on this machine.",
+      "The cluster stays available. 'pontoon restore', Redis and Valkey read the file."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:all is saved, and was read again",
-      "1:the cluster gave no backup: it is said why, and nothing is left behind",
+      "0:the backup was saved and verified",
+      "1:the backup failed; the reason is printed, and no file is left",
       "2:asked wrongly",
       "10:the file cannot be written: the disk is full, for example"
     })
@@ -50,7 +50,7 @@ final class BackupCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "The file to write; it must not be there yet. With -, standard output; with --keep, a"
+          "The file to write; it must not exist. With -, standard output; with --keep, a"
               + " directory.")
   private Path file;
 
@@ -64,8 +64,7 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description =
-          "Name the backup by its time, and when it is saved delete all but the newest N.")
+      description = "Name the backup by its time, and afterwards delete all but the newest N.")
   private Integer keep;
 
   @Option(

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "certs",
     description = {
-      "Make a test authority, and certificates for servers, peers and a client.",
-      "An authority that DIR has already stays: then the others are renewed."
+      "Create a test CA, and certificates for servers, peers and a client.",
+      "If DIR already has a CA, it is kept and the other certificates are renewed."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -33,7 +33,7 @@ final class CertsCommand implements Callable<Integer> {
   @Option(
       names = "--host",
       paramLabel = "NAME",
-      description = "A name or address under which clients connect, besides those of loopback.")
+      description = "A host name or address that clients connect to, in addition to loopback.")
   private List<String> hosts = new ArrayList<>();
 
   @Option(
@@ -47,7 +47,7 @@ final class CertsCommand implements Callable<Integer> {
       names = "--days",
       paramLabel = "N",
       defaultValue = "" + TestAuthority.DAYS,
-      description = "For how long they are valid (default: ${DEFAULT-VALUE}).")
+      description = "How long they are valid (default: ${DEFAULT-VALUE}).")
   private int days;
 
   @Override
@@ -62,8 +62,7 @@ final class CertsCommand implements Callable<Integer> {
     out.println("# For nodes and routers:");
     new TreeMap<>(authority.settings()).forEach((name, file) -> out.println(name + ": " + file));
     out.println("# For clients: redis-cli --tls --cacert " + authority.certificate("ca"));
-    out.println(
-        "# Where they need a certificate: client.crt and client.key. Keep ca.key to yourself.");
+    out.println("# For client authentication: client.crt and client.key. Keep ca.key secret.");
     return 0;
   }
 }

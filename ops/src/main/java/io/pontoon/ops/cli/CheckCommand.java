@@ -18,14 +18,14 @@ import picocli.CommandLine.Spec;
 /** {@code pontoon check}: examines a stopped node's data directory and changes nothing in it. */
 @Command(
     name = "check",
-    description = "Examine the data directory of a stopped node; nothing in it is changed.",
+    description = "Check the data directory of a stopped node, without changing it.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:nothing is damaged",
-      "1:something is damaged; it is said what, and what to do",
-      "2:it could not be examined: asked wrongly, no data directory, or a node is running on it"
+      "1:damage was found; the report gives the remedy",
+      "2:not checked: invalid arguments, not a data directory, or a node is using it"
     })
 final class CheckCommand implements Callable<Integer> {
   private static final int DAMAGED = 1;
@@ -39,7 +39,7 @@ final class CheckCommand implements Callable<Integer> {
       description = "The node's data-dir, for example cluster/node1/data.")
   private Path directory;
 
-  @Option(names = "--json", description = "Print one JSON object in place of text.")
+  @Option(names = "--json", description = "Print one JSON object instead of text.")
   private boolean json;
 
   @Override

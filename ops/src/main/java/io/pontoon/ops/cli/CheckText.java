@@ -34,7 +34,7 @@ final class CheckText {
   private void head(CheckReport report) {
     String owner =
         report.identity() == null
-            ? "it is not known whose it is"
+            ? "unknown owner"
             : "node "
                 + report.identity().node()
                 + " of cluster '"
@@ -60,7 +60,7 @@ final class CheckText {
         log.tail() == null
             ? ""
             : ", "
-                + (log.tail().closed() ? "closed in order" : "not closed")
+                + (log.tail().closed() ? "closed cleanly" : "not closed")
                 + " at byte "
                 + log.tail().offset()
                 + " of "

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "cluster",
-    description = "Run nodes and routers as processes of their own on this machine.",
+    description = "Run nodes and routers as separate processes on this machine.",
     mixinStandardHelpOptions = true,
-    footer = {"", "Where the cluster wants a password: PONTOON_USER and PONTOON_PASSWORD."})
+    footer = {"", "If the cluster requires a password, set PONTOON_USER and PONTOON_PASSWORD."})
 final class ClusterCommand implements Runnable {
   @Spec private CommandSpec spec;
 
@@ -36,7 +36,7 @@ final class ClusterCommand implements Runnable {
       paramLabel = "DIR",
       defaultValue = "cluster",
       scope = ScopeType.INHERIT,
-      description = "Where the cluster is kept (default: ./${DEFAULT-VALUE}).")
+      description = "The cluster's directory (default: ./${DEFAULT-VALUE}).")
   private Path dir;
 
   @Override
@@ -45,7 +45,7 @@ final class ClusterCommand implements Runnable {
   }
 
   @Command(
-      description = "Start it, or what of it does not run, and wait until it answers.",
+      description = "Start all stopped processes and wait until the cluster is ready.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int start(
@@ -57,7 +57,7 @@ final class ClusterCommand implements Runnable {
       @Option(
               names = "--shards",
               paramLabel = "N",
-              description = "Groups that share the keys, at the first start (default: 6).")
+              description = "Shard groups, at the first start (default: 6).")
           Integer shards,
       @Option(
               names = "--routers",
@@ -74,13 +74,13 @@ final class ClusterCommand implements Runnable {
               names = "--client-port",
               paramLabel = "P",
               description =
-                  "Port where node1 takes clients that know the slots, at the first start; the"
-                      + " other nodes have those behind it. 0: none (default: 1001 above the"
-                      + " router's, or free ones).")
+                  "Port of node1 for cluster-aware clients, at the first start; the other nodes use"
+                      + " the following ports. 0: none (default: 1001 above the router's, or free"
+                      + " ones).")
           Integer clientPort,
       @Option(
               names = "--tls",
-              description = "With TLS, by a test authority in DIR/tls, at the first start.")
+              description = "Use TLS with a test CA in DIR/tls, at the first start.")
           boolean tls,
       @Option(
               names = "--set",
@@ -114,22 +114,21 @@ final class ClusterCommand implements Runnable {
     return 0;
   }
 
-  @Command(description = "Stop it; its data stays.", mixinStandardHelpOptions = true)
+  @Command(description = "Stop the cluster and keep its data.", mixinStandardHelpOptions = true)
   int stop() throws StartupException {
     LocalCluster.open(home()).stop();
     out().println("stopped");
     return 0;
   }
 
-  @Command(description = "Show what runs.", mixinStandardHelpOptions = true)
+  @Command(description = "Show the state of each process.", mixinStandardHelpOptions = true)
   int status() throws StartupException {
     LocalCluster.open(home()).status(out());
     return 0;
   }
 
   @Command(
-      description =
-          "Start a node or router again, stopping it first if it runs, and wait until it listens.",
+      description = "Restart a node or router, and wait until it listens.",
       mixinStandardHelpOptions = true)
   int restart(
       @Parameters(paramLabel = "NAME", description = "node1, node2, …, router1, …") String name)
@@ -166,19 +165,16 @@ final class ClusterCommand implements Runnable {
     return 0;
   }
 
-  @Command(
-      description = "Start one node more, which joins while the cluster runs.",
-      mixinStandardHelpOptions = true)
+  @Command(description = "Add a node to the running cluster.", mixinStandardHelpOptions = true)
   int add(
-      @Option(names = "--zone", paramLabel = "Z", description = "The failure zone it stands in.")
-          String zone)
+      @Option(names = "--zone", paramLabel = "Z", description = "Its failure zone.") String zone)
       throws StartupException {
     changes().add(zone);
     return 0;
   }
 
   @Command(
-      description = "Send all that a node holds to others, and wait until it holds nothing.",
+      description = "Move all replicas off a node, and wait until it is empty.",
       mixinStandardHelpOptions = true)
   int decommission(@Parameters(paramLabel = "NODE", description = "node1, …") String name)
       throws StartupException {
@@ -187,7 +183,7 @@ final class ClusterCommand implements Runnable {
   }
 
   @Command(
-      description = "Take a node that holds nothing out of the cluster and stop it.",
+      description = "Remove an empty node from the cluster and stop it.",
       mixinStandardHelpOptions = true)
   int remove(@Parameters(paramLabel = "NODE", description = "node1, …") String name)
       throws StartupException {
@@ -197,7 +193,7 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "rolling-restart",
-      description = "Restart all nodes one by one, each when the one before has caught up.",
+      description = "Restart the nodes one at a time, waiting for each to catch up.",
       mixinStandardHelpOptions = true)
   int rollingRestart() throws StartupException {
     changes().rollingRestart();

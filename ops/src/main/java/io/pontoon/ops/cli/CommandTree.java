@@ -47,8 +47,8 @@ public final class CommandTree implements Runnable {
   private static final Map<String, String> PROOFS =
       new TreeMap<>(
           Map.of(
-              "simulate", "Run simulated clusters with faults, and check every answer.",
-              "verify", "Break a cluster of real processes, and check every answer."));
+              "simulate", "Run simulated clusters with faults, and check every reply.",
+              "verify", "Inject faults into a cluster of real processes, and check every reply."));
 
   private static final String COMPLETION = "completion";
 

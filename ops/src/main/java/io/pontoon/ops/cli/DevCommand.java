@@ -66,22 +66,22 @@ final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "Groups that share the keys, at the first start (default: 6).")
+      description = "Shard groups, at the first start (default: 6).")
   private Integer shards;
 
   @Option(
       names = "--client-port",
       paramLabel = "P",
       description =
-          "Port where node 1 takes clients that know the slots; the other nodes have those behind"
-              + " it. 0: none (default: 1001 above --port, or free ones).")
+          "Port of node 1 for cluster-aware clients; the other nodes use the following ports. 0:"
+              + " none (default: 1001 above --port, or free ones).")
   private Integer clientPort;
 
   @Option(
       names = {"--data", "--data-dir"},
       paramLabel = "DIR",
       defaultValue = "data",
-      description = "Where log and snapshots are kept (default: ./${DEFAULT-VALUE}).")
+      description = "The directory for logs and snapshots (default: ./${DEFAULT-VALUE}).")
   private Path data;
 
   @Option(
@@ -92,7 +92,7 @@ final class DevCommand implements Callable<Integer> {
 
   @Option(
       names = "--tls",
-      description = "With TLS for clients and peers, by a test authority in DIR/tls.")
+      description = "Use TLS for clients and peers, with a test CA in DIR/tls.")
   private boolean withTls;
 
   /** Of all nodes and the router. */
@@ -153,7 +153,7 @@ final class DevCommand implements Callable<Integer> {
     Layout layout = Layout.open(data, nodes, shards, ProcessLocation.LOOPBACK, ports);
     Settings given = new Settings(settings);
     List<Integer> doors = ports.ofClients(layout.nodes().size(), given.lanes(), port, clientPort);
-    out.println("clients that know the slots: " + doorText(doors));
+    out.println("cluster-aware clients: " + doorText(doors));
     List<Components.Part> parts = new ArrayList<>();
     for (NodeAddress node : layout.nodes()) {
       Map<String, String> flags = given.of(NodeConfig.SCHEMA);
@@ -222,7 +222,7 @@ final class DevCommand implements Callable<Integer> {
       }
     }
     throw new StartupException(
-        "not every group has found a leader within "
+        "not every group has elected a leader within "
             + READY_TRIES * READY_WAIT_MILLIS / 1000
             + " s");
   }

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "health",
     description =
-        "Ask the process of this container whether it is ready; or a router whether the cluster"
-            + " takes writes, answers reads and has all its replicas.",
+        "Check that this container's process is ready; or, through a router, that the cluster"
+            + " accepts writes, serves reads and has all its replicas.",
     mixinStandardHelpOptions = true,
     sortOptions = false)
 final class HealthCommand implements Callable<Integer> {
@@ -48,7 +48,7 @@ final class HealthCommand implements Callable<Integer> {
       throw new StartupException(
           "health: "
               + NodeConfig.METRICS_PORT.environment()
-              + " does not say where to ask; with --server a router is asked");
+              + " names no address to check; use --server to check through a router");
     }
     String answer = Probe.text("http://127.0.0.1:" + port + "/ready");
     if (!answer.equals("ok")) {
@@ -62,14 +62,14 @@ final class HealthCommand implements Callable<Integer> {
     String key = "pontoon:health:" + UUID.randomUUID();
     told(client, "SET", key, key, "EX", "60");
     if (!told(client, "GET", key).equals(key)) {
-      throw new StartupException("a key that was written is not read back");
+      throw new StartupException("a key that was written could not be read back");
     }
     told(client, "DEL", key);
     if (!ProcessWait.until(
         WHOLE_SECONDS, () -> Replication.read(client.ask("INFO", "raft").lines()).isWhole())) {
       throw new StartupException("not every group has all its replicas; see NODES and INFO raft");
     }
-    return "ok: it takes writes, answers reads, and every group has all its replicas";
+    return "ok: it accepts writes, serves reads, and every group has all its replicas";
   }
 
   /** Patient: just after an installation, or on a busy machine, a connection may take its time. */

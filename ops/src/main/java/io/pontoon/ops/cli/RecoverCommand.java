@@ -32,22 +32,22 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "When a majority's disks are gone for good: make a backup of what stopped survivors hold.",
-      "Says first what may be lost, and changes nothing in their directories."
+      "After losing a majority of disks: create a backup from the stopped surviving nodes.",
+      "It first reports what may be lost, and does not change their directories."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:the file is written, and was read again",
-      "1:the loss was not accepted, or the file is there already",
+      "0:the file was written and verified",
+      "1:the loss was not accepted, or the file exists",
       "2:asked wrongly",
-      "10:a directory is damaged, in use or of another cluster, or the file cannot be written"
+      "10:a directory is damaged, in use or from another cluster, or the file cannot be written"
     })
 final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The file to write; it must not be there yet.")
+  @Parameters(paramLabel = "FILE", description = "The file to write; it must not exist.")
   private Path file;
 
   @Option(
@@ -61,13 +61,14 @@ final class RecoverCommand implements Callable<Integer> {
       names = PlainFlags.FILE,
       paramLabel = "FILE",
       description =
-          "A survivor's settings, if they are not the usual ones nor PONTOON_… variables.")
+          "A survivor's configuration file, if it needs more than the defaults and PONTOON_…"
+              + " variables.")
   private Path settings;
 
   @Option(
       names = "--accept-loss",
       paramLabel = "CLUSTER",
-      description = "The cluster's name, in place of typing it when writes may be lost.")
+      description = "The cluster's name, to confirm possible data loss without a prompt.")
   private String accepted;
 
   @Override
@@ -90,10 +91,10 @@ final class RecoverCommand implements Callable<Integer> {
       long keys =
           new DumpFile(file, plan.cluster(), time, plan.groups().size())
               .save(to -> survivors.export(plan, to));
-      out.printf("recovered: %d keys in %s, read again and whole%n", keys, file);
+      out.printf("recovered: %d keys in %s, verified%n", keys, file);
       out.printf(
           "next: start an empty cluster whose cluster.name is not '%s', so that lost nodes cannot"
-              + " return into it; then: pontoon restore %s%n",
+              + " rejoin it; then: pontoon restore %s%n",
           plan.cluster(), file);
       return 0;
     } catch (IOException failed) {
@@ -121,7 +122,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
     Collection<Boolean> committed = plan.transactions().values();
     out.printf(
-        "Transactions under way: %d, of which %d are committed.%n",
+        "Transactions in progress: %d, of which %d are committed.%n",
         committed.size(), Collections.frequency(committed, true));
   }
 
@@ -130,12 +131,12 @@ final class RecoverCommand implements Callable<Integer> {
       return "all are there";
     }
     return group.time() == 0
-        ? "none is there: any may be lost"
+        ? "none is present: any may be lost"
         : "those after " + Instant.ofEpochMilli(group.time()) + " may be lost";
   }
 
   private void confirm(RecoveryPlan plan, PrintWriter out) throws IOException, StartupException {
-    out.println("Where writes are lost, a transaction over several groups may be there in part.");
+    out.println("Where writes are lost, a transaction over several groups may be incomplete.");
     String typed = accepted;
     if (typed == null) {
       out.printf("To accept that, type the cluster's name (%s): ", plan.cluster()).flush();

@@ -26,15 +26,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Put all keys of a backup into an empty cluster, of any number of nodes and groups.",
-      "The file is read as a whole first: nothing is written when it is damaged."
+      "Restore a backup into an empty cluster with any number of nodes and groups.",
+      "The file is verified first: nothing is written if it is damaged."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:every key is there that was not to expire meanwhile",
-      "1:the cluster holds keys already, or did not take all: it is said which",
+      "0:all keys that have not expired were restored",
+      "1:the cluster is not empty, or rejected some keys; the output says which",
       "2:asked wrongly",
       "10:the file is damaged or cannot be read"
     })
@@ -55,12 +55,12 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--connections",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Connections over which keys are spread (default: ${DEFAULT-VALUE}).")
+      description = "Number of parallel connections (default: ${DEFAULT-VALUE}).")
   private int connections;
 
   @Mixin private AccessOptions access;
 
-  private volatile Supplier<String> progress = () -> "reading the whole file first";
+  private volatile Supplier<String> progress = () -> "verifying the file";
 
   @Override
   public Integer call() throws StartupException {
@@ -80,7 +80,7 @@ final class RestoreCommand implements Callable<Integer> {
                 + there
                 + " keys already; a backup goes into an empty one ('pontoon import' adds keys)");
       }
-      out.println("the file is whole: " + BackupSummary.read(file));
+      out.println("the file is intact: " + BackupSummary.read(file));
       out.flush();
       FileImport reading = new FileImport(file, report);
       progress = reading::progress;

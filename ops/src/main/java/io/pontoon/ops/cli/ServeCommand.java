@@ -29,7 +29,7 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = PlainFlags.FILE,
       paramLabel = "FILE",
-      description = "Settings in YAML; flags and PONTOON_… variables win over it.")
+      description = "Settings in YAML; flags and PONTOON_… variables override it.")
   private Path file;
 
   @Option(
@@ -49,8 +49,8 @@ final class ServeCommand implements Callable<Integer> {
             OptionSpec.builder(Serving.STATEFUL_SET)
                 .type(boolean.class)
                 .description(
-                    "This is a pod of a StatefulSet of Kubernetes: node.id is its number and one,"
-                        + " and when it is scaled away it leaves the cluster first.")
+                    "Run as a pod of a Kubernetes StatefulSet: node.id is its ordinal plus one, and"
+                        + " on a scale-down it leaves the cluster first.")
                 .build());
     return line;
   }

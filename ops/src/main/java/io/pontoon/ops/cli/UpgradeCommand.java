@@ -14,9 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "upgrade",
     description = {
-      "End an upgrade: when all nodes and routers run the new version, let them use what it"
-          + " brought.",
-      "Until then the version before can come back."
+      "Finish an upgrade: enable the new version's features once all nodes and routers run it.",
+      "Until then you can roll back to the previous version."
     },
     mixinStandardHelpOptions = true)
 final class UpgradeCommand implements Runnable {
@@ -46,14 +45,15 @@ final class UpgradeCommand implements Runnable {
   }
 
   @Command(
-      description = "Show the cluster's version, and who is not ready for the next.",
+      description =
+          "Show the cluster version, and the members that are not ready for the next one.",
       mixinStandardHelpOptions = true)
   int status() throws StartupException {
     return ask("STATUS");
   }
 
   @Command(
-      description = "From now on there is no way back to the version before.",
+      description = "Raise the cluster version. After that there is no rollback.",
       mixinStandardHelpOptions = true)
   int finish() throws StartupException {
     return ask("FINISH");

@@ -51,25 +51,25 @@ public final class ClusterChanges {
             MemberRow row = membersOrNone().get(node.name());
             return row != null && row.isAlive();
           },
-          "is not taken in");
+          "has not joined");
     } catch (StartupException e) {
       node.stop();
       new ClusterFiles(cluster.dir(), cluster.place()).retire(node, cluster.routers());
       throw e;
     }
-    say(node.name() + " has joined; what it is to hold comes by and by");
+    say(node.name() + " has joined; replicas move to it in the background");
   }
 
   /** Has a node's replicas and leads sent elsewhere, and returns when it has none left. */
   public void decommission(String name) throws StartupException {
     ask("NODE", "DECOMMISSION", name);
     int left = held(name);
-    say(name + " is to leave; it holds replicas of " + left + " groups");
+    say(name + " is being decommissioned; it holds replicas of " + left + " groups");
     while (left > 0) {
       int before = left;
       if (!ProcessWait.until(STUCK_SECONDS, () -> held(name) != before)) {
         throw new StartupException(
-            name + " still holds replicas of " + before + " groups, and nothing goes on");
+            name + " still holds replicas of " + before + " groups, and makes no progress");
       }
       left = held(name);
       say(name + " holds replicas of " + left + " groups");
@@ -106,7 +106,7 @@ public final class ClusterChanges {
         awaitCaughtUp(node);
         say(node.name() + " is back");
       } else {
-        say(node.name() + " does not run, and is left so");
+        say(node.name() + " is not running, and is skipped");
       }
     }
   }
@@ -123,7 +123,7 @@ public final class ClusterChanges {
           MemberRow row = membersOrNone().get(node.name());
           return row != null && row.isAlive() && replication().isWhole();
         },
-        "is not back in all groups");
+        "has not rejoined all groups");
     Map<String, Long> ends = replication().ends();
     await(
         node,

@@ -68,7 +68,7 @@ public record Layout(List<NodeAddress> nodes, int shards) {
               + layout.nodes.size()
               + " nodes, not "
               + wantedNodes
-              + "; choose another directory or leave the number away");
+              + "; choose another directory or omit the number");
     }
     if (wantedShards != null && wantedShards != layout.shards) {
       throw new StartupException(
@@ -77,7 +77,7 @@ public record Layout(List<NodeAddress> nodes, int shards) {
               + layout.shards
               + " shards, not "
               + wantedShards
-              + "; choose another directory or leave the number away");
+              + "; choose another directory or omit the number");
     }
     return layout;
   }

@@ -284,7 +284,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     if (!ProcessWait.until(STOP_SECONDS, () -> handle().isEmpty())) {
       handle().ifPresent(ProcessHandle::destroyForcibly);
       if (!ProcessWait.until(STOP_SECONDS, () -> handle().isEmpty())) {
-        throw new StartupException(name() + " does not end, not even by SIGKILL");
+        throw new StartupException(name() + " did not exit, even after SIGKILL");
       }
     }
     try {
@@ -364,7 +364,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
       int length = Math.max(0, channel.read(java.nio.ByteBuffer.wrap(tail)));
       String text = new String(tail, 0, length, StandardCharsets.UTF_8).strip();
       String last = text.substring(text.lastIndexOf('\n') + 1);
-      return last.isEmpty() ? "it said nothing" : last.replaceFirst("^pontoon: ", "");
+      return last.isEmpty() ? "its log is empty" : last.replaceFirst("^pontoon: ", "");
     } catch (IOException e) {
       return "its log cannot be read: " + ErrorText.of(e);
     }

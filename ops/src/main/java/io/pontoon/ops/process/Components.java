@@ -126,7 +126,7 @@ public final class Components {
 
     @Override
     public String unready() {
-      return router.isReady() ? null : "it has no map of the cluster, or sees no node";
+      return router.isReady() ? null : "it has no cluster map, or reaches no node";
     }
 
     @Override
@@ -204,7 +204,7 @@ public final class Components {
 
   private static String unready(List<Part> parts, BooleanSupplier stops) {
     if (stops.getAsBoolean()) {
-      return "it is about to stop";
+      return "it is stopping";
     }
     return parts.stream().map(Part::unready).filter(Objects::nonNull).findFirst().orElse(null);
   }

@@ -100,7 +100,7 @@ final class NodeDeparture {
               pause(SETTLED_MILLIS);
               pod.wanted(); // logs a missing permission long before the answer is needed
               if (isLeaving()) {
-                log.info("node {} was leaving, and is wanted again", id());
+                log.info("node {} was leaving, but the StatefulSet was scaled up again", id());
                 ask("NODE", "RECOMMISSION", Integer.toString(id()));
               }
             });
@@ -120,7 +120,7 @@ final class NodeDeparture {
     for (int waited = 0; waited < most && !node.mayStop(); waited += ASK_MILLIS) {
       if (!told && waited >= 2_000) {
         told = true;
-        log.info("node {} waits: without it a group would have no majority now", id());
+        log.info("node {} delays its shutdown: a group would lose its majority", id());
       }
       pause(ASK_MILLIS);
     }
@@ -142,7 +142,7 @@ final class NodeDeparture {
   /** Sends all replicas elsewhere, however long it takes; false when it stays a member. */
   private boolean leave() {
     String self = Integer.toString(id());
-    log.info("node {} is scaled away: it leaves the cluster", self);
+    log.info("node {} was scaled down: it is leaving the cluster", self);
     RouterClient.Told told = ask("NODE", "DECOMMISSION", self);
     if (!told.done()) {
       log.warn("node {} stays a member: {}", self, told.first());
@@ -155,7 +155,7 @@ final class NodeDeparture {
         log.info("node {} holds replicas of {} groups", self, before);
       }
       if (waited % WANTED_MILLIS == WANTED_MILLIS - ASK_MILLIS && isWantedAgain()) {
-        log.info("node {} is wanted again, and stays a member", self);
+        log.info("node {} stays a member: the StatefulSet was scaled up again", self);
         ask("NODE", "RECOMMISSION", self);
         return false;
       }

@@ -42,7 +42,7 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
     try {
       file = directory.resolve(name).normalize();
     } catch (InvalidPathException unclear) {
-      failed.accept(Failure.of("ERR no name of a file: " + unclear.getReason()));
+      failed.accept(Failure.of("ERR invalid file name: " + unclear.getReason()));
       return;
     }
     if (!file.startsWith(directory) || file.equals(directory)) {

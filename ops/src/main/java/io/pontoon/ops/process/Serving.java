@@ -127,7 +127,7 @@ public enum Serving {
       ClusterLogLevel.follow(started.part::settings);
       out.println(title + " listens on port " + started.part.port());
       if (started.part.clientPort() != 0) {
-        out.println("clients that know the slots: port " + started.part.clientPort());
+        out.println("cluster-aware clients: port " + started.part.clientPort());
       }
       if (started.metricsPort != Components.OFF) {
         Components.Running metrics =

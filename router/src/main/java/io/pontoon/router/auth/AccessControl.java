@@ -29,7 +29,7 @@ public final class AccessControl {
    */
   public static final String OWN_USER = "this process";
 
-  static final String BUSY = "BUSY too many passwords wait to be checked; try again; not executed";
+  static final String BUSY = "BUSY too many logins are queued; try again; not executed";
 
   private static final Account OWN =
       new Account(User.stored("(process)", User.OPEN_DEFAULT.rules()), null);

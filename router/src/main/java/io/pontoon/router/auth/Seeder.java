@@ -69,11 +69,12 @@ final class Seeder {
 
   private void ended(String error) {
     if (error == null) {
-      log.info("the start values of users {} are in force", values);
+      log.info("the configured users {} are applied", values);
       access.users().pending(UserChange.NONE);
       seeding = null;
     }
-    report(error == null ? null : "the start values hold at this router only, for now: " + error);
+    report(
+        error == null ? null : "the configured users apply at this router only, for now: " + error);
     poll();
   }
 
@@ -101,7 +102,7 @@ final class Seeder {
       return () -> found(found);
     } catch (AclException wrong) {
       return () -> {
-        report("the ACL file is not taken, and users stay as they are: " + wrong.getMessage());
+        report("the ACL file was rejected, and users are unchanged: " + wrong.getMessage());
         poll();
       };
     }

@@ -89,7 +89,7 @@ public record StartValues(SortedMap<String, List<String>> rules) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length > FILE_BYTES_MAX) {
-        throw new AclException(file + ": larger than 4 MiB, this is no ACL file");
+        throw new AclException(file + ": larger than 4 MiB, too large for an ACL file");
       }
       String text = new String(bytes, StandardCharsets.ISO_8859_1);
       if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {

@@ -21,11 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class UsersUpdate {
   private static final Logger log = LoggerFactory.getLogger(UsersUpdate.class);
   private static final String UNCONFIRMED =
-      "INDETERMINATE the meta group has not confirmed the change of users; it may be in force, now"
-          + " or later";
+      "INDETERMINATE the meta group has not confirmed the change of users; it may still take"
+          + " effect";
   private static final String TOO_NEW =
-      "ERR users are new, and some members of the cluster may not know them: upgrade all, then"
-          + " UPGRADE FINISH";
+      "ERR users need a newer cluster version: upgrade all members, then run UPGRADE FINISH";
 
   private final AccessControl access;
   private final ClusterClient cluster;

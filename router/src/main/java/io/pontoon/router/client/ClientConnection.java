@@ -246,8 +246,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   private void sentTooMuch() {
     client.disconnect(
-        "what it has sent and nobody could carry out yet is more than client-query-buffer-limit, or"
-            + " with that of all clients more than a quarter of the heap");
+        "its query buffer exceeds client-query-buffer-limit, or all query buffers exceed a quarter"
+            + " of the heap");
   }
 
   private void pause() {
@@ -486,7 +486,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     long ready = replies.readyBytes();
     if (ready + output.unsent() > loop.limits().outputMax()
         && ready + output.unsent() - output.longBytes(replies) > loop.limits().outputMax()) {
-      client.disconnect("the replies that it has not read are more than client-output-limit");
+      client.disconnect("its output buffer exceeds client-output-limit");
       return;
     }
     if (state.standing() == ClientState.Standing.ANONYMOUS

@@ -178,8 +178,8 @@ final class Connections implements RouterLoop.Front {
       loop.counters().evictedClients().increment();
       most.client()
           .disconnect(
-              "all clients together have left more replies unread than maxmemory-clients allows,"
-                  + " and it the most");
+              "all output buffers together exceed maxmemory-clients, and this client's is the"
+                  + " largest");
     }
   }
 
@@ -202,8 +202,8 @@ final class Connections implements RouterLoop.Front {
       }
       most.client()
           .disconnect(
-              "all clients together have sent more than a quarter of the heap that nobody could"
-                  + " carry out yet, and it the most");
+              "all query buffers together exceed a quarter of the heap, and this client's is the"
+                  + " largest");
     }
     queryBytes += bytes;
     return true;

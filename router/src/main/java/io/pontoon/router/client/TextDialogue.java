@@ -87,10 +87,7 @@ final class TextDialogue {
         }
       }
       default ->
-          say(
-              loggedIn
-                  ? "ERR unknown command; there are SET, GET, HAS, DELETE and QUIT\n"
-                  : GREETING);
+          say(loggedIn ? "ERR unknown command; use SET, GET, HAS, DELETE and QUIT\n" : GREETING);
     }
   }
 

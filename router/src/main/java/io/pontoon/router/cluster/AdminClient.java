@@ -22,7 +22,7 @@ final class AdminClient {
   private static final String NOBODY =
       "CLUSTERDOWN The cluster is down: no leader of the meta group within the deadline; not"
           + " executed";
-  private static final String TOO_MANY = "BUSY too many changes wait; not executed";
+  private static final String TOO_MANY = "BUSY too many changes are queued; not executed";
 
   /** Sends a request to a node. */
   @FunctionalInterface

@@ -148,7 +148,7 @@ final class Downloads {
   }
 
   private void lost(Download download) {
-    fail(download, "TRYAGAIN the reply to this read was lost on its way; ask again");
+    fail(download, "TRYAGAIN the reply to this read was lost; send it again");
   }
 
   private void fail(Download download, String ofRead) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Failure(Kind kind, String text) {
   /** The command was not executed because slots have moved. */
   public static final Failure SLOTS_MOVED =
-      new Failure(Kind.SLOTS_MOVED, "TRYAGAIN slots are on the move; not executed");
+      new Failure(Kind.SLOTS_MOVED, "TRYAGAIN slots are migrating; not executed");
 
   private static final Map<String, Kind> BY_CODE = new HashMap<>();
 
@@ -79,7 +79,7 @@ public record Failure(Kind kind, String text) {
 
   /** The router's queue for the group is full. */
   public static Failure busy(int group) {
-    return new Failure(Kind.BUSY, "BUSY group " + group + " has too much to do; not executed");
+    return new Failure(Kind.BUSY, "BUSY group " + group + " is overloaded; not executed");
   }
 
   /** The group has not replied, and nothing was done. */

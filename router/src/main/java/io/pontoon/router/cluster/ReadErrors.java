@@ -28,7 +28,7 @@ final class ReadErrors {
     NodeInfo info = map.node(node);
     String who =
         info == null
-            ? "a node that the map does not name"
+            ? "a node that is not in the map"
             : "node " + node + " (" + info.host() + ":" + info.port() + ")";
     return Failure.of(
         "CLUSTERDOWN ALL cannot be met: "
@@ -60,7 +60,7 @@ final class ReadErrors {
     if (batch.maxLagMillis != ReadTerms.NO_BOUND) {
       return " was current within MAXLAG " + batch.maxLagMillis;
     }
-    return batch.refusal == Status.BEHIND ? " has what was asked for" : " answered";
+    return batch.refusal == Status.BEHIND ? " is recent enough" : " answered";
   }
 
   void fail(ReadBatch batch, Failure failure) {

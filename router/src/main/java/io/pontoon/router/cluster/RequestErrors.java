@@ -62,7 +62,7 @@ final class RequestErrors {
             Failure.of(
                 "CLUSTERDOWN The cluster is down: a slot of group "
                     + group
-                    + " did not arrive elsewhere within the deadline; not executed"));
+                    + " did not finish migrating within the deadline; not executed"));
   }
 
   /** The batch is too large for the group, which has executed nothing of it. */

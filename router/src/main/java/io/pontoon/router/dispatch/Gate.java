@@ -142,8 +142,7 @@ final class Gate {
         ? null
         : "ERR "
             + spec.quoted()
-            + " is new, and some members of the cluster may not know it: upgrade all, then UPGRADE"
-            + " FINISH";
+            + " needs a newer cluster version: upgrade all members, then run UPGRADE FINISH";
   }
 
   private @Nullable String redirect(Request request) {

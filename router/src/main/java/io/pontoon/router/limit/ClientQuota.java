@@ -134,7 +134,7 @@ public final class ClientQuota {
       if (account.isToBlame(unreadBytes)) {
         meters.reached(account.scope, Limit.OUTPUT);
         setUnread(0); // at once, so that no other one is blamed for these bytes
-        return account + " has left more replies unread than its output limit";
+        return account + " has exceeded its output buffer limit";
       }
     }
     return null;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 public final class LoadShedder {
   /** The error of a command that is shed. */
   public static final String OVERLOADED =
-      "BUSY the cluster is overloaded, and this client has more than its share waiting; not"
-          + " executed";
+      "BUSY the cluster is overloaded, and this client has more than its share of queued commands;"
+          + " not executed";
 
   /** Intervals in a row with replies, on average too late, that make an overload. */
   static final int LATE_INTERVALS = 10;

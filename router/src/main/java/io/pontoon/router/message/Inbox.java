@@ -34,7 +34,7 @@ final class Inbox {
   private record Waiter(long version, long deadline, Runnable then, Consumer<String> failed) {}
 
   static final String UNCONFIRMED =
-      "CLUSTERDOWN a group has not confirmed in time that it will tell this router; not executed";
+      "CLUSTERDOWN timed out registering the subscription; not executed";
 
   private final ClusterClient cluster;
   private final Requests requests;

@@ -31,7 +31,7 @@ final class Requests {
 
   /** A command was taken back because some slot has moved; the group is well. */
   private static final Failure MOVED =
-      new Failure(Failure.Kind.SLOTS_MOVED, "TRYAGAIN a slot has moved meanwhile; not executed");
+      new Failure(Failure.Kind.SLOTS_MOVED, "TRYAGAIN a slot has migrated; not executed");
 
   private final CommandTable table;
   private final ClusterClient cluster;

@@ -95,7 +95,7 @@ public final class ConsistencySyntax {
       return takeUp(args, level);
     }
     if (args.is(at, "CONSISTENCY")) {
-      return wrong("ERR CONSISTENCY cannot be run at a level of another CONSISTENCY");
+      return wrong("ERR CONSISTENCY cannot be nested");
     }
     if (args.is(at, "MAXLAG")) {
       return wrong("ERR MAXLAG is given twice");
@@ -106,7 +106,7 @@ public final class ConsistencySyntax {
   /** Parses the number after MAXLAG, or sets the error. */
   private boolean bound(Args args, Level level) {
     if (level != Level.ANY) {
-      return is("ERR MAXLAG goes with ANY only, not with " + level);
+      return is("ERR MAXLAG is only valid with ANY, not with " + level);
     }
     if (args.count() == 2) {
       return is("ERR MAXLAG needs a number of milliseconds");
@@ -130,7 +130,7 @@ public final class ConsistencySyntax {
 
   private Kind takeUp(Args args, Level level) {
     if (level != Level.SESSION) {
-      return wrong("ERR a session token goes with SESSION only, not with " + level);
+      return wrong("ERR a session token is only valid with SESSION, not with " + level);
     }
     return at + 1 == args.count()
         ? Kind.TAKE_UP

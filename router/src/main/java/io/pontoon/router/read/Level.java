@@ -3,10 +3,10 @@ package io.pontoon.router.read;
 /** Consistency level of reads; their guarantees are in {@code ops/docs/consistency.md}. */
 public enum Level {
   STRONG("linearizable while clock rates stay within raft.lease-drift; answered by the leader"),
-  QUORUM("linearizable whatever clocks do; any replica answers once a majority has confirmed"),
+  QUORUM("linearizable regardless of clocks; any replica answers once a majority has confirmed"),
   ALL("linearizable, and no later ANY read anywhere is older; fails while a voter is down"),
   SESSION("never older than what this session has seen or written; any replica answers"),
-  ANY("committed, but perhaps old; the nearest replica answers");
+  ANY("committed, but possibly stale; the nearest replica answers");
 
   private static final Level[] LEVELS = values();
 

@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
  */
 public final class SessionToken {
   public static final String DAMAGED = "ERR session token is damaged";
-  public static final String OTHER_CLUSTER = "ERR session token is of another cluster";
-  public static final String LATER_VERSION = "ERR session token is of a later version of Pontoon";
+  public static final String OTHER_CLUSTER = "ERR session token belongs to another cluster";
+  public static final String LATER_VERSION = "ERR session token is from a later version of Pontoon";
   public static final String TOO_LARGE = "ERR session token is too large";
 
   /** Bytes of text. */

@@ -189,7 +189,7 @@ public final class ClientContext {
     if (!word.equalsIgnoreCase("post") && !word.equalsIgnoreCase("host:")) {
       return false;
     }
-    disconnect("it speaks HTTP: somebody may want to trick a browser into sending commands");
+    disconnect("it sent HTTP, which may be a cross-protocol attack through a browser");
     return true;
   }
 

@@ -83,8 +83,7 @@ public final class Monitors {
       if (monitor.backlog.addAndGet(line.length) <= BACKLOG_BYTES_MAX) {
         its.execute(() -> monitor.receive(line));
       } else if (all.remove(monitor)) {
-        its.execute(
-            () -> monitor.client.disconnect("commands come faster than it can be shown them"));
+        its.execute(() -> monitor.client.disconnect("it reads MONITOR output too slowly"));
       }
     }
   }

@@ -146,7 +146,7 @@ public final class Pushes implements Recipient {
   public boolean admit() {
     if (doomed == null && bytes > 0 && isOverLimit(bytes + client.transport().unsentBytes())) {
       loop.clients().messageMeters().tooSlow();
-      disconnect("the messages that it has not read are more than its output limit");
+      disconnect("its unread messages exceed its output buffer limit");
     }
     return doomed == null;
   }

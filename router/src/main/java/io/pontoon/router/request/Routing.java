@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface Routing {
   String NO_MAP =
-      "CLUSTERDOWN The cluster is down: none of cluster.nodes has told this router the"
-          + " map yet; not executed";
+      "CLUSTERDOWN The cluster is down: none of cluster.nodes has sent this router the cluster map"
+          + " yet; not executed";
 
   /** Starts a command that has passed the gate, as soon as the client's earlier commands allow. */
   void start(Request request);

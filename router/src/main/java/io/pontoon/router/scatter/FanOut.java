@@ -161,8 +161,8 @@ public final class FanOut {
       sink.onError(
           Failure.of(
               spec.isWrite()
-                  ? "INDETERMINATE slots are on the move; the command may be executed in part"
-                  : "TRYAGAIN slots are on the move; not executed"));
+                  ? "INDETERMINATE slots are migrating; the command may be executed in part"
+                  : "TRYAGAIN slots are migrating; not executed"));
       return;
     }
     int[] groups = submitter.groups();

@@ -122,7 +122,7 @@ public final class CatalogCommand {
   private void debug() {
     require(
         !args.is(1, "YES") && !args.is(1, "SYNC"),
-        "there is no Lua debugger here; debug the script on a redis-server");
+        "the Lua debugger is not supported; debug the script on a redis-server");
     require(args.is(1, "NO"), "Use SCRIPT DEBUG YES/SYNC/NO");
     ok();
   }

@@ -460,7 +460,7 @@ public final class ScriptCatalog {
   private record Answer(Consumer<byte[]> then, Consumer<String> failed, Runnable moved)
       implements ReplySink {
     Answer(Consumer<byte[]> then, Consumer<String> failed) {
-      this(then, failed, () -> failed.accept("TRYAGAIN slots are on the move; not executed"));
+      this(then, failed, () -> failed.accept("TRYAGAIN slots are migrating; not executed"));
     }
 
     @Override

@@ -102,8 +102,8 @@ public final class LatencyMonitor {
 
   public String doctor() {
     if (events.isEmpty()) {
-      return "No spikes were noted. They are when CONFIG SET latency-monitor-threshold has named"
-          + " milliseconds above 0.\n";
+      return "No latency spikes were recorded. To record them, use CONFIG SET"
+          + " latency-monitor-threshold <milliseconds>.\n";
     }
     StringBuilder text = new StringBuilder();
     events.forEach(

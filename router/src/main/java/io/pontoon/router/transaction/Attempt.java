@@ -172,7 +172,7 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
       first.remember(parts);
       ask(Stage.TRANSFER);
     } else {
-      retry(0, "BUSY the command needs other keys each time; not executed");
+      retry(0, "BUSY the keys that the command needs keep changing; not executed");
     }
   }
 
@@ -249,9 +249,9 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
       unanswered = 0;
       first.sink.onError(
           Failure.of(
-              "INDETERMINATE the transaction is carried out, but group "
+              "INDETERMINATE the transaction was executed, but group "
                   + group
-                  + " does not tell the replies"));
+                  + " did not return the replies"));
       batch.release();
     }
   }
@@ -288,7 +288,7 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
         first.changed();
         batch.release();
       }
-      case ENDED -> retry(0, "BUSY the transaction was given up by " + late);
+      case ENDED -> retry(0, "BUSY the transaction was aborted by " + late);
       case MOVED -> {
         context.loop.clusterClient().mapIsStale();
         retry(PrepareRound.PAUSE_NANOS, "CLUSTERDOWN The cluster is down: a slot has left " + late);

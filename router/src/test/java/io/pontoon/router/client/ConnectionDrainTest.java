@@ -88,8 +88,7 @@ class ConnectionDrainTest {
   void noticesArePushesAndTheseNeedResp3() {
     client.send("CLIENT MAINT_NOTIFICATIONS ON\r\nCLIENT MAINT_NOTIFICATIONS OFF\r\n");
     assertEquals(
-        "-ERR maintenance notifications are pushes of RESP3: HELLO 3 comes first|+OK|",
-        client.replies());
+        "-ERR maintenance notifications need RESP3: send HELLO 3 first|+OK|", client.replies());
   }
 
   @Test

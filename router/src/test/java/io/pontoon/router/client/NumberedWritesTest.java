@@ -113,7 +113,7 @@ class NumberedWritesTest {
   @Test
   void whatConcernsAllKeysIsRefused() {
     FrontClient client = world.client().send("CLIENT SESSION a\r\nSWAPDB 0 1\r\n");
-    assertTrue(client.replies().startsWith(":0|-ERR 'swapdb' concerns all groups"));
+    assertTrue(client.replies().startsWith(":0|-ERR 'swapdb' affects all groups"));
     client.send("MULTI\r\nINCR k\r\nDBSIZE\r\nEXEC\r\nINCR k\r\n");
     String replies = client.replies();
     assertTrue(replies.startsWith("+OK|+QUEUED|+QUEUED|-EXECABORT "), replies);

@@ -191,8 +191,7 @@ class TransactionCoordinatorTest {
     next("commit 1", "*1\r\n+OK\r\n");
     next("commit 3", "*1\r\n+OK\r\n");
     String reply = client.send("FLUSHALL\r\n").replies();
-    assertTrue(
-        reply.startsWith("-INDETERMINATE the transaction is carried out, but group 2"), reply);
+    assertTrue(reply.startsWith("-INDETERMINATE the transaction was executed, but group 2"), reply);
   }
 
   @Test

@@ -122,7 +122,7 @@ class FollowerReadsTest {
             && world
                 .heard
                 .getFirst()
-                .endsWith("has what was asked for within the deadline; not executed"),
+                .endsWith("is recent enough within the deadline; not executed"),
         world.heard.getFirst());
   }
 

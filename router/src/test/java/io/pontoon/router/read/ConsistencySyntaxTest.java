@@ -69,7 +69,8 @@ class ConsistencySyntaxTest {
     assertEquals(1, syntax.at());
     assertEquals(Level.SESSION, syntax.consistency().level());
     assertEquals("ERR CONSISTENCY TOKEN takes no further argument", error("TOKEN x"));
-    assertEquals("ERR a session token goes with SESSION only, not with ANY", error("ANY pt1.abc"));
+    assertEquals(
+        "ERR a session token is only valid with SESSION, not with ANY", error("ANY pt1.abc"));
     assertEquals(
         "ERR CONSISTENCY SESSION takes one token and no further argument",
         error("SESSION pt1.abc GET k"));
@@ -94,7 +95,7 @@ class ConsistencySyntaxTest {
     assertEquals(
         "ERR unknown consistency level ''. Valid: STRONG QUORUM ALL SESSION ANY ONE",
         error(" GET k"));
-    assertEquals("ERR MAXLAG goes with ANY only, not with SESSION", error("SESSION MAXLAG 5"));
+    assertEquals("ERR MAXLAG is only valid with ANY, not with SESSION", error("SESSION MAXLAG 5"));
     assertEquals("ERR MAXLAG needs a number of milliseconds", error("ANY MAXLAG"));
     assertEquals("ERR MAXLAG is negative", error("ANY MAXLAG -1"));
     for (String wrong : List.of("x", "1x", "+1", "01", "-0", "", "1.5", "9223372036854775808")) {
@@ -104,9 +105,7 @@ class ConsistencySyntaxTest {
     assertEquals(
         "ERR MAXLAG is more than 86400000 milliseconds", error("ANY MAXLAG 86400001 GET k"));
     assertEquals("ERR MAXLAG is given twice", error("ANY MAXLAG 1 MAXLAG 2"));
-    assertEquals(
-        "ERR CONSISTENCY cannot be run at a level of another CONSISTENCY",
-        error("ANY consistency STRONG GET k"));
+    assertEquals("ERR CONSISTENCY cannot be nested", error("ANY consistency STRONG GET k"));
   }
 
   @Test

@@ -38,7 +38,7 @@ class ClusterFailureTest {
   @Test
   void theFirstWordOfTheErrorIsTheReason() {
     assertEquals(List.of("oom"), of("-OOM command not allowed when used memory > 'maxmemory'."));
-    assertEquals(List.of("busy"), of("-BUSY group 1 has too much to do; not executed"));
+    assertEquals(List.of("busy"), of("-BUSY group 1 is overloaded; not executed"));
     assertEquals(List.of("clusterdown"), of("-CLUSTERDOWN Hash slot not served"));
   }
 

@@ -31,8 +31,8 @@ import picocli.CommandLine.ParameterException;
 @Command(
     name = "simulate",
     description =
-        "Runs whole clusters in one thread each, with faults drawn from a seed, and checks what"
-            + " Pontoon promises.",
+        "Run simulated clusters, each in one thread, with random faults from a seed, and check"
+            + " Pontoon's guarantees.",
     mixinStandardHelpOptions = true)
 public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SHRINKING_RUNS = 300;
@@ -45,7 +45,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Option(
       names = "--minutes",
       defaultValue = "0",
-      description = "simulated minutes of faults in each; 0, the default: drawn, below one")
+      description = "simulated minutes of faults in each; 0, the default: random, below one")
   private double minutes;
 
   @Option(names = "--seed", description = "the first seed; default: from the clock")
@@ -54,7 +54,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Option(
       names = "--faults",
       defaultValue = "all",
-      description = "names of faults with commas between, all, or none; default all")
+      description = "comma-separated fault names, all, or none; default all")
   private String faults;
 
   @Option(names = "--nodes", defaultValue = "5", description = "default 5")
@@ -69,15 +69,13 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Option(
       names = "--groups",
       defaultValue = "4",
-      description = "shard groups, the meta group among them; default 4")
+      description = "groups, including the meta group; default 4")
   private int groups;
 
-  @Option(names = "--levels", description = "some clients choose how strong their reads are")
+  @Option(names = "--levels", description = "some clients choose their read consistency")
   private boolean levels;
 
-  @Option(
-      names = "--clients-of-nodes",
-      description = "nodes take clients, too, on the threads that own the keys")
+  @Option(names = "--clients-of-nodes", description = "nodes also accept clients directly")
   private boolean clientsOfNodes;
 
   @Option(
@@ -85,8 +83,8 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       paramLabel = "WHERE",
       defaultValue = "none",
       description =
-          "some clients more work on several keys at once, by transactions and otherwise; the keys"
-              + " are in one-slot or in all-groups, or that run scripts; default none")
+          "additional clients use multi-key commands and transactions: one-slot, all-groups or"
+              + " scripts; default none")
   private String severalKeys;
 
   @Option(
@@ -124,7 +122,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Option(
       names = "--trace",
       defaultValue = ".",
-      description = "where to write what happened in a world that failed; default: here")
+      description = "directory for the trace of a failed world; default: the current one")
   private Path traces;
 
   @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
@@ -284,7 +282,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private void tell(Simulation.Outcome failed, Settings settings) throws StartupException {
     if (noShrink) {
       Simulation.Outcome shown = Simulation.run(failed.seed(), settings, failed.faults(), true);
-      out.println("what happened, line by line: " + write(failed, failed.faults(), shown));
+      out.println("trace: " + write(failed, failed.faults(), shown));
       out.flush();
       return;
     }
@@ -296,7 +294,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     out.println(minimal.size() + " faults are enough, found in " + shrinker.runs() + " worlds:");
     minimal.forEach(fault -> out.println("  " + fault));
     out.println("with them: " + shown.failure());
-    out.println("what happened, line by line: " + write(failed, minimal, shown));
+    out.println("trace: " + write(failed, minimal, shown));
     out.flush();
   }
 

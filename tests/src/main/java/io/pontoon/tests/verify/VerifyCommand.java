@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description =
-        "Start a cluster of real processes, break it while clients work, and judge every answer.",
+        "Start a cluster of real processes, inject faults under load, and check every reply.",
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class VerifyCommand implements Callable<Integer>, Verb {
@@ -38,7 +38,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       names = "--time",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long it is broken and worked with (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the load and the faults (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
@@ -46,10 +46,9 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       paramLabel = "KINDS",
       split = ",",
       description =
-          "What is done to it: kill, pause, partition, clock, disk; member: one node more joins,"
-              + " nodes empty themselves, groups come and go, slots move; clock-beyond: rates that"
-              + " differ more than the lease allows; none (default:"
-              + " kill,pause,partition,clock,disk).")
+          "The faults: kill, pause, partition, clock, disk; member: nodes and groups are added and"
+              + " removed, and slots move; clock-beyond: more clock drift than the lease allows;"
+              + " none (default: kill,pause,partition,clock,disk).")
   private List<String> nemesis = List.of("kill", "pause", "partition", "clock", "disk");
 
   @Option(
@@ -70,7 +69,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       names = "--groups",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Groups that share the keys (default: ${DEFAULT-VALUE}).")
+      description = "Shard groups (default: ${DEFAULT-VALUE}).")
   private int groups;
 
   @Option(
@@ -84,9 +83,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "1000",
-      description =
-          "Commands a second of all clients together; 0: as many as they can (default:"
-              + " ${DEFAULT-VALUE}).")
+      description = "Total commands per second; 0: unlimited (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
@@ -94,21 +91,21 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       paramLabel = "WHERE",
       defaultValue = "all-groups",
       description =
-          "Some clients more use several keys together, by transactions and otherwise. The keys are"
-              + " in one-slot, or in all-groups; scripts: they run scripts too; none: no such"
-              + " clients (default: ${DEFAULT-VALUE}).")
+          "Additional clients use multi-key commands and transactions. The keys are in one-slot, or"
+              + " in all-groups; scripts: they run scripts too; none: no such clients (default:"
+              + " ${DEFAULT-VALUE}).")
   private String severalKeys;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "What all is drawn from (default: another each time).")
+      description = "The random seed (default: a new one each time).")
   private Long seed;
 
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "Where every call and answer is written (default: in DIR).")
+      description = "The history file with every call and reply (default: in DIR).")
   private Path history;
 
   @Option(
@@ -121,7 +118,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
 
   @Option(
       names = "--no-namespaces",
-      description = "Cut the network by the nodes' own fault switch, also where we are root.")
+      description = "Partition with the nodes' own fault injection, even when running as root.")
   private boolean noNamespaces;
 
   @Option(
@@ -133,7 +130,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   @Option(
       names = "--check",
       paramLabel = "FILE",
-      description = "Judge this history again, and do nothing else.")
+      description = "Only check this history file again.")
   private Path check;
 
   @Override

@@ -71,7 +71,7 @@ class ConsistencyTest {
     Map<String, String> answers =
         Map.of(
             "CONSISTENCY EVENTUAL", "ERR unknown consistency level 'EVENTUAL'",
-            "CONSISTENCY QUORUM MAXLAG 5", "ERR MAXLAG goes with ANY only",
+            "CONSISTENCY QUORUM MAXLAG 5", "ERR MAXLAG is only valid with ANY",
             "CONSISTENCY ANY MAXLAG", "ERR MAXLAG needs a number",
             "CONSISTENCY ANY MAXLAG -1", "ERR MAXLAG is negative",
             "CONSISTENCY ANY MAXLAG 1e3", "ERR MAXLAG is not an integer",

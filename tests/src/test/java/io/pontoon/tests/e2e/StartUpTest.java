@@ -179,7 +179,7 @@ class StartUpTest {
       assertRefusedInOneLine(
           STORAGE,
           launcher.run("node", port, "--data-dir=" + file),
-          file + ": there is something else of this name");
+          file + ": a file of another type has this name");
       assertRefusedInOneLine(
           STORAGE,
           launcher.run("node", port, "--data-dir=" + file.resolve("below")),

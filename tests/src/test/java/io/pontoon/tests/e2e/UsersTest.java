@@ -218,7 +218,7 @@ class UsersTest {
     RespConnection squatter = connect(server.port());
     assertEquals("OK", call(squatter, "SIGNUP shop evil").text());
     assertError("NOPERM", call(squatter, "FUNCTION FLUSH"));
-    assertError("ERR somebody has signed up", call(admin, "ACL SETUSER shop on >good +@all"));
+    assertError("ERR a client has signed up", call(admin, "ACL SETUSER shop on >good +@all"));
     assertEquals("OK", call(admin, "ACL SETUSER shop reset on >good ~* +@all -del").text());
     assertEquals("", squatter.readToEnd());
     assertError("NOPERM", call(as("shop", "good"), "DELETE k"));
@@ -371,7 +371,7 @@ class UsersTest {
   private static long timesInForce(String users) {
     return Processes.read(server.data().resolve("log"))
         .lines()
-        .filter(line -> line.contains(users + " are in force"))
+        .filter(line -> line.contains(users + " are applied"))
         .count();
   }
 

@@ -121,7 +121,7 @@ class WipeTest {
           Await.PATIENCE,
           () ->
               Processes.read(cluster.dir().resolve("node1").resolve("log"))
-                  .contains("has lost its memory"));
+                  .contains("has a new, empty data directory"));
       try (RespConnection connection = cluster.connect()) {
         assertTrue(connection.call("SET", "other", "v").isError(), "two that know of nothing");
       }

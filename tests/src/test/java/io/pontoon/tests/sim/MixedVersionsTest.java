@@ -75,7 +75,7 @@ final class MixedVersionsTest {
     }
     assertTrue(finished, refusals::toString);
     assertTrue(
-        refusals.stream().anyMatch(text -> text.contains("of an older version")),
+        refusals.stream().anyMatch(text -> text.contains("runs an older version")),
         refusals::toString);
     assertTrue(tried, "no script saw TIME advance after the upgrade");
     assertEquals(before >= SCRIPTS_SINCE, executedBefore, "scripts ran during the upgrade");

@@ -221,7 +221,7 @@ final class ClusterVariants {
                   "batch.settled(group, replica.appliedIndex());",
                   "batch.settled(group, replica.lastIndex());",
                   20,
-                  SAFETY + "|in place of one that was settled")
+                  SAFETY + "|overwrites a committed entry")
               .under("kill,partition", 10),
           Variant.of(
                   "a wiped node comes back under its old names",
@@ -237,7 +237,7 @@ final class ClusterVariants {
                   "    wal.forget(group);\n",
                   "",
                   60,
-                  SAFETY + "|in place of one that was settled")
+                  SAFETY + "|overwrites a committed entry")
               .under("move,kill,partition", 10),
           Variant.of(
                   "a snapshot sees what is written while it is taken",

@@ -30,8 +30,7 @@ import java.util.List;
  */
 public final class BackupCommands {
   private static final String NOWHERE =
-      "ERR this process saves no backups: its setting backup.dir names no directory. Use 'pontoon"
-          + " backup' instead";
+      "ERR this process cannot save backups: backup.dir is not set. Use 'pontoon backup' instead";
 
   /** So long who asks for a piece waits when the snapshot is not written yet. */
   private static final long LATER_NANOS = 1_000_000_000;
@@ -62,8 +61,8 @@ public final class BackupCommands {
     if (map.version() < ClusterVersion.TRANSACTIONS) {
       sink.onError(
           Failure.of(
-              "ERR backups are new, and some members of the cluster may not know them: upgrade all,"
-                  + " then UPGRADE FINISH"));
+              "ERR backups need a newer cluster version: upgrade all members, then run UPGRADE"
+                  + " FINISH"));
       return;
     }
     switch (spec.name()) {
@@ -206,8 +205,8 @@ public final class BackupCommands {
               Failure.of(
                   "ERR the snapshot of group "
                       + piece.group
-                      + " for this backup is gone: its node was restarted, or nobody read it for"
-                      + " two minutes. Begin another one"));
+                      + " for this backup has expired: its node was restarted, or it was not read"
+                      + " for two minutes. Start a new backup"));
     }
   }
 

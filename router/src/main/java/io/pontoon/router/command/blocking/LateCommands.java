@@ -259,8 +259,8 @@ public final class LateCommands implements LateReplies {
                 null,
                 "group "
                     + group
-                    + " has forgotten the command, which waited for a transaction; it may or may"
-                    + " not be executed");
+                    + " no longer has a record of the command, which waited for a transaction; it"
+                    + " may or may not be executed");
         ReplySink follower = sink.onOverdue(error);
         if (follower != null) {
           follower.onError(error);

@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
  */
 public final class ClusterCommands {
   public static final String NO_MAP =
-      "CLUSTERDOWN The cluster is down: no node has told its map yet; not executed";
+      "CLUSTERDOWN The cluster is down: no node has sent the cluster map yet; not executed";
 
   private final NodesReply nodes;
   private final ShardsReply shards;

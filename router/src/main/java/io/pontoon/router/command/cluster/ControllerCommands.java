@@ -60,7 +60,7 @@ final class ControllerCommands {
       case "shards|add" -> {
         int count = NodeNames.number(args.text(1));
         yield count < 1 || count > ADDED_MAX
-            ? Request.refused("a number of groups is wanted, from 1 to " + ADDED_MAX)
+            ? Request.refused("expected a number of groups from 1 to " + ADDED_MAX)
             : Request.of("SHARDS", "ADD", count);
       }
       case "shards|remove" -> {
@@ -104,7 +104,7 @@ final class ControllerCommands {
       return noGroup(args.text(1));
     }
     return weight < 1 || weight > WEIGHT_MAX
-        ? Request.refused("a weight is wanted, from 1 to " + WEIGHT_MAX)
+        ? Request.refused("expected a weight from 1 to " + WEIGHT_MAX)
         : Request.of("SHARDS", "WEIGHT", group, weight);
   }
 

@@ -31,7 +31,7 @@ final class PlacementReplies {
   void ring(Args args, Topology cluster, RespWriter to) {
     int samples = args.count() == 0 ? SAMPLES : NodeNames.number(args.text(0));
     if (samples < 0 || samples > SAMPLES_MAX || args.count() > 1) {
-      to.error("ERR RING wants a number of samples from 0 to " + SAMPLES_MAX);
+      to.error("ERR RING expects a number of samples from 0 to " + SAMPLES_MAX);
       return;
     }
     ClusterMap map = cluster.map();

@@ -40,8 +40,7 @@ import java.util.SortedMap;
  */
 public final class Transactions {
   public static final String ONE_LEVEL =
-      "ERR a transaction has one level, that of its client; its commands have none of their own;"
-          + " not queued";
+      "ERR commands in a transaction cannot have their own consistency level; not queued";
 
   /**
    * In place of a group's reply to a WATCH whose keys have come to lie in several groups on its
@@ -59,8 +58,8 @@ public final class Transactions {
       "ERR the commands of the transaction that have no keys are larger than 16 MiB together";
   private static final String OF_ALL_KEYS =
       Failure.execAborted(
-              "a command concerns all groups, and what changes something cannot be repeated safely"
-                  + " with it: not in a session")
+              "a transaction that writes and has a command for all groups cannot be retried safely,"
+                  + " so it is not allowed in a session")
           .text();
 
   private final Routing routing;

@@ -42,7 +42,7 @@ public final class NumberedWrites {
   private static final byte[] KEPT_SECONDS = "3600".getBytes(StandardCharsets.US_ASCII);
 
   private static final String NOT_OPEN =
-      "NOSESSION the last CLIENT SESSION has failed; not executed: say it again, or RESET";
+      "NOSESSION the last CLIENT SESSION has failed; not executed: send it again, or RESET";
 
   private final Routing routing;
   private final BlockingCommands blocking;
@@ -81,7 +81,7 @@ public final class NumberedWrites {
     Args command = request.args();
     String wrong =
         isNodePort
-            ? "ERR sessions are for clients of routers"
+            ? "ERR sessions are only available through a router"
             : refusal(command, client.clusterClient().table());
     if (wrong != null) {
       request.fail(wrong);
@@ -108,7 +108,7 @@ public final class NumberedWrites {
       return Routing.NO_MAP;
     }
     return table.map().version() < ClusterVersion.TRANSACTIONS
-        ? "ERR some members of the cluster may not know sessions: upgrade all, then UPGRADE FINISH"
+        ? "ERR sessions need a newer cluster version: upgrade all members, then run UPGRADE FINISH"
         : null;
   }
 
@@ -174,7 +174,8 @@ public final class NumberedWrites {
       request.fail(
           "ERR "
               + spec.quoted()
-              + " concerns all groups, and cannot be repeated safely: not in a session");
+              + " affects all groups and cannot be retried safely, so it is not allowed in a"
+              + " session");
     } else {
       run(request, 0, number, routing.reachesFurther(spec, request.args()));
     }

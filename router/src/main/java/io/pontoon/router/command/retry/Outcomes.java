@@ -39,10 +39,10 @@ public final class Outcomes {
   private static final long KEPT_NANOS = 600_000_000_000L;
 
   private static final String FORGOTTEN =
-      "ERR what became of the write is not known any more: it is kept for ten minutes";
+      "ERR the outcome of the write has expired: outcomes are kept for ten minutes";
 
   private static final String NOT_KNOWN =
-      "ERR some members of the cluster may not know outcomes: upgrade all, then UPGRADE FINISH";
+      "ERR outcomes need a newer cluster version: upgrade all members, then run UPGRADE FINISH";
 
   private final CommandTable table;
   private final RouterLoop loop;
@@ -74,7 +74,8 @@ public final class Outcomes {
     switch (token) {
       case null ->
           client.fail(
-              pendingReply, "ERR that is not the word behind INDETERMINATE in an error message");
+              pendingReply,
+              "ERR invalid outcome token; pass the word that follows INDETERMINATE in the error");
       case OfCommand one -> {
         Answer answer = new Answer(client, pendingReply, one);
         if (!send(one.group(), outcome, one.trace().encode(), null, one, answer)) {

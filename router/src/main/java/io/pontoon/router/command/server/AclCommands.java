@@ -115,9 +115,9 @@ final class AclCommands {
       Account found = Account.find(users, name);
       if (found != null && found.isSignedUp() && !mayChangeSignedUp(rules)) {
         throw new AclException(
-            "somebody has signed up as '"
+            "a client has signed up as '"
                 + name
-                + "': begin the rules with reset, which disconnects him");
+                + "': begin the rules with reset, which disconnects that client");
       }
       User before = found == null ? User.named(name, defaults) : found.user();
       return UserChange.setting(users, before.with(rules, defaults));
@@ -145,7 +145,7 @@ final class AclCommands {
       to.error(
           names.contains(User.DEFAULT)
               ? "ERR The 'default' user cannot be removed"
-              : "ERR no cluster has more than " + Users.COUNT_MAX + " users");
+              : "ERR a cluster has at most " + Users.COUNT_MAX + " users");
       return true;
     }
     AtomicLong found = new AtomicLong();

@@ -106,8 +106,8 @@ final class AdminCommands {
         && routes != null
         && routes.map().version() < ClusterVersion.DATABASES) {
       to.error(
-          "ERR databases beside number 0 are new, and some members of the cluster may not know"
-              + " them: upgrade all, then UPGRADE FINISH");
+          "ERR databases other than 0 need a newer cluster version: upgrade all members, then run"
+              + " UPGRADE FINISH");
     } else {
       client.state().database = database;
       to.ok();

@@ -140,7 +140,7 @@ final class ClientCommands {
     } else if (args.count() != 2 && !typed) {
       to.error("ERR syntax error");
     } else if (args.is(1, "ON") && !state.resp3) {
-      to.error("ERR maintenance notifications are pushes of RESP3: HELLO 3 comes first");
+      to.error("ERR maintenance notifications need RESP3: send HELLO 3 first");
     } else {
       onOff(args, to, on -> state.moveNotices = on);
     }

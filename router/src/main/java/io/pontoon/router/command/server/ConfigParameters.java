@@ -31,8 +31,8 @@ import java.util.TreeSet;
  */
 final class ConfigParameters {
   private static final String TOO_NEW =
-      "settings of the whole cluster are new, and some of its members may not know them: upgrade"
-          + " all, then UPGRADE FINISH";
+      "cluster-wide settings need a newer cluster version: upgrade all members, then run UPGRADE"
+          + " FINISH";
 
   private static final String REQUIREPASS = "requirepass";
 
@@ -226,8 +226,8 @@ final class ConfigParameters {
           wanted.equalsIgnoreCase(value(option))
               ? null
               : option.name().equals(REQUIREPASS)
-                  ? "it changes a user, and is set by a CONFIG SET of its own"
-                  : "it is not set by a command here; see the settings tls.clients and tls.peers";
+                  ? "it changes a user, so set it in a separate CONFIG SET"
+                  : "it cannot be set at run time; see the settings tls.clients and tls.peers";
       case PROTECTED -> "can't set protected config";
       case IMMUTABLE -> "can't set immutable config";
     };

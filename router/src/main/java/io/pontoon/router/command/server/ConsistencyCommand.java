@@ -22,7 +22,7 @@ import io.pontoon.router.request.Routing;
  */
 public final class ConsistencyCommand {
   private static final String NO_ID =
-      "CLUSTERDOWN The cluster is down: its first leader has not given it an id yet; not executed";
+      "CLUSTERDOWN The cluster is down: it has no cluster ID yet; not executed";
 
   private final RouterLoop loop;
   private final ConsistencySyntax syntax = new ConsistencySyntax();

@@ -155,7 +155,7 @@ final class MemoryReport {
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       String node = "Node " + answer.node().id();
       if (answer.status() == null) {
-        findings.add(node + " does not tell its memory: " + answer.silence() + ".");
+        findings.add(node + " does not report its memory: " + answer.silence() + ".");
         continue;
       }
       NodeData its = answer.status().data();

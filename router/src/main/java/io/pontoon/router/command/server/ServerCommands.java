@@ -72,11 +72,14 @@ final class ServerCommands {
     commands.bindWriting("module|list", (args, client, to) -> to.array(0));
     commands.bindWriting("replicaof", (args, client, to) -> replicaOf(args, to));
     commands.bindWriting("slaveof", (args, client, to) -> replicaOf(args, to));
-    commands.bind("shutdown", refused("ERR no client stops a cluster: send its processes SIGTERM"));
     commands.bind(
-        "sync", refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump"));
+        "shutdown", refused("ERR SHUTDOWN is not supported; send SIGTERM to each process"));
     commands.bind(
-        "psync", refused("ERR nobody can replicate Pontoon: pontoon backup writes a dump"));
+        "sync",
+        refused("ERR replicating from Pontoon is not supported; 'pontoon backup' writes a dump"));
+    commands.bind(
+        "psync",
+        refused("ERR replicating from Pontoon is not supported; 'pontoon backup' writes a dump"));
   }
 
   private static LocalCommand refused(String error) {
@@ -132,7 +135,7 @@ final class ServerCommands {
     if (args.is(0, "NO") && args.is(1, "ONE")) {
       to.ok();
     } else {
-      to.error("ERR Pontoon is nobody's replica: pontoon import follows a Redis");
+      to.error("ERR Pontoon cannot be a replica; 'pontoon import' follows a Redis server");
     }
   }
 }

@@ -26,8 +26,7 @@ import java.util.SortedMap;
 final class SettingsChange {
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final String UNCONFIRMED =
-      "INDETERMINATE not all groups have confirmed the settings; they may be in force, now or"
-          + " later";
+      "INDETERMINATE not all groups have confirmed the settings; they may still take effect";
 
   private final SortedMap<String, String> values;
   private final Submitter submitter;

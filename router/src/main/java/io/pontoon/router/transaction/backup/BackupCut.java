@@ -46,7 +46,7 @@ public final class BackupCut {
   private static final long ASK_AGAIN_NANOS = 2_000_000;
   private static final long PAUSE_NANOS = 100_000_000;
   private static final int ATTEMPTS = 20;
-  private static final String MOVING = "TRYAGAIN no backup: slots are on the move";
+  private static final String MOVING = "TRYAGAIN no backup: slots are migrating";
 
   /**
    * What was taken.
@@ -112,7 +112,7 @@ public final class BackupCut {
           };
       GroupLink link = cluster().link(group);
       if (link == null || !link.add(dbsize.id(), 0, false, own, none, answer, loop.now())) {
-        answer.onError(Failure.of("it has too much to do"));
+        answer.onError(Failure.of("it is overloaded"));
       }
     }
   }
@@ -213,7 +213,7 @@ public final class BackupCut {
         again("", 0);
         return;
       }
-      String refuses = "BUSY no backup: group " + group + " does not give its keys ";
+      String refuses = "BUSY no backup: group " + group + " did not grant the lock on its keys ";
       again(
           switch (veto) {
             case Veto.Refused _, Veto.Stale _ -> refuses;
@@ -221,7 +221,7 @@ public final class BackupCut {
             case Veto.Rejected(Failure failure) -> refuses + "-" + failure.text();
             case Veto.Failed(Failure failure) -> failure.text();
             case Veto.QueueFull _, Veto.NoGroup _ ->
-                "BUSY no backup: group " + group + " has too much to do";
+                "BUSY no backup: group " + group + " is overloaded";
           },
           PAUSE_NANOS);
     }
@@ -294,7 +294,7 @@ public final class BackupCut {
       }
       open.remove(group);
       if (!hadHeld) {
-        again("BUSY no backup: group " + group + " did not hold its keys for long enough", 0);
+        again("BUSY no backup: group " + group + " released the lock on its keys too early", 0);
       } else if (open.isEmpty()) {
         List<BackupPart> whole = withSlots(List.copyOf(parts.values()));
         if (whole == null) {

@@ -442,7 +442,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
     retry(
         PrepareRound.PAUSE_NANOS,
         Failure.of(
-            "CLUSTERDOWN The cluster is down: a slot has been on the move for longer than the"
+            "CLUSTERDOWN The cluster is down: a slot has been migrating for longer than the"
                 + " deadline; not executed"));
   }
 
@@ -476,7 +476,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
           retry(
               0,
               Failure.of(
-                  "BUSY the transaction was given up for longer than the deadline; not executed"));
+                  "BUSY the transaction was aborted repeatedly until the deadline; not executed"));
       case CHANGED -> giveUp(this::watchFailed);
     }
   }

@@ -30,7 +30,7 @@ public final class PlannedBatch {
   private static final Failure TIMED_OUT =
       Failure.of("BUSY scripts hold its keys for longer than the deadline; not executed");
   private static final Failure CONFLICTS =
-      Failure.of("BUSY others change its keys for longer than the deadline; not executed");
+      Failure.of("BUSY other clients kept changing its keys until the deadline; not executed");
 
   private final TransactionCoordinator coordinator;
   private final TransactionBatch<PlannedTransaction> batch;

@@ -62,6 +62,7 @@ public final class ClusterClock {
   private static final class Peer {
     private boolean known;
     private boolean settled;
+    private boolean echoed;
     private double wall;
     private double time;
     private double error;
@@ -121,6 +122,7 @@ public final class ClusterClock {
     double way = roundTrip < 0 ? 0 : roundTrip / 2 / MILLI;
     peer.known = true;
     peer.settled = tellsTime;
+    peer.echoed = roundTrip >= 0;
     peer.wall = wallMillis + way - received / MILLI;
     peer.time = toldMillis + way - received / MILLI;
     peer.error = error;
@@ -148,7 +150,7 @@ public final class ClusterClock {
     double shown = time.exact(now);
     double wall = wallMillis(now, wallMillis);
     double most = settled ? agreed(now, shown, others) : first(now, wall);
-    settled |= (onHeartbeat() + 1) * 2 > others + 1;
+    settled |= (measuredPeers(now, wallMillis) + 1) * 2 > others + 1;
     double off = most - shown;
     boolean set = Math.abs(off) > FAR || !settled;
     double from = set ? most : shown;
@@ -158,11 +160,16 @@ public final class ClusterClock {
     return set ? off : 0;
   }
 
-  /** How many others have told their clocks. */
-  private int onHeartbeat() {
+  /**
+   * The peers whose wall clock is known well enough to settle on. A heartbeat without an echo may
+   * have been delayed for any time, so it counts only if it agrees with our clock.
+   */
+  private int measuredPeers(long now, long own) {
     int heard = 0;
     for (Peer peer : peers) {
-      heard += peer != null ? 1 : 0;
+      if (peer != null && (peer.echoed || Math.abs(peer.wall + now / MILLI - own) <= ROUGH)) {
+        heard++;
+      }
     }
     return heard;
   }
@@ -176,7 +183,9 @@ public final class ClusterClock {
     sorted[count++] = own;
     for (Peer peer : peers) {
       if (peer != null) {
-        sorted[count++] = peer.wall + now / MILLI;
+        double theirs = peer.wall + now / MILLI;
+        double error = peer.error > ROUGH ? peer.error : 0; // after a slow round trip
+        sorted[count++] = Math.clamp(own, theirs - error, theirs + error);
       }
     }
     double most = median(count);

@@ -175,6 +175,18 @@ final class ClusterClockTest {
   }
 
   @Test
+  void aDelayedFirstHeartbeatDoesNotSetTheClockBack() {
+    for (long roundTrip : new long[] {-1, 3 * SECOND}) {
+      ClusterClock clock = new ClusterClock(0, BEGAN);
+      clock.onHeartbeat(2, BEGAN, ClusterClock.UNSETTLED, 3 * SECOND, roundTrip);
+      clock.adjust(3 * SECOND, BEGAN + 3_000, 2);
+      clock.onHeartbeat(2, BEGAN + 4_000, ClusterClock.UNSETTLED, 4 * SECOND, 0);
+      clock.adjust(4 * SECOND, BEGAN + 4_000, 2);
+      assertEquals(BEGAN + 4_000, clock.told(4 * SECOND), 1);
+    }
+  }
+
+  @Test
   void oneNodeAloneGoesByItsOwnClocks() {
     ClusterClock clock = new ClusterClock(0, BEGAN);
     clock.adjust(0, BEGAN, 0);

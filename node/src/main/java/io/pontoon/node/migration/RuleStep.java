@@ -24,6 +24,7 @@ public sealed interface RuleStep {
    * @param epoch the map's slots epoch: commands routed by an older map are redirected
    * @param owned the group's slots in the map, as {@link BitSet#toByteArray}
    */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Settle(long revision, PrefixRules rules, long decided, long epoch, byte[] owned)
       implements RuleStep {
     /** The step that brings a group up to this map. */
@@ -54,6 +55,7 @@ public sealed interface RuleStep {
    *
    * @param attempt the term of the leader that sends it; a later one starts again at index 0
    */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Piece(long number, int from, long attempt, int index, boolean last, byte[] bytes)
       implements RuleStep {}
 
@@ -69,6 +71,8 @@ public sealed interface RuleStep {
   }
 
   /**
+   * Decodes a step.
+   *
    * @throws IllegalArgumentException if the bytes are damaged
    */
   static RuleStep decode(ByteBuffer in) {

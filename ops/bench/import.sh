@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Whether a running Redis comes over without a key lost or stale:
+# The time and memory that importing a running Redis takes, and whether a key is lost or stale:
 #   ops/bench/import.sh [--keys N] [--rate N] [--nodes N]
 # A redis-server with N keys (10,000,000) takes writes of all types at a rate (10,000 a second) while `pontoon import` brings it into a cluster (of 3
 # nodes). When that has caught up the writer stops, as at a switch. The judge is Redis itself: a backup of the cluster is loaded in place of the
@@ -54,11 +54,10 @@ caught_up() {
 }
 
 redis_port=$((21000 + RANDOM % 1000))
-# What is written while the keys travel waits at the source.
-redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work" --save '' --logfile log --enable-debug-command yes \
-  --client-output-buffer-limit replica 1gb 0 0 &
+redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work" --save '' --logfile log --enable-debug-command yes --repl-diskless-sync-delay 0 &
 "$pontoon" cluster start --dir "$work/cluster" --nodes "$nodes" --port 0 --set router.deadline=60s >"$work/started"
 port=$(sed -n 's/^ready: redis-cli -p //p' "$work/started")
+until redis ping >/dev/null 2>&1; do sleep 0.1; done
 redis debug populate "$keys" >/dev/null
 
 SECONDS=0
@@ -72,6 +71,8 @@ wait "$writer"
 echo "caught up after $SECONDS s; writes meanwhile: $(tail -n 1 "$work/written")"
 sleep 3 # what the import says next is about the last write
 caught_up
+awk -v ticks="$(getconf CLK_TCK)" '{ printf "the import has used %.1f s of CPU", ($14 + $15) / ticks }' "/proc/$import/stat"
+awk '/^VmHWM/ { printf " and at most %d MiB of memory\n", $2 / 1024 }' "/proc/$import/status"
 kill "$import"
 wait "$import"
 sed -n '/^taken/,$p' "$work/import"

@@ -1,6 +1,7 @@
 package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.tls.TlsClient;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
@@ -11,68 +12,90 @@ import io.pontoon.ops.process.Shutdown;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
+import io.pontoon.ops.transfer.ImportOptions;
+import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.ops.transfer.LiveImport;
+import io.pontoon.ops.transfer.Messages;
 import io.pontoon.ops.transfer.TransferReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code pontoon import}: what a Redis holds comes into a cluster. */
+/** {@code pontoon import}: copies a Redis into a cluster. */
 @Command(
     name = "import",
     description = {
-      "Take the keys of a Redis: out of a dump file (dump.rdb), or from a running server, whose"
-          + " writes follow until Ctrl-C.",
+      "Copy the keys of a Redis or Valkey into a cluster: from a dump file or an AOF, or from a"
+          + " running server or Redis Cluster, whose writes are followed until Ctrl-C.",
       "Passwords: REDISCLI_AUTH for the source, PONTOON_PASSWORD for the cluster."
     },
     mixinStandardHelpOptions = true,
-    sortOptions = false)
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:Pontoon has all of the source's data",
+      "1:something is missing, differs or was refused; the last lines say what",
+      "2:invalid arguments"
+    })
 final class ImportCommand implements Callable<Integer> {
   private static final String FROM_PASSWORD = "REDISCLI_AUTH";
-  private static final int PROGRESS_MILLIS = 1_000;
 
   @Spec private CommandSpec spec;
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "The dump file.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "A dump file, an AOF file, or an AOF directory.")
   private Path file;
 
   @Option(
       names = "--from",
       paramLabel = "SERVER",
       description =
-          "A running Redis, named as for --server. It takes this for one of its replicas.")
+          "A master, a replica, or any node of a Redis Cluster, in the same forms as --server.")
   private String from;
 
   @Option(
       names = "--from-user",
       paramLabel = "NAME",
-      description = "Who asks the source (default: its default user).")
+      description = "Username for the source (default: its default user).")
   private String fromUser;
 
-  @Option(names = "--from-tls", description = "As --tls, for the source.")
+  @Option(names = "--from-tls", description = "Use TLS for the source.")
   private boolean fromTls;
 
   @Option(
       names = "--from-cacert",
       paramLabel = "FILE",
-      description = "As --cacert, for the source.")
+      description = "CA certificates that verify the source.")
   private Path fromAuthorities;
 
-  @Option(names = "--from-cert", paramLabel = "FILE", description = "As --cert, for the source.")
+  @Option(
+      names = "--from-cert",
+      paramLabel = "FILE",
+      description = "Client certificate for the source.")
   private Path fromCertificate;
 
-  @Option(names = "--from-key", paramLabel = "FILE", description = "As --key, for the source.")
+  @Option(names = "--from-key", paramLabel = "FILE", description = "Private key of --from-cert.")
   private Path fromKey;
 
-  @Option(names = "--from-sni", paramLabel = "NAME", description = "As --sni, for the source.")
+  @Option(
+      names = "--from-sni",
+      paramLabel = "NAME",
+      description = "Name to expect in the source's certificate.")
   private String fromName;
 
   @Option(
@@ -82,43 +105,113 @@ final class ImportCommand implements Callable<Integer> {
       description = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.")
   private String to;
 
-  @Option(names = "--replace", description = "Overwrite keys that are there already.")
+  @Option(names = "--replace", description = "Overwrite keys that Pontoon already has.")
   private boolean replaces;
 
   @Option(
+      names = "--flush",
+      description = "Delete ALL of Pontoon's keys before the first is written.")
+  private boolean flushes;
+
+  @Option(
+      names = "--merge",
+      description =
+          "Accept that Pontoon has keys which the source does not, and never delete them.")
+  private boolean merges;
+
+  @Option(
+      names = "--skip-unsupported",
+      description =
+          "Leave behind what Pontoon cannot hold: module types, arrays, vector sets and databases"
+              + " above 15. Without it such a source is refused.")
+  private boolean skips;
+
+  @Option(
+      names = "--scan",
+      description =
+          "With --from: copy with SCAN and DUMP, which cannot follow writes. Chosen automatically"
+              + " if the source does not allow PSYNC.")
+  private boolean scans;
+
+  @Option(
       names = "--until-caught-up",
-      description = "With --from: end when every write so far is there, and do not follow.")
+      description = "With --from: exit as soon as all writes so far are in Pontoon.")
   private boolean untilCaughtUp;
 
   @Option(
       names = "--compare",
-      description = "When all is there, look at every key again, here and there.")
+      description = "After the copy, compare all keys of both sides, in both directions.")
   private boolean compares;
+
+  @Option(names = "--compare-only", description = "Compare both sides and write nothing.")
+  private boolean onlyCompares;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Connections over which keys are spread (default: ${DEFAULT-VALUE}).")
+      description = "Connections to Pontoon that load keys (default: ${DEFAULT-VALUE}).")
   private int connections;
 
+  @Option(
+      names = "--retry-seconds",
+      paramLabel = "N",
+      defaultValue = "" + ImportOptions.RETRY_SECONDS,
+      description = "How long to reconnect to a server that is gone (default: ${DEFAULT-VALUE}).")
+  private int retrySeconds;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      defaultValue = "${sys:java.io.tmpdir}",
+      description =
+          "Where the source's snapshot and writes are buffered (default: ${DEFAULT-VALUE}).")
+  private Path tempDirectory;
+
   @Mixin private AccessOptions access;
+
+  private final TransferReport report = new TransferReport();
 
   @Override
   public Integer call() throws StartupException {
     if ((file == null) == (from == null)) {
-      throw new StartupException("import: name a FILE or a running server by --from, one of them");
+      throw new StartupException("import: name either a FILE or a running server with --from");
+    } else if (file != null && !Files.isReadable(file)) {
+      throw new StartupException("import: cannot read " + file);
+    } else if (flushes && (merges || onlyCompares)) {
+      throw new ParameterException(
+          spec.commandLine(), "--flush cannot be combined with --merge or --compare-only");
     }
     CountRange.check("--connections", connections, 1, 64);
+    CountRange.check("--retry-seconds", retrySeconds, 1, 86_400);
     Destination target = new Destination(access.endpoint("--server", to), connections);
-    TransferReport report = new TransferReport();
     if (file != null) {
-      readFile(target, report);
-      report.print(out());
-    } else {
-      follow(target, report);
+      return readFile(target);
+    } else if (onlyCompares) {
+      Endpoint source = source();
+      Comparison comparison = new Comparison(report, options(), new Messages(this::show, report));
+      return attempt(() -> comparison.withServer(source, target));
     }
-    return report.isWhole() ? 0 : 1;
+    return follow(target);
+  }
+
+  private ImportOptions options() {
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    Map.of(
+            Flag.REPLACE, replaces,
+            Flag.FLUSH, flushes,
+            Flag.MERGE, merges,
+            Flag.SKIP_UNSUPPORTED, skips,
+            Flag.SCAN, scans,
+            Flag.UNTIL_CAUGHT_UP, untilCaughtUp,
+            Flag.COMPARE, compares)
+        .forEach(
+            (flag, isSet) -> {
+              if (isSet) {
+                flags.add(flag);
+              }
+            });
+    return new ImportOptions(flags, tempDirectory, retrySeconds * 1000L);
   }
 
   private PrintWriter out() {
@@ -136,86 +229,58 @@ final class ImportCommand implements Callable<Integer> {
         url.place(), new Access(tls, fromUser != null ? fromUser : url.user(), password));
   }
 
-  private void readFile(Destination target, TransferReport report) throws StartupException {
-    if (!Files.isReadable(file)) {
-      throw new StartupException("import: cannot read " + file);
-    }
-    FileImport reading = new FileImport(file, report);
-    CountDownLatch done = new CountDownLatch(1);
-    Thread.ofVirtual().start(() -> Progress.showUntil(done, reading::progress, out()));
-    try {
-      reading.run(target, replaces);
-      if (compares) {
-        show("comparing all keys");
-        new Comparison(report).withFile(file, target);
-      }
-    } catch (IllegalStateException | ServerException e) {
-      report.print(out());
-      throw new StartupException("import: " + e.getMessage(), e);
-    } finally {
-      done.countDown();
-    }
-  }
-
   private void show(String line) {
     out().println(line);
     out().flush();
   }
 
-  private void follow(Destination target, TransferReport report) throws StartupException {
-    LiveImport following = new LiveImport(source(), report);
-    Shutdown shutdown = Shutdown.install(out());
-    Thread.ofPlatform()
-        .name("import")
-        .daemon()
-        .start(
-            () -> {
-              try {
-                following.run(target, replaces);
-              } catch (RuntimeException e) {
-                shutdown.fail(new StartupException("import: " + e.getMessage(), e));
-              }
-            });
-    Thread.ofPlatform()
-        .name("progress")
-        .daemon()
-        .start(() -> watch(following, target, report, shutdown));
-    shutdown.serveUntilAsked(
-        () -> {
-          try {
-            following.end();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-          report.print(out());
-        });
+  /** Does the work, prints the report and any failure, and returns the exit code. */
+  private int attempt(Runnable work) {
+    String failure = null;
+    try {
+      work.run();
+    } catch (IllegalStateException | ServerException | RdbException e) {
+      failure = e.getMessage();
+    }
+    report.print(out());
+    if (failure != null) {
+      spec.commandLine().getErr().println("pontoon: import: " + failure);
+      spec.commandLine().getErr().flush();
+    }
+    return failure == null && report.isWhole() ? 0 : 1;
   }
 
-  /** Says how far it is, and ends it when that is far enough. */
-  private void watch(
-      LiveImport following, Destination target, TransferReport report, Shutdown shutdown) {
-    boolean wasCaughtUp = false;
-    try {
-      while (!shutdown.askedWithin(PROGRESS_MILLIS)) {
-        long behind = following.behind();
-        show(following.progress() + (behind < 0 ? "" : "; " + behind + " bytes behind"));
-        if (behind == 0 && !wasCaughtUp) {
-          wasCaughtUp = true;
-          if (compares) {
-            show("comparing all keys");
-            new Comparison(report).withServer(source(), target);
-          }
-          if (untilCaughtUp) {
-            shutdown.end();
-            return;
-          }
-          show("Every write so far is there. Stop the writers, wait for 0 bytes, then Ctrl-C.");
-        }
-      }
-    } catch (IllegalStateException | ServerException | StartupException e) {
-      shutdown.fail(new StartupException("import: " + e.getMessage(), e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private int readFile(Destination target) {
+    FileImport reading = new FileImport(file, report);
+    if (onlyCompares) {
+      return attempt(() -> reading.compare(target, options(), this::show));
     }
+    Runtime.getRuntime().addShutdownHook(new Thread(reading::resumeExpiry));
+    return attempt(() -> reading.run(target, options(), this::show));
+  }
+
+  private int follow(Destination target) throws StartupException {
+    LiveImport following = new LiveImport(source(), options(), report, this::show);
+    Shutdown shutdown = Shutdown.install(out());
+    shutdown.exitCode(1);
+    CompletableFuture<Integer> exitCode =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return attempt(() -> following.run(target));
+              } catch (RuntimeException | Error fault) {
+                LoggerFactory.getLogger(ImportCommand.class).error("the import has failed", fault);
+                return 1;
+              } finally {
+                shutdown.end();
+              }
+            },
+            work -> Thread.ofPlatform().name("import").daemon().start(work));
+    shutdown.serveUntilAsked(
+        () -> {
+          following.stop();
+          shutdown.exitCode(exitCode.join());
+        });
+    return exitCode.join();
   }
 }

@@ -24,6 +24,7 @@ public final class Shutdown {
   private volatile boolean serving;
   private volatile boolean onPurpose;
   private volatile StartupException failure;
+  private volatile int exitCode;
 
   private Shutdown(PrintWriter out) {
     this.out = out;
@@ -84,6 +85,11 @@ public final class Shutdown {
     asked.countDown();
   }
 
+  /** Sets the exit code of an orderly stop, in the place of 0; at the latest in the departure. */
+  public void exitCode(int code) {
+    exitCode = code;
+  }
+
   /** From now on it is no failure when something that ran stops by itself. */
   void endsOnPurpose() {
     onPurpose = true;
@@ -125,6 +131,6 @@ public final class Shutdown {
     }
     out.flush();
     // Otherwise the exit code would be the signal's: an ordered stop is no failure.
-    Runtime.getRuntime().halt(0);
+    Runtime.getRuntime().halt(exitCode);
   }
 }

@@ -1,221 +1,265 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.common.rdb.RdbInput;
-import io.pontoon.common.rdb.RdbReader;
-import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Endpoint;
-import io.pontoon.ops.client.Reply;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.Timer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Looks whether the keys of a source are in Pontoon as they are there. One that differs while both
- * are in use is looked at again: its last write may have been on its way.
+ * Compares the keys of a source with Pontoon's, in both directions. While the source is in use, a
+ * key counts as different only if it stays the same at the source and still differs.
  */
+@NullMarked
 public final class Comparison {
-  /** Keys that are asked for together. */
-  private static final int BATCH = 500;
+  private static final int ROUNDS = 8;
 
-  private static final int TRIES = 20;
-  private static final int AGAIN_MILLIS = 250;
+  /** A key is different after so many rounds in which it did not change at the source. */
+  private static final int STRIKES = 3;
 
-  /** Expiries may differ by so much: the cluster has a clock of its own. */
+  private static final int ROUND_MILLIS = 100;
+  private static final int SUSPECTS_MAX = 20_000;
+
+  /** Deadlines may differ by so much: the cluster has a clock of its own. */
   private static final int TOLERANCE_MILLIS = 1_000;
 
-  private static final long UNKNOWN = -3;
+  static final String ONLY_HERE = "keys that only Pontoon has";
 
-  private static final byte[] COUNT = CommandBytes.utf8("COUNT");
-  private static final byte[] HUNDREDS = CommandBytes.utf8(Integer.toString(BATCH));
+  /** A key as one side has it; {@code expireAt}: ms since 1970, or -1. */
+  record Seen(ValueSummary value, long expireAt) {
+    /** A key that expires before {@code cutoff} may be gone on the other side. */
+    boolean isAlike(Seen other, long cutoff) {
+      if (value.isAbsent() || other.value.isAbsent() || (isDue(cutoff) && other.isDue(cutoff))) {
+        return (value.isAbsent() || isDue(cutoff))
+            && (other.value.isAbsent() || other.isDue(cutoff));
+      }
+      return value.isAlike(other.value)
+          && (expireAt < 0) == (other.expireAt < 0)
+          && Math.abs(expireAt - other.expireAt) <= TOLERANCE_MILLIS;
+    }
 
-  /** A key as one side has it; {@code expireAt}: ms since 1970, less than 0 for none. */
-  private record Seen(ValueSummary value, long expireAt) {}
+    private boolean isDue(long cutoff) {
+      return expireAt >= 0 && expireAt < cutoff;
+    }
+
+    /** How Pontoon's differs from this one, continuing a number. */
+    String difference(Seen ours) {
+      if (value.isAbsent() || ours.value.isAbsent()) {
+        return value.isAbsent() ? ONLY_HERE : "keys that Pontoon lacks";
+      }
+      return value.isAlike(ours.value) ? "keys with another TTL" : "keys with another value";
+    }
+  }
 
   private final TransferReport report;
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final CommandBytes command = new CommandBytes();
+  private final ImportOptions options;
+  private final Messages messages;
 
-  public Comparison(TransferReport report) {
+  /** Keys that have differed, and in how many rounds. */
+  private final Map<Key, Integer> suspects = new LinkedHashMap<>();
+
+  /** Keys that changed during every round. */
+  private final Set<Key> changing = new LinkedHashSet<>();
+
+  private BooleanSupplier catchUp = () -> true;
+  private Runnable tick = () -> {};
+  private long compared;
+
+  public Comparison(TransferReport report, ImportOptions options, Messages messages) {
     this.report = report;
+    this.options = options;
+    this.messages = messages;
   }
 
-  /** Reads the file once more. */
-  public void withFile(Path file, Destination target) {
-    try (InputStream bytes = Files.newInputStream(file);
-        Pipeline to = new Pipeline(target.place())) {
-      RdbInput in = DumpInput.of(bytes, file);
-      FileKeys keys = new FileKeys(to);
-      RdbReader.read(in, keys);
-      keys.compare();
-    } catch (IOException e) {
-      throw new TransferException("cannot read " + file + ": " + e.getMessage(), e);
-    }
+  /**
+   * For a comparison beside a running import.
+   *
+   * @param wait returns true when the writes that the source has executed are in Pontoon
+   * @param everySecond keeps the import going
+   */
+  Comparison beside(BooleanSupplier wait, Runnable everySecond) {
+    tick = everySecond;
+    catchUp = wait;
+    return this;
   }
 
-  /** Goes through all keys of a server, whose writes may go on. */
-  public void withServer(Endpoint server, Destination target) throws InterruptedException {
-    try (Pipeline from = new Pipeline(server);
-        Pipeline to = new Pipeline(target.place())) {
-      for (int database = 0; database < Database.COUNT; database++) {
-        if (database > 0 && !hasKeys(from, database)) {
-          continue;
-        }
-        from.select(database);
-        to.select(database);
-        withDatabase(from, to);
+  /** Compares a server, or its whole cluster, without an import. */
+  public void withServer(Endpoint server, Destination target) {
+    try (Source from = Source.discover(server);
+        KeyReader source = new KeyReader(from, options.retryMillis());
+        KeyReader ours = new KeyReader(Source.single(target.place()), options.retryMillis())) {
+      compare(source, ours);
+      finish(source, ours);
+      if (!changing.isEmpty()) {
+        report.incomplete("the source is being written to; stop the writers and compare again");
       }
     }
   }
 
-  private boolean hasKeys(Pipeline server, int database) {
-    Reply keyspace = server.ask(command(CommandBytes.utf8("INFO"), CommandBytes.utf8("keyspace")));
-    return keyspace.utf8().contains("db" + database + ":");
-  }
-
-  private void withDatabase(Pipeline from, Pipeline to) throws InterruptedException {
-    String cursor = "0";
-    do {
-      Reply page =
-          from.ask(command(CommandBytes.utf8("SCAN"), CommandBytes.utf8(cursor), COUNT, HUNDREDS));
-      if (page.isError()) {
-        throw new TransferException("the source answers SCAN with: " + page.utf8());
-      }
-      cursor = page.parts().getFirst().utf8();
-      List<byte[]> keys = page.parts().get(1).parts().stream().map(Reply::bytes).toList();
-      List<byte[]> different = different(keys, from, to);
-      for (int i = 0; i < TRIES && !different.isEmpty(); i++) {
-        ended.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-        different = different(different, from, to);
-      }
-      report.compared(keys.size());
-      different.forEach(key -> report.different(name(key)));
-    } while (!cursor.equals("0"));
-  }
-
-  private static String name(byte[] key) {
-    return new String(key, StandardCharsets.UTF_8);
-  }
-
-  private CommandBytes command(byte[]... words) {
-    return CommandBytes.of(command, List.of(words));
-  }
-
-  /** Those that are there and not alike. */
-  private List<byte[]> different(List<byte[]> keys, Pipeline from, Pipeline to) {
-    return different(keys, look(keys, from), look(keys, to));
-  }
-
-  private List<byte[]> different(List<byte[]> keys, List<Seen> source, List<Seen> target) {
-    List<byte[]> different = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      if (source.get(i).value.isTooLong() || target.get(i).value.isTooLong()) {
-        report.notCompared(name(keys.get(i)));
-      } else if (!isAlike(source.get(i), target.get(i))) {
-        different.add(keys.get(i));
-      }
+  /** Goes through all keys; {@link #finish} must follow. */
+  void compare(KeyReader source, KeyReader target) {
+    messages.say("comparing all keys");
+    report.compared(0);
+    for (int database : source.databases()) {
+      source.scan(database, page -> compare(source, target, database, page));
     }
-    return different;
+    if (!options.has(ImportOptions.Flag.MERGE)) {
+      scanTarget(
+          source,
+          target,
+          (key, isAtSource) -> {
+            if (!isAtSource) {
+              suspect(source, target, key);
+            }
+            showProgress();
+          });
+    }
+    settle(source, target);
   }
 
-  private List<Seen> look(List<byte[]> keys, Pipeline at) {
-    ValueSummary[] values = new ValueSummary[keys.size()];
-    long[] expiries = new long[keys.size()];
-    for (int i = 0; i < keys.size(); i++) {
-      int place = i;
-      // Only the numbers are kept: the values of all these keys may not fit in memory.
-      at.send(
-          command(CommandBytes.utf8("DUMP"), keys.get(i)),
-          reply -> values[place] = ValueSummary.of(reply));
-      at.send(
-          command(CommandBytes.utf8("PEXPIRETIME"), keys.get(i)),
-          reply -> expiries[place] = reply.isError() ? UNKNOWN : reply.number());
+  private void compare(KeyReader source, KeyReader target, int database, List<byte[]> page) {
+    if (database < Database.COUNT) {
+      different(source, target, database, page)
+          .forEach(name -> suspect(source, target, new Key(database, name)));
+      report.compared(page.size());
+      compared += page.size();
+    } else if (!options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
+      page.forEach(name -> report.different(Snapshots.HIGH_DATABASE, new Key(database, name)));
     }
-    at.await();
-    List<Seen> seen = new ArrayList<>();
-    for (int i = 0; i < values.length; i++) {
-      seen.add(new Seen(values[i], expiries[i]));
+    showProgress();
+  }
+
+  private void showProgress() {
+    if (messages.isProgressDue()) {
+      tick.run();
+      messages.progress(TransferReport.shown(compared) + " keys compared");
+    }
+  }
+
+  private void suspect(KeyReader source, KeyReader target, Key key) {
+    suspects.putIfAbsent(key, 0);
+    if (suspects.size() >= SUSPECTS_MAX) {
+      settle(source, target);
+    }
+  }
+
+  /** Looks once more at the keys that kept changing; the writers may have stopped by now. */
+  void finish(KeyReader source, KeyReader target) {
+    changing.forEach(key -> suspects.put(key, 0));
+    changing.clear();
+    settle(source, target);
+    changing.forEach(key -> report.notCompared("keys that kept changing at the source", key));
+  }
+
+  /** Passes on each of Pontoon's keys, and whether the source has one of that name. */
+  static void scanTarget(KeyReader source, KeyReader target, BiConsumer<Key, Boolean> to) {
+    Set<Integer> atSource = source.databases();
+    for (int database = 0; database < Database.COUNT; database++) {
+      int number = database;
+      target.scan(
+          number,
+          page -> {
+            List<String> types = atSource.contains(number) ? source.types(number, page) : null;
+            for (int i = 0; i < page.size(); i++) {
+              to.accept(
+                  new Key(number, page.get(i)), types != null && !types.get(i).equals("none"));
+            }
+          });
+    }
+  }
+
+  /** The keys that differ at one look. */
+  List<byte[]> different(KeyReader source, KeyReader target, int database, List<byte[]> names) {
+    long cutoff = cutoff();
+    Seen[] theirs = look(source, database, names, cutoff);
+    Seen[] ours = look(target, database, names, cutoff);
+    return IntStream.range(0, names.size())
+        .filter(i -> !isAlike(theirs[i], ours[i], Math.max(cutoff, cutoff() - TOLERANCE_MILLIS)))
+        .mapToObj(names::get)
+        .toList();
+  }
+
+  private boolean isAlike(Seen theirs, Seen ours, long cutoff) {
+    return theirs.value.isUnsupported()
+        ? options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
+        : theirs.isAlike(ours, cutoff);
+  }
+
+  static long cutoff() {
+    return Clock.system().wallMillis() + TOLERANCE_MILLIS;
+  }
+
+  static Seen[] look(KeyReader at, int database, List<byte[]> names, long cutoff) {
+    Seen[] seen = new Seen[names.size()];
+    // Only the summaries are kept: the values of all these keys may not fit in memory.
+    at.dump(
+        database,
+        names,
+        (i, dump, expireAt) -> seen[i] = new Seen(ValueSummary.of(dump, cutoff), expireAt));
+    for (int i = 0; i < seen.length; i++) {
+      if (seen[i].value.isTooLong()) {
+        ValueSummary value = new ValueSummary(cutoff);
+        new PagedValue(at, new Key(database, names.get(i))).read(value);
+        seen[i] = new Seen(value, seen[i].expireAt);
+      }
     }
     return seen;
   }
 
-  private static boolean isAlike(Seen source, Seen target) {
-    if (source.expireAt >= 0 && source.expireAt < Clock.system().wallMillis() + TOLERANCE_MILLIS) {
-      return true; // it goes, or is gone
+  /** Decides about the suspects. */
+  private void settle(KeyReader source, KeyReader target) {
+    for (int round = 0; round < ROUNDS && !suspects.isEmpty(); round++) {
+      Timer.pause(ROUND_MILLIS);
+      Key.byDatabase(List.copyOf(suspects.keySet()))
+          .forEach((database, names) -> recheck(source, target, database, names));
     }
-    boolean expiresAlike =
-        source.expireAt == UNKNOWN
-            || Math.abs(source.expireAt - target.expireAt) <= TOLERANCE_MILLIS
-                && source.expireAt < 0 == target.expireAt < 0;
-    return expiresAlike && source.value.isAlike(target.value);
+    for (Key key : suspects.keySet()) {
+      if (changing.size() < SUSPECTS_MAX) {
+        changing.add(key);
+      } else {
+        report.notCompared("keys that kept changing at the source", key);
+      }
+    }
+    suspects.clear();
   }
 
-  /** Gathers keys of a file until there are enough to ask for. */
-  private final class FileKeys implements RdbReader.Content {
-    private final Pipeline to;
-    private final List<byte[]> keys = new ArrayList<>();
-    private final List<Seen> expected = new ArrayList<>();
-    private ValueSummary value;
-    private long database;
-    private byte[] key;
-    private long expireAt;
-    private boolean isIgnored;
-
-    FileKeys(Pipeline to) {
-      this.to = to;
-    }
-
-    void compare() {
-      if (keys.isEmpty()) {
-        return;
-      }
-      to.select(database);
-      different(keys, expected, look(keys, to)).forEach(key -> report.different(name(key)));
-      report.compared(keys.size());
-      keys.clear();
-      expected.clear();
-    }
-
-    @Override
-    public ValueVisitor keyBegins(long database, byte[] key, long expireAt) {
-      if (database != this.database) {
-        compare();
-        this.database = database;
-      }
-      this.key = key;
-      this.expireAt = expireAt;
-      value = new ValueSummary();
-      isIgnored = database >= Database.COUNT;
-      return value;
-    }
-
-    @Override
-    public void keyEnds() {
-      if (!isIgnored) {
-        keys.add(key);
-        expected.add(new Seen(value, expireAt));
-      }
-      if (keys.size() == BATCH) {
-        compare();
+  private void recheck(KeyReader source, KeyReader target, int database, List<byte[]> names) {
+    long cutoff = cutoff();
+    Seen[] before = lookIfExists(source, database, names, cutoff);
+    boolean isLevel = catchUp.getAsBoolean();
+    Seen[] ours = look(target, database, names, cutoff);
+    Seen[] after = lookIfExists(source, database, names, cutoff);
+    for (int i = 0; i < names.size(); i++) {
+      Key key = new Key(database, names.get(i));
+      boolean isStable = before[i].isAlike(after[i], 0);
+      if (isAlike(before[i], ours[i], cutoff) || isAlike(after[i], ours[i], cutoff)) {
+        suspects.remove(key);
+      } else if (isLevel && isStable && suspects.merge(key, 1, Integer::sum) >= STRIKES) {
+        suspects.remove(key);
+        report.different(after[i].difference(ours[i]), key);
       }
     }
+  }
 
-    @Override
-    public void untold(String what) {
-      isIgnored = true;
+  /** The source may not have the database at all. */
+  private static Seen[] lookIfExists(
+      KeyReader source, int database, List<byte[]> names, long cutoff) {
+    if (source.databases().contains(database)) {
+      return look(source, database, names, cutoff);
     }
-
-    @Override
-    public void function(byte[] code) {
-      // was counted when it was not taken
-    }
+    Seen[] absent = new Seen[names.size()];
+    Arrays.fill(absent, new Seen(new ValueSummary(cutoff), -1));
+    return absent;
   }
 }

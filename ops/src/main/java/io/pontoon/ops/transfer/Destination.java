@@ -1,7 +1,6 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.client.Endpoint;
-import io.pontoon.ops.client.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,14 +19,16 @@ public record Destination(Endpoint place, int connections) {
   }
 
   Pipelines open() {
-    try (RespConnection probe = place.connect()) {
-      probe.ask("DUMP", "pontoon:import"); // it may not know it until an upgrade is finished
+    Pipelines pipelines = new Pipelines(new ArrayList<>());
+    try {
+      for (int i = 0; i < connections; i++) {
+        pipelines.all.add(new Pipeline(place));
+        pipelines.all.getLast().keepOrderAcrossKeys(false); // the keys of a dump are independent
+      }
+      return pipelines;
+    } catch (RuntimeException e) {
+      pipelines.close();
+      throw e;
     }
-    List<Pipeline> pipelines = new ArrayList<>();
-    for (int i = 0; i < connections; i++) {
-      pipelines.add(new Pipeline(place));
-      pipelines.getLast().keepOrderAcrossKeys(false); // the keys of a dump are independent
-    }
-    return new Pipelines(List.copyOf(pipelines));
   }
 }

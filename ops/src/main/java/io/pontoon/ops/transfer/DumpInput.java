@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 /** Opens a file or a connection for reading in the RDB format. */
 @NullMarked
 final class DumpInput {
-  /** Longer strings are skipped. */
-  static final int STRING_MAX = 64 << 20;
+  /** Redis's limit. Longer strings are skipped. */
+  static final int STRING_MAX = 512 << 20;
 
   private DumpInput() {}
 

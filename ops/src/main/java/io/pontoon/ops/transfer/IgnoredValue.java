@@ -4,8 +4,8 @@ import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 
 /** For a value that nobody wants. */
-enum IgnoredValue implements ValueVisitor {
-  INSTANCE;
+class IgnoredValue implements ValueVisitor {
+  static final IgnoredValue INSTANCE = new IgnoredValue();
 
   @Override
   public void string(byte[] value) {}

@@ -1,408 +1,304 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.common.rdb.RdbInput;
-import io.pontoon.common.rdb.RdbReader;
-import io.pontoon.common.rdb.StreamVisitor;
-import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueVisitor;
-import io.pontoon.common.rdb.ValueWriter;
-import io.pontoon.common.ring.Database;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.pontoon.ops.source.KeyReader;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Writes the keys of a dump to Pontoon. A short value is one RESTORE; of a long one that is the
- * first piece, and the others come by ordinary commands, so that no value is ever in memory as a
- * whole.
+ * Writes whole keys to Pontoon over several connections, and repeats what fails for a passing
+ * reason. A key is written by one call of {@link #begin} and one of {@link Write#end}. One thread.
  */
-final class KeyWriter implements RdbReader.Content, ValueVisitor {
-  /** A piece is sent when it is so long: short enough that others need not wait for it. */
-  private static final int PIECE = 128 << 10;
+@NullMarked
+final class KeyWriter implements AutoCloseable {
+  private static final String EXISTS = "keys that Pontoon already has; --replace overwrites them";
 
-  /** A string that is longer is appended to, piece by piece. */
-  private static final int STRING_PIECE = 8 << 20;
-
-  /** How often something is tried again that the cluster may have done or not. */
-  private static final int TRIES = 10;
-
-  private static final String THERE = "keys that are there already; --replace overwrites them";
-
-  private static final byte[] RESTORE = CommandBytes.utf8("RESTORE");
-  private static final byte[] ABSTTL = CommandBytes.utf8("ABSTTL");
-  private static final byte[] REPLACE = CommandBytes.utf8("REPLACE");
-
-  private final RdbInput in;
-  private final List<Pipeline> pipelines;
+  private final Destination.Pipelines pipelines;
   private final boolean replaces;
+  private final Path tempDirectory;
   private final TransferReport report;
-  private final Clock clock;
-  private final Queue<Undecided> undecided = new ConcurrentLinkedQueue<>();
-  private final Queue<Part> undecidedParts = new ConcurrentLinkedQueue<>();
-  private final CommandBytes command = new CommandBytes();
-  private ValueWriter value = new ValueWriter(4096);
+  private final Queue<Runnable> retries = new ConcurrentLinkedQueue<>();
+  private Consumer<Key> whenWritten = key -> {};
+  private Predicate<Key> isSuperseded = key -> false;
+  private boolean isExpiryPaused;
+  private boolean replacesFunctions;
 
-  // The key that is being written.
-  private long database;
-  private byte[] key;
-  private long expireAt;
-  private Pipeline to;
-  private boolean isIgnored;
-  private String type;
-  private long tooLongBefore;
-
-  /** Elements of the first piece, or words of a later one. */
-  private int count;
-
-  /** What adds elements; null while the first piece is made. */
-  private String adds;
-
-  private final CommandBytes words = new CommandBytes();
-
-  KeyWriter(
-      RdbInput in, List<Pipeline> pipelines, boolean replaces, TransferReport report, Clock clock) {
-    this.in = in;
-    this.pipelines = pipelines;
+  KeyWriter(Destination target, boolean replaces, Path tempDirectory, TransferReport report) {
+    this.pipelines = target.open();
     this.replaces = replaces;
+    this.replacesFunctions = replaces;
+    this.tempDirectory = tempDirectory;
     this.report = report;
-    this.clock = clock;
   }
 
-  @Override
-  public ValueVisitor keyBegins(long database, byte[] key, long expireAt) {
-    this.database = database;
-    this.key = key;
-    this.expireAt = expireAt;
-    to = pipelines.get(Math.floorMod(Arrays.hashCode(key), pipelines.size()));
-    isIgnored = database >= Database.COUNT;
-    type = null;
-    adds = null;
-    count = 0;
-    tooLongBefore = in.tooLong();
-    if (isIgnored) {
-      report.notTaken("keys of databases above 15: there are none here", name());
-    } else {
-      to.select(database);
-    }
+  /** Keys whose deadlines have passed are stored, and counted as taken. */
+  KeyWriter whileExpiryIsPaused(boolean isPaused) {
+    isExpiryPaused = isPaused;
     return this;
   }
 
-  private String name() {
-    return new String(key, StandardCharsets.UTF_8);
+  KeyWriter replacingFunctions(boolean wanted) {
+    replacesFunctions = wanted;
+    return this;
   }
 
-  @Override
-  public void untold(String what) {
-    ignore(what);
+  /** Another writer may take over keys, which are then handed to it after the last reply. */
+  KeyWriter sharedWith(MovedSlots moved) {
+    whenWritten = key -> moved.handOver(List.of(key));
+    isSuperseded = moved::hasMoved;
+    return this;
   }
 
-  private void ignore(String why) {
-    if (!isIgnored) {
-      report.notTaken(why, name());
-    }
-    isIgnored = true;
+  /** {@code expireAt}: ms since 1970, or -1. */
+  Write begin(Key key, long expireAt) {
+    retry();
+    return new Write(key, expireAt);
   }
 
-  @Override
-  public void function(byte[] code) {
-    CommandBytes load = command(replaces ? 4 : 3).add("FUNCTION").add("LOAD");
-    Reply reply = pipelines.getFirst().ask((replaces ? load.add(REPLACE) : load).add(code));
-    if (reply.isError()) {
-      report.notTaken("libraries of functions", reply.utf8());
-    }
-  }
-
-  @Override
-  public void keyEnds() {
-    if (in.tooLong() > tooLongBefore) {
-      ignore("values with a string longer than 64 MiB");
-      if (adds != null) {
-        to.send(command(2).add("DEL").add(key), reply -> {});
-      }
-    }
-    if (isIgnored || type == null) {
-      return; // an empty collection, as some versions have left behind
-    }
-    if (adds == null) {
-      sendWhole();
-      return;
-    }
-    if (count > 0) {
-      sendPiece();
-    }
-    if (expireAt >= 0) {
-      String time = Long.toString(expireAt);
-      sendPart(new CommandBytes().begin(3).add("PEXPIREAT").add(key).add(time), true);
-    }
-    report.taken(type);
-  }
-
-  private CommandBytes command(int count) {
-    command.clear();
-    return command.begin(count);
-  }
-
-  /** The command that gives the key what was gathered; it alone is enough for a short value. */
-  private List<byte[]> restore(long expiry) {
-    if (value.array()[0] != ValueForm.STRING) {
-      value.count(count);
-    }
-    value.end();
-    byte[] ttl = CommandBytes.utf8(expiry < 0 ? "0" : Long.toString(Math.max(1, expiry)));
-    byte[] payload = Arrays.copyOf(value.array(), value.length());
-    if (value.array().length > 2 * PIECE) {
-      value = new ValueWriter(4096);
-    }
-    return List.of(RESTORE, key, ttl, payload, ABSTTL);
-  }
-
-  private CommandBytes mayReplace(List<byte[]> restore) {
-    List<byte[]> words = new ArrayList<>(restore);
-    if (replaces) {
-      words.add(REPLACE);
-    }
-    return CommandBytes.of(command, words);
-  }
-
-  /** A key that the cluster may have taken or not; it is tried again. */
-  private record Undecided(
-      Pipeline to, long database, List<byte[]> restore, String name, String type) {}
-
-  /** The same of a later piece that may be written twice. */
-  private record Part(Pipeline to, long database, CommandBytes command, String name) {}
-
-  private void sendWhole() {
-    List<byte[]> restore = restore(expireAt);
-    boolean isOver = expireAt >= 0 && expireAt <= clock.wallMillis();
-    Undecided whole = new Undecided(to, database, restore, name(), type);
-    to.send(
-        mayReplace(restore),
+  void delete(Key key) {
+    retry();
+    send(
+        key,
+        Words.of("DEL", key.name()),
         reply -> {
-          if (isUndecided(reply)) {
-            undecided.add(whole);
-          } else if (!isRefused(whole.name, reply)) {
-            count(whole.type, isOver);
+          if (reply.isError()) {
+            report.notTaken("deletions, since Pontoon answers: " + reply.utf8(), key);
+          }
+          whenWritten.accept(key);
+        });
+  }
+
+  /**
+   * Makes the keys what they are at the source now, and deletes those that it does not have.
+   *
+   * @param unsupported receives the keys that Pontoon cannot hold, and why
+   */
+  void copy(
+      KeyReader source, int database, List<byte[]> names, BiConsumer<Key, String> unsupported) {
+    source.dump(
+        database,
+        names,
+        (i, dump, expireAt) -> {
+          Key key = new Key(database, names.get(i));
+          String skipped = null;
+          if (dump.isError()) {
+            report.notTaken("keys, since the source answers DUMP with: " + dump.utf8(), key);
+          } else if (dump.isNil()) {
+            delete(key);
+          } else {
+            Write write = begin(key, expireAt);
+            skipped = ValueSummary.read(dump, write.value());
+            write.end();
+          }
+          if (skipped != null) {
+            unsupported.accept(key, Snapshots.keysHolding(skipped));
+            delete(key);
           }
         });
   }
 
-  private void count(String its, boolean isOver) {
-    if (isOver) {
-      report.expired();
-    } else {
-      report.taken(its);
+  /** Loads a library of functions, unless Pontoon has the same one. */
+  void function(byte[] code) {
+    Pipeline to = pipelines.all().getFirst();
+    List<byte[]> load = Words.of("FUNCTION", "LOAD", code);
+    if (replacesFunctions) {
+      load.add(2, CommandBytes.utf8("REPLACE"));
+    }
+    Reply reply = to.insist(load, true);
+    if (reply.isError()
+        && Functions.codes(to.insist(Words.of("FUNCTION", "LIST", "WITHCODE"), true)).stream()
+            .noneMatch(other -> Arrays.equals(other, code))) {
+      report.notTaken("function libraries, since Pontoon answers: " + reply.utf8(), "");
     }
   }
 
-  private static boolean isUndecided(Reply reply) {
-    return reply.isError() && reply.utf8().startsWith("INDETERMINATE");
+  /** Loads a script that later commands may call by its hash. */
+  void script(String source) {
+    pipelines.all().getFirst().insist(Words.of("SCRIPT", "LOAD", source), true);
   }
 
-  /** Waits until every key is written, and tries again where it is not known. */
+  /** Waits until every key is written. */
   void finish() {
-    pipelines.forEach(Pipeline::await);
-    for (Part part = undecidedParts.poll(); part != null; part = undecidedParts.poll()) {
-      part.to.select(part.database);
-      Reply reply = part.to.ask(part.command);
-      for (int i = 0; i < TRIES && isUndecided(reply); i++) {
-        reply = part.to.ask(part.command);
-      }
-      isRefused(part.name, reply);
-    }
-    for (Undecided key = undecided.poll(); key != null; key = undecided.poll()) {
-      key.to.select(key.database);
-      if (!isRefused(key.name, restore(key.to, key.restore, true))) {
-        report.taken(key.type);
-      }
+    pipelines.all().forEach(Pipeline::await);
+    retry();
+  }
+
+  /** Waits for the writes in flight, so that none of them follows a later writer's. */
+  void settle() {
+    pipelines.all().forEach(Pipeline::settle);
+  }
+
+  private void retry() {
+    for (Runnable next = retries.poll(); next != null; next = retries.poll()) {
+      next.run();
     }
   }
 
-  /**
-   * Sends it until the cluster knows what became of it.
-   *
-   * @param mayBeDone whether it was sent before
-   */
-  private Reply restore(Pipeline to, List<byte[]> restore, boolean mayBeDone) {
-    Reply reply = to.ask(mayReplace(restore));
-    boolean mayBeThere = mayBeDone;
-    for (int i = 0; i < TRIES && isUndecided(reply); i++) {
-      mayBeThere = true;
-      reply = to.ask(mayReplace(restore));
-    }
-    if (mayBeThere && isBusy(reply)) {
-      Reply there = to.ask(command(2).add("DUMP").add(restore.get(1)));
-      Reply wanted = Reply.of('$', restore.get(3));
-      return ValueSummary.of(there).isAlike(ValueSummary.of(wanted)) ? there : reply;
+  private Pipeline pipeline(Key key) {
+    List<Pipeline> all = pipelines.all();
+    Pipeline to = all.get(Math.floorMod(key.bytes().hashCode(), all.size()));
+    to.select(key.database());
+    return to;
+  }
+
+  /** Sends an idempotent command without waiting. */
+  private void send(Key key, List<byte[]> words, Consumer<Reply> then) {
+    pipeline(key)
+        .send(
+            words,
+            reply -> {
+              if (Pipeline.isTemporary(reply)) {
+                retries.add(() -> then.accept(repeat(key, words, reply)));
+              } else {
+                then.accept(reply);
+              }
+            });
+  }
+
+  /** A RESTORE that finds its own earlier attempt has succeeded. */
+  private Reply repeat(Key key, List<byte[]> words, Reply first) {
+    Reply reply = pipeline(key).retry(words, true, first);
+    if (Pipeline.isTemporary(first) && isExisting(reply)) {
+      Reply there = pipeline(key).insist(Words.of("DUMP", key.name()), true);
+      if (ValueSummary.of(there, 0).isAlike(ValueSummary.of(Reply.of('$', words.get(3)), 0))) {
+        return there;
+      }
     }
     return reply;
   }
 
-  private static boolean isBusy(Reply reply) {
+  private static boolean isExisting(Reply reply) {
     return reply.isError() && reply.utf8().startsWith("BUSYKEY");
   }
 
-  private boolean isRefused(String name, Reply reply) {
-    if (reply.isError()) {
-      report.notTaken(isBusy(reply) ? THERE : "keys, since Pontoon answers: " + reply.utf8(), name);
-    }
-    return reply.isError();
-  }
+  /** One key that is being written. */
+  final class Write implements ValuePieces.Sink {
+    private final Key key;
+    private final long expireAt;
+    private final ValuePieces value;
+    private boolean isCreated;
+    private volatile boolean hasFailed;
 
-  private void begin(String its, int form) {
-    if (type == null) {
-      type = its;
-      value.begin(form);
+    private Write(Key key, long expireAt) {
+      this.key = key;
+      this.expireAt = expireAt;
+      this.value = new ValuePieces(key.name(), this, tempDirectory);
     }
-  }
 
-  /** An element is written; if the piece is long enough it is sent. */
-  private void ended(String command, int more) {
-    count += more;
-    if (adds != null && words.length() > PIECE) {
-      sendPiece();
-    } else if (adds == null && value.length() > PIECE) {
-      sendFirstPiece(command);
+    /** Takes the key's value. */
+    ValueVisitor value() {
+      return value;
     }
-  }
 
-  private void sendFirstPiece(String command) {
-    isIgnored = isRefused(name(), restore(to, restore(-1), false));
-    adds = command;
-    count = 0;
-    words.clear();
-  }
-
-  private void sendPiece() {
-    CommandBytes piece = new CommandBytes().begin(2 + count).add(adds).add(key);
-    piece.addAll(words);
-    sendPart(piece, !adds.equals("RPUSH") && !adds.equals("APPEND"));
-    words.clear();
-    count = 0;
-  }
-
-  private void sendPart(CommandBytes bytes, boolean mayBeTwice) {
-    Part part = new Part(to, database, bytes, name());
-    to.send(
-        bytes,
-        reply -> {
-          if (mayBeTwice && isUndecided(reply)) {
-            undecidedParts.add(part);
-          } else {
-            isRefused(part.name, reply);
-          }
-        });
-  }
-
-  @Override
-  public void string(byte[] string) {
-    if (isIgnored) {
-      return;
-    }
-    begin("string", ValueForm.STRING);
-    int first = Math.min(string.length, STRING_PIECE);
-    value.string(string, 0, first);
-    if (first == string.length) {
-      return;
-    }
-    sendFirstPiece("APPEND");
-    for (int at = first; at < string.length && !isIgnored; at += STRING_PIECE) {
-      words.add(string, at, Math.min(STRING_PIECE, string.length - at));
-      count = 1;
-      sendPiece();
-    }
-  }
-
-  private void word(byte[] word) {
-    if (adds == null) {
-      value.string(word, 0, word.length);
-    } else {
-      words.add(word);
-    }
-  }
-
-  @Override
-  public void element(byte[] element) {
-    if (!isIgnored) {
-      begin("list", ValueForm.LIST);
-      word(element);
-      ended("RPUSH", 1);
-    }
-  }
-
-  @Override
-  public void member(byte[] member) {
-    if (!isIgnored) {
-      begin("set", ValueForm.SET);
-      word(member);
-      ended("SADD", 1);
-    }
-  }
-
-  @Override
-  public void field(byte[] name, byte[] content) {
-    if (!isIgnored) {
-      begin("hash", ValueForm.HASH);
-      word(name);
-      word(content);
-      ended("HSET", adds == null ? 1 : 2);
-    }
-  }
-
-  /** A command of its own sets value and time at once, so that it may be sent again. */
-  @Override
-  public void field(byte[] name, byte[] content, long time) {
-    if (adds == null) {
-      field(name, content); // RESTORE takes no empty hash
-    }
-    if (adds == null && !isIgnored) {
-      sendFirstPiece("HSET");
-    }
-    if (!isIgnored) {
-      CommandBytes set = new CommandBytes().begin(8).add("HSETEX").add(key);
-      set.add("PXAT").add(Long.toString(time)).add("FIELDS").add("1").add(name).add(content);
-      sendPart(set, true);
-    }
-  }
-
-  @Override
-  public void scored(byte[] member, double score) {
-    if (isIgnored) {
-      return;
-    }
-    begin("zset", ValueForm.ZSET_2);
-    if (adds == null) {
-      word(member);
-      value.score(score);
-    } else {
-      words.add(Double.toString(score));
-      word(member);
-    }
-    ended("ZADD", adds == null ? 1 : 2);
-  }
-
-  @Override
-  public StreamVisitor stream() {
-    if (!isIgnored && !replaces) {
-      Reply there = to.ask(command(2).add("EXISTS").add(key));
-      isIgnored = !there.isError() && there.number() > 0;
-      if (isIgnored) {
-        report.notTaken(THERE, name());
+    void end() {
+      value.end();
+      if (!isCreated) {
+        return;
+      }
+      pipeline(key).await();
+      if (expireAt >= 0) {
+        more(Words.of("PEXPIREAT", key.name(), expireAt), true);
+      }
+      if (hasFailed) {
+        abandon();
+      } else {
+        count(value.type());
+        whenWritten.accept(key);
       }
     }
-    if (isIgnored) {
-      return IgnoredStream.INSTANCE;
+
+    /** Removes the pieces that were written. */
+    void abandon() {
+      if (isCreated) {
+        delete(key);
+      }
     }
-    if (replaces) {
-      sendPart(new CommandBytes().begin(2).add("DEL").add(key), true);
+
+    private List<byte[]> restore(long deadline, byte[] payload) {
+      long ttl = deadline < 0 ? 0 : Math.max(1, deadline);
+      List<byte[]> words = Words.of("RESTORE", key.name(), ttl, payload, "ABSTTL");
+      if (replaces) {
+        words.add(CommandBytes.utf8("REPLACE"));
+      }
+      return words;
     }
-    type = "stream";
-    adds = "XADD";
-    return new StreamCommands(key, piece -> sendPart(piece, false));
+
+    @Override
+    public void whole(byte[] payload) {
+      String type = value.type();
+      send(
+          key,
+          restore(expireAt, payload),
+          reply -> {
+            if (accepts(reply)) {
+              count(type);
+            }
+            whenWritten.accept(key);
+          });
+    }
+
+    @Override
+    public void first(byte[] payload) {
+      List<byte[]> words = restore(-1, payload);
+      isCreated = accepts(repeat(key, words, pipeline(key).ask(words)));
+    }
+
+    @Override
+    public void more(List<byte[]> command, boolean isIdempotent) {
+      if (!hasFailed) {
+        accepts(pipeline(key).insist(command, isIdempotent));
+      }
+    }
+
+    @Override
+    public void moreUnawaited(List<byte[]> command) {
+      if (!hasFailed) {
+        pipeline(key).send(command, this::acceptUnawaited);
+      }
+    }
+
+    private void acceptUnawaited(Reply reply) {
+      if (Pipeline.isTemporary(reply)) {
+        throw new TargetFailure("Pontoon answers a write to " + key + " with: " + reply.utf8());
+      } else if (reply.parts() != null && reply.parts().isEmpty()) {
+        report.notTaken(
+            "pending entries of very large groups that are deleted from the stream", key);
+      }
+      accepts(reply);
+    }
+
+    private boolean accepts(Reply reply) {
+      if (reply.isError() && !hasFailed) {
+        hasFailed = true;
+        if (!isSuperseded.test(key)) {
+          report.notTaken(
+              isExisting(reply) ? EXISTS : "keys, since Pontoon answers: " + reply.utf8(), key);
+        }
+      }
+      return !reply.isError();
+    }
+
+    private void count(String type) {
+      if (expireAt >= 0 && !isExpiryPaused && expireAt <= Clock.system().wallMillis()) {
+        report.expired();
+      } else {
+        report.taken(type);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    pipelines.close();
   }
 }

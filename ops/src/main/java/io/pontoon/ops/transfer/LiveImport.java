@@ -1,150 +1,81 @@
 package io.pontoon.ops.transfer;
 
-import io.pontoon.common.env.Clock;
-import io.pontoon.common.rdb.RdbException;
 import io.pontoon.ops.client.Endpoint;
-import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.source.ClusterNodes;
+import io.pontoon.ops.source.Source;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * Takes all keys of a running Redis and then every write, until told to end. One thread runs it;
- * others ask how far it is.
- */
+/** Imports a running Redis, Valkey or Redis Cluster. One thread runs it; any may stop it. */
+@NullMarked
 public final class LiveImport {
-  private static final int MOMENTS = 20;
-  private static final int MOMENT_MILLIS = 25;
-  private static final int END_SECONDS = 8;
-
   private final Endpoint from;
+  private final ImportOptions options;
   private final TransferReport report;
-  private volatile ReplicaLink link;
-  private volatile boolean isFollowing;
-  private final CountDownLatch ending = new CountDownLatch(1);
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Messages messages;
+  private volatile boolean isStopped;
 
-  /** Up to where the source's writes have been read, and up to where they were answered. */
-  private volatile long readTo;
-
-  private volatile long answeredTo;
-
-  public LiveImport(Endpoint from, TransferReport report) {
+  public LiveImport(
+      Endpoint from, ImportOptions options, TransferReport report, Consumer<String> out) {
     this.from = from;
+    this.options = options;
     this.report = report;
+    this.messages = new Messages(out, report);
   }
 
   /**
-   * Goes on until {@link #end}.
+   * Returns when it has caught up or was stopped. Pontoon equals the source if the report is whole.
    *
-   * @throws IllegalStateException saying why it cannot go on
+   * @throws IllegalStateException or {@link ServerException}, saying why it cannot go on
    */
-  public void run(Destination target, boolean replaces) {
-    try (ReplicaLink source = new ReplicaLink(from);
-        Destination.Pipelines to = target.open()) {
-      link = source;
-      KeyWriter writer = new KeyWriter(source.in(), to.all(), replaces, report, Clock.system());
-      source.readSnapshot(writer);
-      writer.finish();
-      followUntilEnded(source, to.all().getFirst());
-    } catch (RdbException | TransferException | ServerException e) {
-      if (!isEnding()) {
-        throw new TransferException(
-            "while reading from " + from.place() + ": " + e.getMessage(), e);
+  public void run(Destination target) {
+    try (Source source = Source.discover(from)) {
+      describe(source);
+      TargetState state = new TargetState(target.place());
+      ImportRun run = new ImportRun(source, target, state, options, report, messages);
+      if (!options.has(ImportOptions.Flag.SCAN)) {
+        state.requireRedisSemantics();
+        String refusal = new ReplicaImport(run, () -> isStopped).run();
+        if (refusal == null) {
+          return;
+        }
+        messages.say(refusal);
+        report.discardParts();
       }
-    } finally {
-      ended.countDown();
+      new ScanImport(run, () -> isStopped).run();
     }
   }
 
-  private void followUntilEnded(ReplicaLink source, Pipeline to) {
-    try {
-      follow(source, to);
-    } catch (RdbException | TransferException | ServerException e) {
-      if (!isEnding()) {
-        throw e;
-      }
-      to.await(); // what was read is carried out
+  private void describe(Source source) {
+    if (!source.isCluster()) {
+      return;
     }
-  }
-
-  /** One connection, so that commands are carried out in their order. */
-  private void follow(ReplicaLink source, Pipeline to) {
-    to.keepOrderAcrossKeys(true);
-    WriteStream writes = new WriteStream(to, report);
-    readTo = source.position();
-    source.done(() -> done(to));
-    isFollowing = true;
-    long markedCommand = 0;
-    long markedPosition = readTo;
-    while (!isEnding()) {
-      if (to.answered() >= markedCommand) {
-        answeredTo = markedPosition;
-        markedCommand = to.sent();
-        markedPosition = readTo;
-      }
-      if (!source.hasNext()) {
-        to.flush();
-      }
-      List<byte[]> words = source.next();
-      if (!words.isEmpty()) {
-        writes.take(words);
-      }
-      readTo = source.position();
-    }
-  }
-
-  private long done(Pipeline to) {
-    long read = readTo;
-    return to.isIdle() ? read : answeredTo;
-  }
-
-  /**
-   * Bytes of writes that the source has carried out by now and that are not in Pontoon a moment
-   * later; -1 while its keys are still being read.
-   */
-  public long behind() throws InterruptedException {
-    if (!isFollowing) {
-      return -1;
-    }
-    long written = written();
-    for (int i = 0; i < MOMENTS && link.done() < written; i++) {
-      ending.await(MOMENT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    return Math.max(0, written - link.done());
-  }
-
-  private long written() {
-    try (RespConnection asking = from.connect()) {
-      for (String line : asking.ask("INFO", "replication").utf8().split("\r?\n")) {
-        if (line.startsWith("master_repl_offset:")) {
-          return Long.parseLong(line.substring(line.indexOf(':') + 1));
+    List<ClusterNodes.Node> masters = source.nodes().masters();
+    for (ClusterNodes.Node master : masters) {
+      try {
+        source.at(master.place()).connect().close();
+      } catch (ServerException e) {
+        if (!master.slots().isEmpty()) {
+          throw new TransferException(
+              "nothing was imported, because a master of the Redis Cluster is unreachable: "
+                  + e.getMessage()
+                  + "; repair it, or run the import where the nodes' own addresses can be reached",
+              e);
         }
       }
     }
-    throw new TransferException(from.place() + " does not tell its master_repl_offset");
-  }
-
-  /** Ends it, and waits a little until what was read from the source is carried out. */
-  public void end() throws InterruptedException {
-    ending.countDown();
-    ReplicaLink source = link;
-    if (source != null) {
-      source.close();
-      ended.await(END_SECONDS, TimeUnit.SECONDS);
+    if (source.nodes().unassignedSlots() > 0) {
+      throw new TransferException(
+          "nothing was imported, because %d slots of the Redis Cluster have no master; repair it with redis-cli --cluster fix"
+              .formatted(source.nodes().unassignedSlots()));
     }
+    messages.say("the source is a Redis Cluster of " + masters.size() + " masters");
   }
 
-  private boolean isEnding() {
-    return ending.getCount() == 0;
-  }
-
-  /** How far it is, for people. */
-  public String progress() {
-    String keys = TransferReport.shown(report.keys()) + " keys";
-    return isFollowing
-        ? keys + ", then " + TransferReport.shown(report.commands()) + " commands"
-        : keys;
+  /** Asks for the switch: {@link #run} takes the source's last writes and returns. */
+  public void stop() {
+    isStopped = true;
   }
 }

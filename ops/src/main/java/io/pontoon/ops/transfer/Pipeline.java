@@ -4,13 +4,20 @@ import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.source.Timer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
- * A connection on which commands are sent without waiting for the replies before: so many that the
- * server always has work, and no more. One thread sends, another one reads and tells what came.
+ * A connection to Pontoon with a bounded window of unanswered commands. One thread sends; another
+ * reads the replies and runs their callbacks. A broken connection is a {@link TargetFailure}.
  */
 final class Pipeline implements AutoCloseable {
   /**
@@ -22,6 +29,12 @@ final class Pipeline implements AutoCloseable {
   /** Small commands leave together. */
   private static final int GATHERED = 16 << 10;
 
+  private static final int RETRY_MILLIS = 100;
+  private static final long PATIENCE_MILLIS = 60_000;
+  private static final byte[] CRLF = {'\r', '\n'};
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(?s)(INDETERMINATE|BUSY|TRYAGAIN|CLUSTERDOWN|LOADING) .*");
+
   private record Waiting(int cost, Consumer<Reply> then) {}
 
   private final Endpoint to;
@@ -29,36 +42,54 @@ final class Pipeline implements AutoCloseable {
   private final Semaphore room = new Semaphore(WINDOW);
   private final ConcurrentLinkedQueue<Waiting> waiting = new ConcurrentLinkedQueue<>();
   private final CommandBytes gathered = new CommandBytes();
-  private long sent;
+  private final BitSet opened = new BitSet();
   private long database;
-  private volatile long answered;
   private volatile RuntimeException failure;
   private volatile boolean isClosed;
 
   Pipeline(Endpoint to) {
     this.to = to;
-    this.connection = to.connect();
-    Thread.ofVirtual().name("replies of " + to.place()).start(this::read);
+    try {
+      this.connection = to.connect();
+    } catch (ServerException e) {
+      throw new TargetFailure(e.getMessage(), e);
+    }
+    Thread.ofPlatform().name("replies of " + to.place()).daemon().start(this::read);
   }
 
-  /** Sends one command; {@code then} is told the reply, on another thread. */
-  void send(CommandBytes command, Consumer<Reply> then) {
-    int cost = Math.min(WINDOW, 1 + (command.length() >>> 10));
+  /** Whether the reply is an error that the same command need not get later. */
+  static boolean isTemporary(Reply reply) {
+    return reply.isError() && TEMPORARY.matcher(reply.utf8()).matches();
+  }
+
+  static boolean isIndeterminate(Reply reply) {
+    return reply.isError() && reply.utf8().startsWith("INDETERMINATE");
+  }
+
+  /** Sends one command; {@code then} gets the reply, on another thread. */
+  void send(List<byte[]> words, Consumer<Reply> then) {
+    long length = 0;
+    for (byte[] word : words) {
+      length += word.length + 8;
+    }
+    int cost = (int) Math.min(WINDOW, 1 + (length >>> 10));
     if (!room.tryAcquire(cost)) {
       flush();
-      room.acquireUninterruptibly(cost);
+      acquire(cost);
     }
     check();
     waiting.add(new Waiting(cost, then));
-    sent++;
-    if (command.length() >= GATHERED) {
-      flush();
-      connection.send(command);
-      return;
-    }
-    gathered.addAll(command);
-    if (gathered.length() >= GATHERED) {
-      flush();
+    gathered.begin(words.size());
+    for (byte[] word : words) {
+      if (word.length < GATHERED) {
+        gathered.add(word);
+      } else {
+        flush();
+        write(CommandBytes.utf8("$" + word.length + "\r\n"), word, CRLF); // without a copy
+      }
+      if (gathered.length() >= GATHERED) {
+        flush();
+      }
     }
   }
 
@@ -71,12 +102,21 @@ final class Pipeline implements AutoCloseable {
     if (number == database) {
       return;
     }
-    Reply reply = ask(new CommandBytes().begin(2).add("SELECT").add(Long.toString(number)));
+    List<byte[]> select = Words.of("SELECT", number);
+    if (opened.get((int) number)) {
+      send(select, reply -> checkSelected(number, reply));
+    } else {
+      checkSelected(number, ask(select));
+      opened.set((int) number);
+    }
+    database = number;
+  }
+
+  private void checkSelected(long number, Reply reply) {
     if (reply.isError()) {
       throw new TransferException(
           to.place() + " does not open database " + number + ": " + reply.utf8());
     }
-    database = number;
   }
 
   /**
@@ -85,54 +125,110 @@ final class Pipeline implements AutoCloseable {
    * one order only.
    */
   void keepOrderAcrossKeys(boolean wanted) {
-    ask(
-        new CommandBytes()
-            .begin(3)
-            .add("CLIENT")
-            .add("ORDER")
-            .add(wanted ? "CONNECTION" : "GROUP"));
+    ask(Words.of("CLIENT", "ORDER", wanted ? "CONNECTION" : "GROUP"));
   }
 
   /** Sends what was gathered. */
   void flush() {
-    connection.send(gathered);
-    gathered.clear();
+    check();
+    if (gathered.length() > 0) {
+      write(Arrays.copyOf(gathered.array(), gathered.length()));
+      gathered.clear();
+    }
+  }
+
+  private void write(byte[]... parts) {
+    try {
+      for (byte[] part : parts) {
+        connection.send(part);
+      }
+    } catch (ServerException e) {
+      check();
+      throw new TargetFailure(e.getMessage(), e);
+    }
   }
 
   /** Waits until all is answered. */
   void await() {
     flush();
-    room.acquireUninterruptibly(WINDOW);
+    acquire(WINDOW);
     room.release(WINDOW);
     check();
   }
 
-  /** Whether everything that was sent is answered. */
+  /** The same, but a broken connection is no failure. */
+  void settle() {
+    try {
+      await();
+    } catch (TargetFailure e) {
+      // The router drops the commands of a connection that is gone.
+    }
+  }
+
+  private void acquire(int cost) {
+    try {
+      if (!room.tryAcquire(cost, RespConnection.ANSWER_WITHIN_MILLIS, TimeUnit.MILLISECONDS)) {
+        throw new TargetFailure(to.place() + " has stopped answering");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransferException("interrupted", e);
+    }
+  }
+
+  /** Whether everything that was sent is answered, and its callback has returned. */
   boolean isIdle() {
     return waiting.isEmpty();
   }
 
-  /** Commands sent so far; of the thread that sends. */
-  long sent() {
-    return sent;
-  }
-
-  /** Commands answered so far: the first ones that were sent. */
-  long answered() {
-    return answered;
-  }
-
   /** Sends one command and waits for its reply, and for all before it. */
-  Reply ask(CommandBytes command) {
+  Reply ask(List<byte[]> words) {
     Reply[] answer = new Reply[1];
-    send(command, reply -> answer[0] = reply);
+    send(words, reply -> answer[0] = reply);
     await();
     return answer[0];
   }
 
+  /**
+   * As {@link #ask}, but a temporary error is followed by another attempt.
+   *
+   * @param isIdempotent whether the command may be executed twice
+   * @throws TargetFailure if the error lasts, or the outcome stays unknown
+   */
+  Reply insist(List<byte[]> words, boolean isIdempotent) {
+    return retry(words, isIdempotent, ask(words));
+  }
+
+  /** As {@link #insist}, for a command that has had its first reply. */
+  Reply retry(List<byte[]> words, boolean isIdempotent, Reply first) {
+    Timer timer = new Timer();
+    Reply reply = first;
+    while (isTemporary(reply)) {
+      String outcome = isIndeterminate(reply) ? outcome(reply) : "never";
+      if (outcome.equals("executed") && !isIdempotent) {
+        return Reply.of('+', CommandBytes.utf8("OK"));
+      } else if (timer.millis() > PATIENCE_MILLIS || (outcome.isEmpty() && !isIdempotent)) {
+        throw new TargetFailure(
+            to.place() + " answers " + Words.keyword(words.getFirst()) + " with: " + reply.utf8());
+      }
+      Timer.pause(RETRY_MILLIS);
+      reply = outcome.equals("unknown") ? reply : ask(words);
+    }
+    return reply;
+  }
+
+  /** Asking also makes sure that the write is not executed later. Empty if it may not be asked. */
+  private String outcome(Reply indeterminate) {
+    Reply answer = ask(Words.of("CLIENT", "OUTCOME", indeterminate.utf8().split(" ", -1)[1]));
+    return answer.isError() ? "" : answer.lines().getFirst();
+  }
+
   private void check() {
-    if (failure != null) {
-      throw new TransferException("the connection to " + to.place() + " broke", failure);
+    RuntimeException failed = failure;
+    if (failed instanceof TransferException) {
+      throw failed;
+    } else if (failed != null) {
+      throw new TargetFailure("the connection to " + to.place() + " broke", failed);
     }
   }
 
@@ -143,11 +239,13 @@ final class Pipeline implements AutoCloseable {
         Waiting next = waiting.element();
         next.then.accept(reply);
         waiting.remove();
-        answered++;
         room.release(next.cost);
       }
     } catch (RuntimeException e) {
       failure = e;
+      connection.close();
+    } finally {
+      failure = failure == null ? new TargetFailure("the connection was closed") : failure;
       room.release(2 * WINDOW); // whoever waits shall see it
     }
   }

@@ -23,7 +23,6 @@ final class SpreadCommand {
   private static final String PLACE = "{pontoon:import}:";
 
   private final Pipeline to;
-  private final CommandBytes command = new CommandBytes();
 
   SpreadCommand(Pipeline to) {
     this.to = to;
@@ -111,7 +110,7 @@ final class SpreadCommand {
   }
 
   private Reply ask(List<byte[]> words) {
-    return to.ask(CommandBytes.of(command, words));
+    return to.ask(words);
   }
 
   private Reply copy(byte[] from, byte[] into) {
@@ -134,7 +133,7 @@ final class SpreadCommand {
   private static Reply check(Reply reply) {
     if (reply.isError()) {
       throw new TransferException(
-          "a command over several groups cannot be carried out: " + reply.utf8());
+          "a command over several groups cannot be executed: " + reply.utf8());
     }
     return reply;
   }

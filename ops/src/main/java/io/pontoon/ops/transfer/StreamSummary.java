@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 final class StreamSummary implements StreamVisitor {
   private final Consumer<byte[]> to;
   private String group;
+  private byte[] consumer;
 
   StreamSummary(Consumer<byte[]> to) {
     this.to = to;
@@ -52,16 +53,22 @@ final class StreamSummary implements StreamVisitor {
 
   @Override
   public void pending(long millis, long sequence, long deliveredAt, long deliveries) {
-    // Its consumer tells it; who deleted its entry has made it vanish on the way.
+    // Its consumer tells it. Redis does not replicate every change of the time and the count.
   }
 
   @Override
   public void consumer(byte[] name, long seenAt, long activeAt) {
+    consumer = name;
     tell(name, "consumer", group);
   }
 
   @Override
   public void owned(long millis, long sequence) {
-    // see pending
+    tell(consumer, "pending", millis, sequence, group);
+  }
+
+  @Override
+  public void released(long millis, long sequence) {
+    tell(new byte[0], "released", millis, sequence, group);
   }
 }

@@ -1,7 +1,7 @@
 package io.pontoon.ops.transfer;
 
 /** The transfer cannot go on; the message says why, for the person who started it. */
-final class TransferException extends IllegalStateException {
+sealed class TransferException extends IllegalStateException permits TargetFailure {
   private static final long serialVersionUID = 1L;
 
   TransferException(String message) {

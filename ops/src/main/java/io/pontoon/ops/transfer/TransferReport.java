@@ -1,107 +1,230 @@
 package io.pontoon.ops.transfer;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
 
-/** What became of each key, counted; written by several threads at once. */
+/** Counts what happened to the keys and commands of a transfer. Thread-safe. */
+@NullMarked
 public final class TransferReport {
-  /** Different reasons told at the most. */
+  /** At most so many different reasons are listed for one outcome. */
   private static final int REASONS = 50;
 
-  private final Map<String, LongAdder> taken = new ConcurrentSkipListMap<>();
-  private final Map<String, LongAdder> notTaken = new ConcurrentSkipListMap<>();
-  private final Map<String, String> examples = new ConcurrentSkipListMap<>();
-  private final LongAdder expired = new LongAdder();
-  private final LongAdder commands = new LongAdder();
-  private final LongAdder compared = new LongAdder();
-  private final Map<String, LongAdder> comparison = new ConcurrentSkipListMap<>();
+  private enum Outcome {
+    TAKEN(false, ""),
+    EXECUTED(false, ""),
+    EXPIRED(false, ""),
+    COPIED_AGAIN(false, ""),
+    COMPARED(false, ""),
+    SKIPPED(false, "skipped as asked: "),
+    NOT_COMPARED(false, "not compared: "),
+    NOTE(false, "note: "),
+    NOT_TAKEN(true, "NOT TAKEN: "),
+    DIFFERENT(true, "DIFFERENT: "),
+    INCOMPLETE(true, "INCOMPLETE: ");
+
+    final boolean isProblem;
+    final String heading;
+
+    Outcome(boolean isProblem, String heading) {
+      this.isProblem = isProblem;
+      this.heading = heading;
+    }
+  }
+
+  /** {@code count} stays 0 for a sentence that counts nothing. */
+  private record Tally(LongAdder count, String example) {}
+
+  private final Map<Outcome, Map<String, Tally>> tallies = new EnumMap<>(Outcome.class);
+  private final List<TransferReport> parts = new CopyOnWriteArrayList<>();
+
+  private volatile boolean countsKeys = true;
+
+  public TransferReport() {
+    for (Outcome outcome : Outcome.values()) {
+      tallies.put(outcome, new ConcurrentHashMap<>());
+    }
+  }
+
+  /** A report that counts as part of this one until it is {@link #discard discarded}. */
+  TransferReport part() {
+    TransferReport part = new TransferReport();
+    parts.add(part);
+    return part;
+  }
+
+  /** The same, for keys that are written again: only its failures count. */
+  TransferReport partWithoutKeys() {
+    TransferReport part = part();
+    part.countsKeys = false;
+    return part;
+  }
+
+  void discardParts() {
+    parts.clear();
+  }
+
+  /** Forgets work that is being done again. */
+  void discard(TransferReport part) {
+    parts.remove(part);
+  }
+
+  private void count(Outcome outcome, String what, long count, Object example) {
+    Map<String, Tally> all = tally(outcome);
+    Tally tally = all.get(what);
+    if (tally == null) {
+      String reason = all.size() < REASONS ? what : "for other reasons";
+      tally = all.computeIfAbsent(reason, unused -> new Tally(new LongAdder(), example.toString()));
+    }
+    tally.count.add(count);
+  }
+
+  private Map<String, Tally> tally(Outcome outcome) {
+    return Objects.requireNonNull(tallies.get(outcome));
+  }
 
   void taken(String type) {
-    count(taken, type);
-  }
-
-  /** Its time was up before it arrived. */
-  void expired() {
-    expired.increment();
-  }
-
-  /** A command of the source was carried out, or needed not to be. */
-  void applied() {
-    commands.increment();
-  }
-
-  /** {@code example}: a key, or a command's name; null when there is none to tell. */
-  void notTaken(String why, String example) {
-    String reason = notTaken.size() < REASONS || notTaken.containsKey(why) ? why : "other reasons";
-    count(notTaken, reason);
-    if (example != null) {
-      examples.putIfAbsent(reason, example.length() > 100 ? example.substring(0, 100) : example);
+    if (countsKeys) {
+      count(Outcome.TAKEN, type, 1, "");
     }
+  }
+
+  /** A key's deadline passed before it arrived. */
+  void expired() {
+    count(Outcome.EXPIRED, "", countsKeys ? 1 : 0, "");
+  }
+
+  void executed() {
+    count(Outcome.EXECUTED, "", 1, "");
+  }
+
+  void copiedAgain(long keys) {
+    count(Outcome.COPIED_AGAIN, "", keys, "");
+  }
+
+  /** {@code what} continues a number, as in "3 keys of ..."; {@code example} may be empty. */
+  void notTaken(String what, Object example) {
+    count(Outcome.NOT_TAKEN, what, 1, example);
+  }
+
+  /** Something that Pontoon cannot hold; it is a failure unless the user has asked to skip it. */
+  void unsupported(String what, Object example, boolean isSkipped) {
+    count(isSkipped ? Outcome.SKIPPED : Outcome.NOT_TAKEN, what, 1, example);
   }
 
   void compared(long keys) {
-    compared.add(keys);
+    count(Outcome.COMPARED, "", keys, "");
   }
 
-  void different(String key) {
-    count(comparison, "DIFFERENT");
-    examples.putIfAbsent("DIFFERENT", key);
+  void different(String what, Object example) {
+    count(Outcome.DIFFERENT, what, 1, example);
   }
 
-  void notCompared(String key) {
-    count(comparison, "too long to be compared");
-    examples.putIfAbsent("too long to be compared", key);
+  void notCompared(String what, Object example) {
+    count(Outcome.NOT_COMPARED, what, 1, example);
   }
 
-  private static void count(Map<String, LongAdder> counters, String name) {
-    counters.computeIfAbsent(name, unused -> new LongAdder()).increment();
+  void note(String sentence) {
+    count(Outcome.NOTE, sentence, 0, "");
   }
 
-  /** How many were taken. */
+  /** Records why Pontoon is not known to equal the source. */
+  public void incomplete(String sentence) {
+    count(Outcome.INCOMPLETE, sentence, 0, "");
+  }
+
+  private SortedMap<String, Tally> all(Outcome outcome) {
+    SortedMap<String, Tally> sums = new TreeMap<>();
+    List<Map<String, Tally>> sources = new ArrayList<>(List.of(tally(outcome)));
+    parts.forEach(part -> sources.add(part.all(outcome)));
+    for (Map<String, Tally> source : sources) {
+      source.forEach(
+          (what, tally) ->
+              sums.computeIfAbsent(what, unused -> new Tally(new LongAdder(), tally.example))
+                  .count
+                  .add(tally.count.sum()));
+    }
+    return sums;
+  }
+
+  private long sum(Outcome outcome) {
+    return all(outcome).values().stream().mapToLong(tally -> tally.count.sum()).sum();
+  }
+
+  /** How many keys were taken. */
   public long keys() {
-    return taken.values().stream().mapToLong(LongAdder::sum).sum();
+    return sum(Outcome.TAKEN);
   }
 
   long commands() {
-    return commands.sum();
+    return sum(Outcome.EXECUTED);
   }
 
-  /** Whether nothing was left behind. */
+  /** Whether nothing was left behind or found to differ. */
   public boolean isWhole() {
-    return notTaken.isEmpty() && !comparison.containsKey("DIFFERENT");
+    return lines(true).isEmpty();
+  }
+
+  /** The end of a progress line: what was skipped, and the first problem. Empty if all is well. */
+  String problems() {
+    List<String> problems = lines(true);
+    long skipped = sum(Outcome.SKIPPED);
+    return (skipped == 0 ? "" : "; " + shown(skipped) + " skipped as asked")
+        + (problems.isEmpty() ? "" : "; " + problems.getFirst())
+        + (problems.size() < 2 ? "" : "; and " + (problems.size() - 1) + " more");
+  }
+
+  private List<String> lines(boolean ofProblems) {
+    List<String> lines = new ArrayList<>();
+    for (Outcome outcome : Outcome.values()) {
+      if (outcome.isProblem == ofProblems && !outcome.heading.isEmpty()) {
+        all(outcome).forEach((what, tally) -> lines.add(outcome.heading + line(what, tally)));
+      }
+    }
+    return lines;
+  }
+
+  private static String line(String what, Tally tally) {
+    long count = tally.count.sum();
+    return (count == 0 ? "" : shown(count) + " ")
+        + what
+        + (tally.example.isEmpty() ? "" : " (for example " + tally.example + ")");
   }
 
   public void print(PrintWriter out) {
-    StringBuilder types = new StringBuilder();
-    taken.forEach(
-        (type, count) ->
-            types
-                .append(types.isEmpty() ? ": " : ", ")
-                .append(shown(count.sum()))
-                .append(' ')
-                .append(type));
-    out.println("taken: " + shown(keys()) + " keys" + types);
-    if (commands() > 0) {
-      out.println("then carried out: " + shown(commands()) + " commands");
+    List<String> types = new ArrayList<>();
+    all(Outcome.TAKEN).forEach((type, tally) -> types.add(line(type, tally)));
+    if (keys() > 0 || all(Outcome.COMPARED).isEmpty()) {
+      String list = types.isEmpty() ? "" : ": " + String.join(", ", types);
+      out.println("taken: " + shown(keys()) + " keys" + list);
     }
-    if (expired.sum() > 0) {
-      out.println("expired before they arrived: " + shown(expired.sum()));
+    print(out, "then executed: %s commands%n", Outcome.EXECUTED);
+    print(out, "read from the source again: %s keys%n", Outcome.COPIED_AGAIN);
+    print(out, "expired before they arrived: %s%n", Outcome.EXPIRED);
+    if (!all(Outcome.COMPARED).isEmpty()) {
+      boolean isAlike = isWhole() && all(Outcome.NOT_COMPARED).isEmpty();
+      out.println(
+          "compared: " + shown(sum(Outcome.COMPARED)) + " keys" + (isAlike ? ", all alike" : ""));
     }
-    notTaken.forEach((why, count) -> print(out, "NOT TAKEN: " + shown(count.sum()) + " ", why));
-    if (compared.sum() > 0) {
-      String alike = comparison.isEmpty() ? ", all alike" : "";
-      out.println("compared: " + shown(compared.sum()) + " keys" + alike);
-      comparison.forEach((what, count) -> print(out, shown(count.sum()) + " ", what));
-    }
+    lines(false).forEach(out::println);
+    lines(true).forEach(out::println);
     out.flush();
   }
 
-  private void print(PrintWriter out, String count, String what) {
-    String example = examples.get(what);
-    out.println(count + what + (example == null ? "" : " (for example " + example + ")"));
+  private void print(PrintWriter out, String format, Outcome outcome) {
+    if (sum(outcome) > 0) {
+      out.printf(format, shown(sum(outcome)));
+    }
   }
 
   static String shown(long number) {

@@ -1,11 +1,12 @@
 package io.pontoon.ops.transfer;
 
-import io.pontoon.common.env.Clock;
-import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Reply;
+import java.util.Arrays;
 
 /**
  * What a value holds, in a few numbers: two that are alike have the same ones, in whatever form and
@@ -13,23 +14,47 @@ import io.pontoon.ops.client.Reply;
  */
 final class ValueSummary implements ValueVisitor {
   private static final String TOO_LONG = "too long";
+  private static final String UNSUPPORTED = "unsupported";
+
+  /** The cluster has a clock of its own. */
+  private static final long FIELD_TOLERANCE_MILLIS = 1_000;
+
+  private static final byte[] HYLL = {'H', 'Y', 'L', 'L'};
   private static final long PRIME = 0x100000001b3L;
 
   private String type = "none";
   private long elements;
   private long hash;
 
+  /** The deadlines of a hash's fields: how many there are, and their sum. */
+  private long expiring;
+
+  private long deadlines;
+  private final long cutoff;
+
+  /** Fields that expire before {@code cutoff} (ms since 1970) are left out. */
+  ValueSummary(long cutoff) {
+    this.cutoff = cutoff;
+  }
+
   /** Of what DUMP answers. */
-  static ValueSummary of(Reply dumped) {
-    ValueSummary summary = new ValueSummary();
-    byte[] payload = dumped.bytes();
+  static ValueSummary of(Reply dumped, long cutoff) {
+    ValueSummary summary = new ValueSummary(cutoff);
     if (dumped.isError()) {
       summary.type = TOO_LONG;
-    } else if (payload != null) {
-      RdbInput in = new RdbInput(payload, 0, payload.length, Integer.MAX_VALUE);
-      ValueReader.read(in.readByte(), in, summary);
+    } else if (!dumped.isNil() && read(dumped, summary) != null) {
+      summary.type = UNSUPPORTED;
     }
     return summary;
+  }
+
+  /** Reads what DUMP answers. Returns null, or what it holds if Pontoon has no such type. */
+  static String read(Reply dumped, ValueVisitor to) {
+    byte[] payload = dumped.bytes();
+    if (!ValueWriter.isSound(payload, 0, payload.length)) {
+      throw new RdbException("DUMP returns a damaged value, or one of an unknown version");
+    }
+    return ValueReader.readPayload(payload, to);
   }
 
   /** Whether it could not be dumped. */
@@ -37,11 +62,22 @@ final class ValueSummary implements ValueVisitor {
     return type.equals(TOO_LONG);
   }
 
-  boolean isAlike(ValueSummary other) {
-    return type.equals(other.type) && elements == other.elements && hash == other.hash;
+  boolean isUnsupported() {
+    return type.equals(UNSUPPORTED);
   }
 
-  private static long hash(long from, byte[] bytes) {
+  boolean isAbsent() {
+    return type.equals("none");
+  }
+
+  boolean isAlike(ValueSummary other) {
+    return type.equals(other.type)
+        && elements == other.elements
+        && hash == other.hash
+        && Math.abs(deadlines - other.deadlines) <= FIELD_TOLERANCE_MILLIS * expiring;
+  }
+
+  static long hash(long from, byte[] bytes) {
     long hash = from;
     for (byte b : bytes) {
       hash = (hash ^ b) * PRIME;
@@ -67,7 +103,13 @@ final class ValueSummary implements ValueVisitor {
 
   @Override
   public void string(byte[] value) {
-    add("string", hash(1, value));
+    // Reading a HyperLogLog changes the count that its header caches.
+    boolean isHyperLogLog = value.length >= 16 && Arrays.equals(value, 0, 4, HYLL, 0, 4);
+    byte[] counted = isHyperLogLog ? value.clone() : value;
+    if (isHyperLogLog) {
+      Arrays.fill(counted, 8, 16, (byte) 0);
+    }
+    add("string", hash(1, counted));
   }
 
   @Override
@@ -87,10 +129,11 @@ final class ValueSummary implements ValueVisitor {
     add("hash", hash(hash(3, name), value));
   }
 
-  /** That it expires counts, not when: the cluster has a clock of its own. */
   @Override
   public void field(byte[] name, byte[] value, long expireAt) {
-    if (expireAt >= Clock.system().wallMillis()) {
+    if (expireAt >= cutoff) {
+      expiring++;
+      deadlines += Math.min(expireAt, ValuePieces.FIELD_DEADLINE_MAX);
       add("hash", hash(hash(5, name), value));
     }
   }

@@ -1,118 +1,118 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandSpec.Route;
-import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a Redis's writes in their order. Those of a transaction are carried out one by one:
- * others may see Pontoon half-way between them.
+ * Executes a source's writes in their order, on one connection. Those of a transaction are executed
+ * one by one, so other clients may see Pontoon between them.
  */
-final class WriteStream {
-  private static final CommandTable TABLE = CommandTable.standard();
-
+@NullMarked
+final class WriteStream implements AutoCloseable {
   private final Pipeline to;
   private final TransferReport report;
-  private final SpreadCommand spread;
-  private final CommandBytes command = new CommandBytes();
-  private final KeyCursor keys = new KeyCursor();
+  private final boolean skipsUnsupported;
+  private final boolean mayFlush;
+  private final @Nullable SpreadCommand spread;
+  private long database;
 
-  /** Whether the selected database is one that we have. */
-  private boolean isForUs = true;
-
-  WriteStream(Pipeline to, TransferReport report) {
-    this.to = to;
+  WriteStream(Endpoint target, TargetState state, ImportOptions options, TransferReport report) {
+    this.to = new Pipeline(target);
     this.report = report;
-    this.spread = new SpreadCommand(to);
+    this.skipsUnsupported = options.has(ImportOptions.Flag.SKIP_UNSUPPORTED);
+    this.mayFlush = !options.has(ImportOptions.Flag.MERGE);
+    this.spread = state.acceptsAnyKeys() ? null : new SpreadCommand(to);
+    to.keepOrderAcrossKeys(true);
   }
 
-  /** The next command: its name and its arguments. */
-  void take(List<byte[]> words) {
-    String name = text(words.getFirst()).toUpperCase(Locale.ROOT);
-    switch (name) {
-      case "SELECT" -> select(Long.parseLong(text(words.get(1))));
-      case "PING", "REPLCONF", "MULTI", "EXEC" -> {
-        // nothing is written
-      }
-      case "PUBLISH", "SPUBLISH" -> {
-        // nothing is kept, and who listens to the source has heard it
-      }
-      case "FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT" ->
-          send(name, words); // whichever database is selected
+  Pipeline pipeline() {
+    return to;
+  }
 
-      default -> {
-        if (isForUs) {
-          send(name, words);
-        } else {
-          report.notTaken("commands for databases above 15: there are none here", name);
-        }
-      }
+  long database() {
+    return database;
+  }
+
+  void select(long number) {
+    database = number;
+  }
+
+  /** Handles a command that writes nothing to Pontoon; returns false for any other. */
+  boolean consumes(SourceCommand command) {
+    if (command.name().equals("SELECT") && command.number(1) >= 0) {
+      database = command.number(1);
+      return true;
+    } else if (command.isIgnored()) {
+      return true;
     }
+    String unsupported = command.unsupported(database);
+    if (unsupported == null && command.affectsAllKeys() && !mayFlush) {
+      report.notTaken(command.name() + " commands, which --merge does not execute", "");
+      return true;
+    } else if (unsupported == null) {
+      return false;
+    }
+    report.unsupported(unsupported, "", skipsUnsupported);
+    if (command.name().equals("MOVE") && database < Database.COUNT) {
+      execute(new SourceCommand(Words.of("DEL", command.words().get(1))), () -> true);
+    }
+    return true;
   }
 
-  private void select(long database) {
-    isForUs = database < Database.COUNT;
-    if (isForUs) {
+  /**
+   * Sends a command without waiting for it.
+   *
+   * @param answered runs after the reply, and returns whether the reply counts
+   * @throws TargetFailure now or later, if the command fails for a passing reason
+   */
+  void execute(SourceCommand command, BooleanSupplier answered) {
+    if (database < Database.COUNT) {
       to.select(database);
     }
-  }
-
-  private static String text(byte[] word) {
-    return new String(word, StandardCharsets.ISO_8859_1);
-  }
-
-  private void send(String name, List<byte[]> words) {
-    Args args = args(words);
-    CommandSpec spec = TABLE.find(words.getFirst(), 0, words.getFirst().length);
-    if (spec != null && spec.route() == Route.ONE_GROUP && isSpread(spec, args)) {
-      judge(name, spread.run(spec, words, args));
-      return;
-    }
-    to.send(CommandBytes.of(command, words), reply -> judge(name, reply));
-  }
-
-  private void judge(String name, Reply reply) {
-    // A key that the source has renamed in time may have expired here before.
-    if (reply.isError() && !reply.utf8().equals("ERR no such key")) {
-      report.notTaken("commands " + name + ", since Pontoon answers: " + reply.utf8(), null);
+    String name = command.name();
+    CommandSpec spec = command.spec();
+    Consumer<Reply> then = reply -> judge(name, reply, answered);
+    if (name.startsWith("RENAME") && skipsUnsupported && !exists(command.words().get(1))) {
+      to.send(Words.of("DEL", command.words().get(2)), then); // a skipped key has replaced it
+    } else if (spread != null && spec != null && isSpread(command)) {
+      then.accept(spread.run(spec, command.words(), command.args()));
     } else {
-      report.applied();
+      to.send(command.words(), then);
     }
   }
 
-  /** Arguments without the command's name. */
-  private static Args args(List<byte[]> words) {
-    List<byte[]> arguments = new ArrayList<>(words.subList(1, words.size()));
-    byte[] all = new byte[arguments.stream().mapToInt(word -> word.length).sum()];
-    Args args = new Args();
-    args.reset(all);
-    int at = 0;
-    for (byte[] word : arguments) {
-      System.arraycopy(word, 0, all, at, word.length);
-      args.add(at, word.length);
-      at += word.length;
-    }
-    return args;
+  private boolean exists(byte[] key) {
+    return !to.insist(Words.of("EXISTS", key), true).utf8().equals("0");
   }
 
-  /** Whether its keys are of several slots, and so perhaps of several groups. */
-  private boolean isSpread(CommandSpec spec, Args args) {
-    int slot = -1;
-    for (keys.reset(spec, args); keys.next(); ) {
-      if (slot >= 0 && keys.plainSlot() != slot) {
-        return true;
-      }
-      slot = keys.plainSlot();
+  private boolean isSpread(SourceCommand command) {
+    return command.keys(0).stream().map(key -> Slots.plain(key.name())).distinct().count() > 1;
+  }
+
+  private void judge(String name, Reply reply, BooleanSupplier answered) {
+    if (Pipeline.isTemporary(reply)) {
+      // Later commands are on their way, so this one cannot be repeated in its place.
+      throw new TargetFailure("Pontoon answers " + name + " with: " + reply.utf8());
     }
-    return false;
+    boolean counts = answered.getAsBoolean();
+    // Each shard of a cluster sends FUNCTION DELETE.
+    if (counts && reply.isError() && !reply.utf8().equals("ERR Library not found")) {
+      String error = reply.utf8().replaceFirst("(?s), with args beginning with.*", "");
+      report.notTaken(name + " commands, since Pontoon answers: " + error, "");
+    } else {
+      report.executed();
+    }
+  }
+
+  @Override
+  public void close() {
+    to.close();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Data that moves from a Redis to Pontoon: out of a dump file, or from a running server that takes
- * this for one of its replicas. Speaks to both as any client does. Must know nothing of how nodes
- * keep keys.
+ * Moves data into Pontoon from what {@code ops.source} reads, compares both sides, and saves a
+ * cluster's keys in one file. It writes to Pontoon as any client does, and must know nothing of how
+ * nodes keep keys.
  */
 package io.pontoon.ops.transfer;

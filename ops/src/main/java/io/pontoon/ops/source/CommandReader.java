@@ -1,0 +1,52 @@
+package io.pontoon.ops.source;
+
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.common.rdb.RdbInput;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the commands of a replication stream or an AOF. */
+@NullMarked
+public final class CommandReader {
+  private CommandReader() {}
+
+  /**
+   * Returns the next command's name and arguments; none for an empty line or an annotation.
+   *
+   * @throws RdbException if the bytes are no command, or end inside one
+   */
+  public static List<byte[]> next(RdbInput in) {
+    int first = in.readByte();
+    if (first == '#' || first == '\r' || first == '\n') {
+      while (first != '\n') {
+        first = in.readByte();
+      }
+      return List.of();
+    }
+    int count = number(first, '*', in);
+    List<byte[]> words = new ArrayList<>(Math.min(count, 1 << 10));
+    for (int i = 0; i < count; i++) {
+      words.add(in.readBytes(number(in.readByte(), '$', in)));
+      check(in.readByte() == '\r' && in.readByte() == '\n');
+    }
+    return words;
+  }
+
+  private static int number(int first, char expected, RdbInput in) {
+    check(first == expected);
+    long number = 0;
+    for (int digit = in.readByte(); digit != '\r'; digit = in.readByte()) {
+      number = 10 * number + digit - '0';
+      check(digit >= '0' && digit <= '9' && number < Integer.MAX_VALUE - 8);
+    }
+    check(in.readByte() == '\n');
+    return (int) number;
+  }
+
+  private static void check(boolean isValid) {
+    if (!isValid) {
+      throw new RdbException("a command was expected, but the bytes are not RESP");
+    }
+  }
+}

@@ -1,0 +1,376 @@
+package io.pontoon.ops.source;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists and reads the keys of a {@link Source} with ordinary commands. It follows a cluster's
+ * redirections and repeats what a broken connection has interrupted. One thread.
+ */
+@NullMarked
+public final class KeyReader implements AutoCloseable {
+  private static final int TIMEOUT_MILLIS = 60_000;
+  private static final int RETRY_MILLIS = 100;
+
+  /** Keys that are asked for together; the server buffers their values. */
+  private static final int BATCH = 250;
+
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(?s)(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY|MASTERDOWN) .*");
+
+  /** Receives one key's reply to DUMP, and its deadline in ms since 1970 or -1. */
+  public interface Values {
+    void accept(int index, Reply dump, long expireAt);
+  }
+
+  private interface Replies {
+    void accept(int index, List<Reply> replies);
+  }
+
+  private record Open(RespConnection connection, int database) {}
+
+  private final Source source;
+  private final long patienceMillis;
+  private final Map<HostPort, Open> connections = new HashMap<>();
+  private boolean knowsExpireTime = true;
+
+  /** {@code patienceMillis}: how long a server may stay unavailable. */
+  public KeyReader(Source source, long patienceMillis) {
+    this.source = source.copy();
+    this.patienceMillis = patienceMillis;
+  }
+
+  /** The numbers of the databases that may hold keys. */
+  public SortedSet<Integer> databases() {
+    SortedSet<Integer> numbers = new TreeSet<>(Set.of(0));
+    forEachMaster(
+        place -> {
+          Reply info = call(place, 0, "INFO", "keyspace");
+          if (info == null) {
+            return;
+          }
+          for (String name : SourceServer.fields(info).keySet()) {
+            if (name.matches("db[0-9]{1,9}")) {
+              numbers.add(Integer.parseInt(name.substring(2)));
+            }
+          }
+          for (int number = 1; info.isError() && exists(place, number); number++) {
+            numbers.add(number);
+          }
+        });
+    return numbers;
+  }
+
+  /** Also visits a master that takes over meanwhile. */
+  private void forEachMaster(Consumer<HostPort> visit) {
+    refreshNodes();
+    Set<HostPort> visited = new HashSet<>();
+    for (boolean isNew = true; isNew; ) {
+      isNew = false;
+      for (ClusterNodes.Node master : source.nodes().masters()) {
+        if (visited.add(master.place())) {
+          visit.accept(master.place());
+          isNew = true;
+        }
+      }
+    }
+  }
+
+  private boolean exists(HostPort place, int database) {
+    try (RespConnection connection = source.at(place).connect(TIMEOUT_MILLIS)) {
+      Reply reply = connection.call("SELECT", Integer.toString(database));
+      return !reply.isError() && database < 1 << 10; // some proxies accept any number
+    }
+  }
+
+  /** Passes all keys of a database to {@code pages}; a key may come twice. */
+  public void scan(int database, Consumer<List<byte[]>> pages) {
+    forEachMaster(place -> scan(place, database, pages));
+  }
+
+  private void scan(HostPort place, int database, Consumer<List<byte[]>> pages) {
+    String cursor = "0";
+    do {
+      Reply page = call(place, database, "SCAN", cursor, "COUNT", "1000");
+      if (page == null) {
+        return;
+      } else if (page.isError()) {
+        throw refused(place, "SCAN", page);
+      }
+      cursor = page.parts().getFirst().utf8();
+      List<byte[]> keys = page.parts().get(1).parts().stream().map(Reply::bytes).toList();
+      if (!keys.isEmpty()) {
+        pages.accept(keys);
+      }
+    } while (!cursor.equals("0"));
+  }
+
+  /**
+   * Sends a command that is safe to repeat to the only server, or to any master of a cluster.
+   * Returns the reply, also an error.
+   */
+  public Reply call(int database, String... command) {
+    Reply reply = null;
+    while (reply == null) {
+      reply = call(source.nodes().masters().getFirst().place(), database, command);
+    }
+    return reply;
+  }
+
+  /** Null if the node has failed and is no longer a master. */
+  private @Nullable Reply call(HostPort place, int database, String... command) {
+    for (Timer down = new Timer(); ; Timer.pause(RETRY_MILLIS)) {
+      try {
+        Reply reply = connection(place, database).call(command);
+        if (!isTemporary(reply)) {
+          return reply;
+        }
+        giveUpAfter(down, place + " answers " + command[0] + " with: " + reply.utf8());
+      } catch (ServerException e) {
+        drop(place);
+        giveUpAfter(down, ErrorText.of(e));
+      }
+      refreshNodes();
+      if (source.nodes().masters().stream().noneMatch(master -> master.place().equals(place))) {
+        return null;
+      }
+    }
+  }
+
+  private void refreshNodes() {
+    try {
+      source.refresh();
+    } catch (ServerException e) {
+      // The caller has its own failure to report.
+    }
+  }
+
+  /** The reply to TYPE for each key; "none" for one that does not exist. */
+  public List<String> types(int database, List<byte[]> keys) {
+    String[] types = new String[keys.size()];
+    ask(database, keys, List.of("TYPE"), (i, replies) -> types[i] = replies.getFirst().utf8());
+    return List.of(types);
+  }
+
+  /** Reads the keys' values and deadlines, in any order, and holds only one value at a time. */
+  public void dump(int database, List<byte[]> keys, Values to) {
+    boolean isAbsolute = knowsExpireTime;
+    List<Integer> again = new ArrayList<>();
+    ask(
+        database,
+        keys,
+        List.of(isAbsolute ? "PEXPIRETIME" : "PTTL", "DUMP"),
+        (i, replies) -> {
+          Reply time = replies.getFirst();
+          if (time.isError()) {
+            again.add(i);
+          } else {
+            long base = isAbsolute ? 0 : Clock.system().wallMillis();
+            // A key that appeared between the two commands counts as absent, as it was at first.
+            Reply dump = time.number() == -2 ? Reply.of('$', null) : replies.getLast();
+            to.accept(i, dump, time.number() < 0 ? -1 : base + time.number());
+          }
+        });
+    if (!again.isEmpty()) {
+      knowsExpireTime = false; // before Redis 7.0
+      List<byte[]> rest = again.stream().map(keys::get).toList();
+      dump(database, rest, (i, dump, expireAt) -> to.accept(again.get(i), dump, expireAt));
+    }
+  }
+
+  /** The keys' deadlines in ms since 1970 by this machine's clock; -1 for none. */
+  public long[] deadlines(int database, List<byte[]> keys) {
+    long[] deadlines = new long[keys.size()];
+    ask(
+        database,
+        keys,
+        List.of("PTTL"),
+        (i, replies) -> {
+          long left = replies.getFirst().number();
+          deadlines[i] = left < 0 ? -1 : Clock.system().wallMillis() + left;
+        });
+    return deadlines;
+  }
+
+  /** Sends the commands for each key to the node that holds it. */
+  private void ask(int database, List<byte[]> keys, List<String> commands, Replies to) {
+    for (int from = 0; from < keys.size(); from += BATCH) {
+      Batch batch = new Batch(database, keys, commands, to);
+      IntStream.range(from, Math.min(keys.size(), from + BATCH)).forEach(batch.open::add);
+      Timer stuck = new Timer();
+      for (int round = 0; !batch.send(); round++) {
+        giveUpAfter(stuck, batch.trouble);
+        Timer.pause(round < 2 ? 0 : RETRY_MILLIS);
+      }
+    }
+  }
+
+  /** Keys whose replies are awaited. */
+  private final class Batch {
+    final Set<Integer> open = new LinkedHashSet<>();
+    String trouble = "a slot has no master";
+    private final Map<Integer, HostPort> redirected = new HashMap<>();
+    private final Set<Integer> asking = new HashSet<>();
+    private final int database;
+    private final List<byte[]> keys;
+    private final List<String> commands;
+    private final Replies to;
+
+    Batch(int database, List<byte[]> keys, List<String> commands, Replies to) {
+      this.database = database;
+      this.keys = keys;
+      this.commands = commands;
+      this.to = to;
+    }
+
+    /** Returns whether all keys are answered. */
+    boolean send() {
+      List<ClusterNodes.Node> masters = source.nodes().masters();
+      Map<HostPort, List<Integer>> byNode = new HashMap<>();
+      for (int index : open) {
+        HostPort place = redirected.remove(index);
+        int slot = source.isCluster() ? Slots.plain(keys.get(index)) : 0;
+        for (int i = 0; place == null && i < masters.size(); i++) {
+          place = masters.get(i).slots().get(slot) ? masters.get(i).place() : null;
+        }
+        if (place != null) {
+          byNode.computeIfAbsent(place, unused -> new ArrayList<>()).add(index);
+        }
+      }
+      byNode.forEach(this::send);
+      if (!open.isEmpty()) {
+        refreshNodes();
+      }
+      return open.isEmpty();
+    }
+
+    private void send(HostPort place, List<Integer> indexes) {
+      CommandBytes bytes = new CommandBytes();
+      for (int index : indexes) {
+        for (String command : commands) {
+          if (asking.contains(index)) {
+            bytes.begin(1).add("ASKING");
+          }
+          bytes.begin(2).add(command).add(keys.get(index));
+        }
+      }
+      try {
+        RespConnection connection = connection(place, database);
+        connection.send(bytes);
+        indexes.forEach(index -> read(place, connection, index));
+      } catch (ServerException e) {
+        trouble = ErrorText.of(e);
+        drop(place);
+      } catch (RuntimeException e) {
+        drop(place); // it has unread replies
+        throw e;
+      }
+    }
+
+    private void read(HostPort place, RespConnection connection, int index) {
+      boolean asked = asking.remove(index);
+      List<Reply> replies = new ArrayList<>();
+      for (int i = 0; i < commands.size(); i++) {
+        if (asked) {
+          connection.read();
+        }
+        replies.add(connection.read());
+      }
+      for (int i = 0; i < commands.size(); i++) {
+        Reply reply = replies.get(i);
+        if (isTemporary(reply)) {
+          redirect(place, index, reply.utf8());
+          return;
+        } else if (reply.isError() && !isTolerated(commands.get(i), reply.utf8())) {
+          throw refused(place, commands.get(i), reply);
+        }
+      }
+      to.accept(index, replies);
+      open.remove(index);
+    }
+
+    private void redirect(HostPort place, int index, String error) {
+      trouble = place + " answers: " + error;
+      if (error.matches("(MOVED|ASK) [0-9]+ \\S*:[0-9]+")) {
+        int colon = error.lastIndexOf(':');
+        String host = error.substring(error.lastIndexOf(' ') + 1, colon);
+        int port = Integer.parseInt(error.substring(colon + 1));
+        redirected.put(index, new HostPort(host.isEmpty() ? place.host() : host, port));
+        if (error.startsWith("ASK")) {
+          asking.add(index);
+        }
+      }
+    }
+  }
+
+  /** Whether the caller can go on: without PEXPIRETIME, or with a value too large for DUMP. */
+  private static boolean isTolerated(String command, String error) {
+    return command.equals("PEXPIRETIME")
+        || (command.equals("DUMP") && !error.matches("(?s)(NOPERM|ERR unknown command).*"));
+  }
+
+  private static boolean isTemporary(Reply reply) {
+    return reply.isError() && TEMPORARY.matcher(reply.utf8()).matches();
+  }
+
+  private static SourceException refused(HostPort place, String command, Reply reply) {
+    return new SourceException(
+        "%s answers %s with: %s; use a user who may read all keys (+@read +select +info ~*)"
+            .formatted(place, command, reply.utf8().strip()));
+  }
+
+  private void giveUpAfter(Timer stuck, String why) {
+    if (stuck.millis() > patienceMillis) {
+      throw new SourceException(why + "; check that server, or raise --retry-seconds");
+    }
+  }
+
+  private RespConnection connection(HostPort place, int database) {
+    Open open = connections.get(place);
+    if (open == null) {
+      open = new Open(source.at(place).connect().within(TIMEOUT_MILLIS), 0);
+      connections.put(place, open);
+    }
+    if (open.database != database) {
+      Reply reply = open.connection.call("SELECT", Integer.toString(database));
+      if (reply.isError()) {
+        throw refused(place, "SELECT " + database, reply);
+      }
+      connections.put(place, new Open(open.connection, database));
+    }
+    return open.connection;
+  }
+
+  private void drop(HostPort place) {
+    Open open = connections.remove(place);
+    if (open != null) {
+      open.connection.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(connections.keySet()).forEach(this::drop);
+    source.close();
+  }
+}

@@ -1,0 +1,230 @@
+package io.pontoon.ops.source;
+
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the replication stream of one server on a thread of its own. A broken link is resumed at
+ * its offset; if the source cannot continue there, a new {@link Sync} replaces the old one.
+ */
+@NullMarked
+public final class ReplicaFeed implements AutoCloseable {
+  private static final int RETRY_MILLIS = 200;
+
+  /** After a diskless snapshot the source waits for an acknowledgement, and may miss the first. */
+  private static final int ACKNOWLEDGE_MILLIS = 200;
+
+  private static final String NO_HISTORY = "?";
+
+  private final Path directory;
+  private final long patienceMillis;
+  private final LongSupplier applied;
+  private final AtomicReference<@Nullable Sync> untaken = new AtomicReference<>();
+
+  /** Since the last byte, or the last answer to PSYNC. */
+  private final Timer silence = new Timer();
+
+  private final Timer uptime = new Timer();
+  private volatile Endpoint from;
+  private volatile @Nullable ReplicaLink link;
+  private volatile @Nullable Sync sync;
+  private volatile @Nullable SpoolFile download;
+  private volatile String id = NO_HISTORY;
+  private volatile boolean isStreaming;
+  private volatile boolean isClosed;
+  private volatile @Nullable String trouble;
+  private volatile @Nullable String refusal;
+  private volatile @Nullable Throwable failure;
+  private boolean wasAccepted;
+
+  /**
+   * @param patienceMillis how long the source may stay unreachable
+   * @param applied the offset that is acknowledged to the source
+   */
+  public ReplicaFeed(Endpoint from, Path directory, long patienceMillis, LongSupplier applied) {
+    this.from = from;
+    this.directory = directory;
+    this.patienceMillis = patienceMillis;
+    this.applied = applied;
+  }
+
+  public void start() {
+    Thread.ofPlatform()
+        .name("receive " + from.place())
+        .daemon()
+        .uncaughtExceptionHandler((thread, e) -> failure = e)
+        .start(this::run);
+  }
+
+  private void run() {
+    Timer down = new Timer();
+    while (!isClosed) {
+      try (ReplicaLink opened = new ReplicaLink(from)) {
+        link = opened;
+        if (!isClosed) {
+          receive(opened);
+        }
+      } catch (IOException | ServerException e) {
+        if (e instanceof ReplicaLink.RefusedException && !wasAccepted) {
+          refusal = e.getMessage();
+          return;
+        }
+        if (trouble == null) {
+          down.reset();
+        }
+        trouble = ErrorText.of(e);
+        if (down.millis() > patienceMillis) {
+          throw new SourceException(
+              "no replication link to %s for %d s: %s; check the source%s"
+                  .formatted(
+                      from.place(),
+                      patienceMillis / 1000,
+                      trouble,
+                      wasAccepted ? ", or raise --retry-seconds" : ", or use --scan"),
+              e);
+        }
+      } finally {
+        isStreaming = false;
+      }
+      Timer.pause(RETRY_MILLIS);
+    }
+  }
+
+  private void receive(ReplicaLink source) throws IOException {
+    Sync current = sync;
+    boolean resumes = current != null && !current.isSuperseded();
+    ReplicaLink.Start start =
+        source.start(resumes ? id : NO_HISTORY, current == null ? 0 : current.received());
+    wasAccepted = true;
+    if (current == null || start.offset() >= 0) {
+      current = download(source, start.offset());
+    }
+    id = start.id();
+    trouble = null;
+    silence.reset();
+    uptime.reset();
+    isStreaming = true;
+    Thread.ofVirtual().name("acknowledge").start(() -> acknowledge(source));
+    byte[] buffer = new byte[64 << 10];
+    while (!isClosed && !current.isSuperseded()) {
+      current.append(buffer, source.read(buffer, 0, buffer.length));
+      silence.reset();
+    }
+  }
+
+  private Sync download(ReplicaLink source, long offset) throws IOException {
+    supersede();
+    SpoolFile snapshot = new SpoolFile(directory);
+    download = snapshot;
+    try {
+      source.download(snapshot);
+    } catch (IOException | RuntimeException e) {
+      snapshot.close();
+      throw e;
+    } finally {
+      download = null;
+    }
+    Sync next = new Sync(directory, snapshot, offset);
+    sync = next;
+    untaken.set(next);
+    if (isClosed) {
+      supersede();
+    }
+    return next;
+  }
+
+  private void supersede() {
+    Sync old = sync;
+    if (old != null) {
+      old.supersede();
+    }
+    Sync unread = untaken.getAndSet(null);
+    if (unread != null) {
+      unread.close();
+    }
+  }
+
+  private void acknowledge(ReplicaLink source) {
+    try {
+      while (!isClosed) {
+        source.acknowledge(applied.getAsLong());
+        Timer.pause(ACKNOWLEDGE_MILLIS);
+      }
+    } catch (ServerException e) {
+      source.close(); // the receiving thread reconnects
+    }
+  }
+
+  /** The newest sync, once; the caller closes it. Null if there is no new one. */
+  public @Nullable Sync take() {
+    return untaken.getAndSet(null);
+  }
+
+  /** Drops the link, which is then resumed. */
+  public void reconnect() {
+    isStreaming = false;
+    ReplicaLink open = link;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  /** Resumes at another server, after a failover. */
+  public void moveTo(Endpoint server) {
+    from = server;
+    reconnect();
+  }
+
+  public Endpoint server() {
+    return from;
+  }
+
+  /** The replication id of the history that is being received. */
+  public String id() {
+    return id;
+  }
+
+  /** For how long writes have been able to arrive on this link; -1 if they cannot. */
+  public long streamingMillis() {
+    return isStreaming ? uptime.millis() : -1;
+  }
+
+  public long silentMillis() {
+    return silence.millis();
+  }
+
+  /** Bytes of a snapshot that is arriving; 0 if none is. */
+  public long downloaded() {
+    SpoolFile file = download;
+    return file == null ? 0 : file.length();
+  }
+
+  /** Why the link is down; null if it is not, or a new snapshot is arriving. */
+  public @Nullable String trouble() {
+    return download == null ? trouble : null;
+  }
+
+  /** Why the source has never allowed replication; null if it has, or has not answered yet. */
+  public @Nullable String refusal() {
+    return refusal;
+  }
+
+  /** Why it has given up; null if it has not. */
+  public @Nullable Throwable failure() {
+    return failure;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    reconnect();
+    supersede();
+  }
+}

@@ -1,0 +1,140 @@
+package io.pontoon.ops.source;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.ServerException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A single server, or a whole Redis Cluster that was found through one node. One thread may refresh
+ * it; any may ask for what is known.
+ */
+@NullMarked
+public final class Source implements AutoCloseable {
+  private final Endpoint seed;
+  private final boolean isCluster;
+  private SourceServer asked;
+  private volatile ClusterNodes nodes;
+
+  /** The id of the node that the user has named: it is reached at that address. */
+  private volatile String seedId = "";
+
+  private Source(Endpoint seed, SourceServer asked, boolean isCluster) {
+    this.seed = seed;
+    this.asked = asked;
+    this.isCluster = isCluster;
+    BitSet all = new BitSet();
+    all.set(0, Slots.COUNT);
+    ClusterNodes.Node only = new ClusterNodes.Node("", seed.place(), "", false, all);
+    this.nodes = new ClusterNodes(List.of(only), false);
+  }
+
+  /** A server that is known to serve all slots. */
+  public static Source single(Endpoint server) {
+    return new Source(server, new SourceServer(server), false);
+  }
+
+  /** Finds out what kind of server it is. */
+  public static Source discover(Endpoint seed) {
+    SourceServer server = new SourceServer(seed);
+    try {
+      Source source = new Source(seed, server, server.isCluster());
+      source.refresh();
+      return source;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /** The same source with a connection of its own, for another thread. */
+  Source copy() {
+    Source copy = new Source(seed, new SourceServer(seed), isCluster);
+    copy.nodes = nodes;
+    copy.seedId = seedId;
+    return copy;
+  }
+
+  public boolean isCluster() {
+    return isCluster;
+  }
+
+  /** As of the last {@link #refresh}. A single server is one master with all slots. */
+  public ClusterNodes nodes() {
+    return nodes;
+  }
+
+  /** A node's address with the source's login. */
+  public Endpoint at(HostPort place) {
+    return new Endpoint(place, seed.access());
+  }
+
+  /**
+   * Asks for the nodes again.
+   *
+   * @throws ServerException if none answers
+   */
+  public ClusterNodes refresh() {
+    if (!isCluster) {
+      return nodes;
+    }
+    Iterator<ClusterNodes.Node> others = nodes.nodes().iterator();
+    while (true) {
+      try {
+        ClusterNodes found = ask();
+        // A node that has been removed from the cluster knows only itself, and no slots.
+        if (found.unassignedSlots() < Slots.COUNT) {
+          nodes = found;
+          return found;
+        } else if (!others.hasNext()) {
+          throw new SourceException(
+              "no node of the Redis Cluster at "
+                  + seed.place()
+                  + " names a master with slots; check it with redis-cli --cluster check");
+        }
+      } catch (ServerException e) {
+        if (!others.hasNext()) {
+          throw e;
+        }
+      }
+      asked.close();
+      asked = new SourceServer(at(others.next().place()));
+    }
+  }
+
+  private ClusterNodes ask() {
+    Reply reply = asked.call("CLUSTER", "NODES");
+    if (reply.isError() && !seedId.isEmpty()) {
+      return new ClusterNodes(List.of(), false);
+    } else if (reply.isError()) {
+      throw new SourceException(
+          seed.place()
+              + " is a node of a Redis Cluster and answers CLUSTER NODES with: "
+              + reply.utf8()
+              + "; the source's user needs +cluster|nodes +info +dump +pttl +asking and all keys");
+    }
+    ClusterNodes found =
+        ClusterNodes.parse(reply.utf8(), asked.endpoint().place(), seed.access().tls() != null);
+    List<ClusterNodes.Node> reachable = new ArrayList<>();
+    for (ClusterNodes.Node node : found.nodes()) {
+      if (seedId.isEmpty() && node.place().equals(seed.place())) {
+        seedId = node.id();
+      }
+      HostPort place = node.id().equals(seedId) ? seed.place() : node.place();
+      reachable.add(
+          new ClusterNodes.Node(node.id(), place, node.masterId(), node.hasFailed(), node.slots()));
+    }
+    return new ClusterNodes(List.copyOf(reachable), found.isMigrating());
+  }
+
+  @Override
+  public void close() {
+    asked.close();
+  }
+}

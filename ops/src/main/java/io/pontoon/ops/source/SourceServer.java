@@ -1,0 +1,125 @@
+package io.pontoon.ops.source;
+
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Asks one server about itself, on a connection that is reopened when it breaks. One thread. */
+@NullMarked
+public final class SourceServer implements AutoCloseable {
+  private static final int TIMEOUT_MILLIS = 5_000;
+
+  /**
+   * How far a server's replication stream has come.
+   *
+   * @param hasLostMaster whether it is a replica that receives nothing
+   */
+  public record Position(String id, long offset, boolean hasLostMaster) {}
+
+  private final Endpoint endpoint;
+  private @Nullable RespConnection connection;
+
+  public SourceServer(Endpoint endpoint) {
+    this.endpoint = endpoint;
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  /** Returns the reply, also an error. The command must be safe to repeat. */
+  public Reply call(String... command) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        RespConnection open = connection == null ? endpoint.connect(TIMEOUT_MILLIS) : connection;
+        connection = open;
+        return open.call(command);
+      } catch (ServerException e) {
+        boolean wasOpen = connection != null;
+        close();
+        if (!wasOpen || attempt == 2) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Whether it is a node of a Redis Cluster.
+   *
+   * @throws SourceException if it needs a login, or is a Sentinel
+   */
+  public boolean isCluster() {
+    Reply ping = call("PING");
+    if (ping.isError() && ping.utf8().matches("(?s)(NOAUTH|DENIED).*")) {
+      throw new SourceException(
+          endpoint.place()
+              + " answers: "
+              + ping.utf8()
+              + " Give the source's password in REDISCLI_AUTH, and its user with --from-user");
+    }
+    String mode = mode();
+    if (mode.equals("sentinel")) {
+      throw new SourceException(
+          endpoint.place()
+              + " is a Sentinel and holds no keys; name the master, which SENTINEL"
+              + " GET-MASTER-ADDR-BY-NAME returns");
+    }
+    return mode.equals("cluster");
+  }
+
+  /** Every user may send HELLO; servers without it have no users who may not send INFO. */
+  private String mode() {
+    List<Reply> hello = call("HELLO", "2").parts();
+    for (int i = 0; hello != null && i + 1 < hello.size(); i += 2) {
+      if (hello.get(i).utf8().equals("mode")) {
+        return hello.get(i + 1).utf8();
+      }
+    }
+    return info("server").getOrDefault("redis_mode", "standalone");
+  }
+
+  /** The fields of a section of INFO; none if the server does not allow it. */
+  public Map<String, String> info(String section) {
+    return fields(call("INFO", section));
+  }
+
+  static Map<String, String> fields(Reply info) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : info.isError() ? List.<String>of() : info.lines()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        fields.put(line.substring(0, colon), line.substring(colon + 1));
+      }
+    }
+    return fields;
+  }
+
+  /** Null if the server does not allow INFO. */
+  public @Nullable Position position() {
+    Reply reply = call("INFO", "replication");
+    if (reply.isError() && reply.utf8().matches("(?s)(BUSY|LOADING) .*")) {
+      return new Position("", 0, false); // matches no history
+    }
+    Map<String, String> info = fields(reply);
+    String id = info.get("master_replid");
+    String offset = info.get("master_repl_offset");
+    return id == null || offset == null
+        ? null
+        : new Position(id, Long.parseLong(offset), "down".equals(info.get("master_link_status")));
+  }
+
+  @Override
+  public void close() {
+    if (connection != null) {
+      connection.close();
+      connection = null;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.ops.client.Endpoint;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Holds back the first key of a replication until every shard's snapshot has been surveyed, and
+ * decides then whether the import begins. Thread-safe.
+ */
+@NullMarked
+final class Admission {
+  private final ImportRun run;
+  private final long keysBefore;
+
+  /** By shard, the keys that Pontoon has already; each set is filled by that shard's thread. */
+  private final Map<Integer, KeySet> existingByShard = new ConcurrentHashMap<>();
+
+  private volatile String example = "";
+  private volatile boolean isOpen;
+  private volatile boolean isExclusive;
+
+  /** Expiry should be paused, so that the keys that are counted now stay. */
+  Admission(ImportRun run) {
+    this.run = run;
+    this.keysBefore = run.has(ImportOptions.Flag.FLUSH) ? 0 : run.state().keys();
+  }
+
+  Survey survey(int shard, TransferReport report) {
+    Endpoint target = keysBefore > 0 && !isOpen ? run.target().place() : null;
+    KeySet existing = new KeySet();
+    existingByShard.put(shard, existing);
+    return new Survey(
+        run.options(),
+        report,
+        target,
+        key -> {
+          example = existing.add(key.database(), key.name()) ? key.toString() : example;
+        });
+  }
+
+  /** Lets the load begin and returns true, or reports why not. */
+  boolean decide() {
+    KeySet existing = new KeySet();
+    existingByShard.values().forEach(existing::addAll);
+    existingByShard.clear();
+    if (!run.report().isWhole()) {
+      run.report().incomplete(Survey.REFUSED);
+      return false;
+    } else if (existing.size() > 0 && !run.options().overwrites()) {
+      run.report()
+          .incomplete(ImportRun.EXISTING.formatted(TransferReport.shown(existing.size()), example));
+      return false;
+    }
+    if (run.has(ImportOptions.Flag.FLUSH)) {
+      run.state().flush();
+    }
+    run.reportForeignKeys(keysBefore - existing.size());
+    isExclusive = keysBefore <= existing.size() && !run.has(ImportOptions.Flag.MERGE);
+    isOpen = true;
+    return true;
+  }
+
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Whether all of Pontoon's keys are the source's, so that they may be deleted. */
+  boolean isExclusive() {
+    return isExclusive;
+  }
+}

@@ -1,0 +1,153 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.source.Timer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps Pontoon's expiry paused, so that only the source's commands remove keys. Deadlines are
+ * stored unchanged. If this process dies, the pause ends by itself within {@link #LEASE_MILLIS}.
+ */
+@NullMarked
+final class ExpiryLease implements AutoCloseable {
+  private static final String OPTION = "expiry-paused-until";
+  private static final long LEASE_MILLIS = 30_000;
+  private static final long RENEW_MILLIS = 3_000;
+  private static final long RETRY_MILLIS = 200;
+
+  private final SourceServer target;
+  private final Timer sinceRenewal = new Timer();
+  private final AtomicInteger lapses = new AtomicInteger();
+
+  /** The values that this lease may have set since its last confirmed one. */
+  private final Set<String> written = new HashSet<>();
+
+  private volatile boolean isHeld;
+  private @Nullable String refusal;
+
+  /** Whether another import has a lease too, which must not be ended. */
+  private boolean isShared;
+
+  /** The value that was found at first; it is put back until another import had time to renew. */
+  private long earlier;
+
+  private volatile boolean isClosed;
+  private final CountDownLatch released = new CountDownLatch(1);
+
+  ExpiryLease(Endpoint target) {
+    this.target = new SourceServer(target);
+  }
+
+  /** Pauses expiry; returns why that is not possible, or null. */
+  @Nullable String acquire() {
+    Timer timer = new Timer();
+    while (!isClosed && !renew() && refusal == null) {
+      if (timer.millis() > LEASE_MILLIS) {
+        throw new TransferException(
+            target.endpoint().place() + " does not confirm CONFIG SET; check the cluster's health");
+      }
+      Timer.pause(RETRY_MILLIS);
+    }
+    if (refusal != null) {
+      target.close();
+      return "Pontoon cannot pause its expiry (CONFIG SET " + OPTION + ": " + refusal + ")";
+    }
+    isHeld = true;
+    Thread.ofPlatform().name("expiry lease").daemon().start(this::keep);
+    return null;
+  }
+
+  boolean isHeld() {
+    return isHeld;
+  }
+
+  /** Whether keys may have expired in Pontoon since {@link #acquire}. */
+  private boolean hasLapsed() {
+    return isHeld && (lapses.get() > 0 || sinceRenewal.millis() >= LEASE_MILLIS);
+  }
+
+  void requireUnbroken() {
+    if (hasLapsed()) {
+      throw new TransferException(
+          "the pause of Pontoon's expiry was interrupted, so keys may have expired too early; check"
+              + " the cluster's health and import again with --flush");
+    }
+  }
+
+  private void keep() {
+    try (target) {
+      while (!isClosed) {
+        if (sinceRenewal.millis() >= RENEW_MILLIS && !renew()) {
+          Timer.pause(RETRY_MILLIS);
+        }
+        Timer.pause(RETRY_MILLIS / 10);
+      }
+      release();
+    } catch (ServerException e) {
+      // The lease runs out instead.
+    } finally {
+      released.countDown();
+    }
+  }
+
+  private void release() {
+    String current = isShared ? "0" : current();
+    if (current.isEmpty() || written.contains(current)) {
+      boolean mayBeInUse = earlier > Clock.system().wallMillis() + LEASE_MILLIS - 2 * RENEW_MILLIS;
+      target.call("CONFIG", "SET", OPTION, mayBeInUse ? Long.toString(earlier) : "0");
+    }
+  }
+
+  private boolean renew() {
+    try {
+      Timer begun = new Timer();
+      Reply time = target.call("TIME");
+      long now =
+          time.isError() ? Clock.system().wallMillis() : time.parts().getFirst().number() * 1000;
+      String current = current();
+      if (current.matches("[0-9]{1,18}") && !written.contains(current)) {
+        // A value from before this lease may be that of a killed import; a live one renews it.
+        isShared |= isHeld && Long.parseLong(current) > now;
+        earlier = isHeld ? earlier : Long.parseLong(current);
+        lapses.addAndGet(isHeld && current.equals("0") ? 1 : 0);
+      }
+      // TIME was cut to whole seconds.
+      String until = Long.toString(now + 1000 + LEASE_MILLIS);
+      written.add(until);
+      Reply reply = target.call("CONFIG", "SET", OPTION, until);
+      if (reply.isError()) {
+        refusal = Pipeline.isTemporary(reply) ? null : reply.utf8();
+        return false;
+      }
+      lapses.addAndGet(isHeld && sinceRenewal.millis() >= LEASE_MILLIS ? 1 : 0);
+      sinceRenewal.resetTo(begun);
+      written.retainAll(Set.of(until));
+      return true;
+    } catch (ServerException e) {
+      return false;
+    }
+  }
+
+  private String current() {
+    return target.call("CONFIG", "GET", OPTION).lines().stream().skip(1).findFirst().orElse("");
+  }
+
+  /** Lets keys expire again; if Pontoon cannot be reached, the lease runs out. Any thread. */
+  @Override
+  public void close() {
+    isClosed = true;
+    while (isHeld && released.getCount() > 0) {
+      Timer.pause(RETRY_MILLIS / 10);
+    }
+    isHeld = false;
+  }
+}

@@ -1,0 +1,131 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.common.ring.Database;
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a file with Pontoon, in both directions. The file does not hold the final value of a key
+ * that an AOF's commands change, so such a key is only known to belong there.
+ */
+@NullMarked
+final class FileComparison implements Snapshots.Keys {
+  private static final int BATCH = 500;
+
+  /** Fields that expire within this time of a batch's beginning are not compared. */
+  private static final int MARGIN_MILLIS = 30_000;
+
+  private final TransferReport report;
+  private final ImportOptions options;
+  private final Messages messages;
+  private final KeySet changed = new KeySet();
+  private final KeySet inDump = new KeySet();
+  private final List<Key> keys = new ArrayList<>();
+  private final List<Comparison.Seen> expected = new ArrayList<>();
+  private @Nullable KeyReader target;
+  private boolean isAlone;
+  private long cutoff;
+  private Comparison.Seen current = new Comparison.Seen(new ValueSummary(0), -1);
+
+  FileComparison(TransferReport report, ImportOptions options, Messages messages) {
+    this.report = report;
+    this.options = options;
+    this.messages = messages;
+  }
+
+  /** No import has executed the file's commands, so what cannot be compared is a failure. */
+  FileComparison alone() {
+    isAlone = true;
+    return this;
+  }
+
+  void compare(FileContent content, Destination destination) {
+    messages.say("comparing all keys");
+    AofSurvey aof =
+        new AofSurvey(
+            options, new TransferReport(), key -> changed.add(key.database(), key.name()));
+    content.read(new Snapshots.Keys() {}, aof, () -> {});
+    if (aof.hasCommands() && isAlone) {
+      report.incomplete("an AOF's commands cannot be compared; compare with the server instead");
+    }
+    if (!aof.ofAllKeys().isEmpty()) {
+      report.note(
+          "nothing was compared, because the AOF's " + aof.ofAllKeys() + " changes all keys");
+      return;
+    }
+    try (KeyReader reader =
+        new KeyReader(Source.single(destination.place()), options.retryMillis())) {
+      target = reader;
+      report.compared(0);
+      content.read(
+          this,
+          command -> {},
+          () ->
+              messages.progressIfDue(() -> TransferReport.shown(inDump.size()) + " keys compared"));
+      compareBatch();
+      for (int database = 0; database < Database.COUNT; database++) {
+        int number = database;
+        reader.scan(number, page -> page.forEach(name -> account(new Key(number, name))));
+      }
+    }
+  }
+
+  private void account(Key key) {
+    if (changed.contains(key.database(), key.name())) {
+      report.notCompared("keys that the AOF's commands have changed", key);
+    } else if (inDump.add(key.database(), key.name()) && !options.has(ImportOptions.Flag.MERGE)) {
+      report.different(Comparison.ONLY_HERE, key);
+    }
+  }
+
+  @Override
+  public ValueVisitor begin(Key key, long expireAt) {
+    if (keys.size() == BATCH || (!keys.isEmpty() && keys.getLast().database() != key.database())) {
+      compareBatch();
+    }
+    cutoff = keys.isEmpty() ? Clock.system().wallMillis() + MARGIN_MILLIS : cutoff;
+    current = new Comparison.Seen(new ValueSummary(cutoff), expireAt);
+    return current.value();
+  }
+
+  @Override
+  public void end(Key key) {
+    inDump.add(key.database(), key.name());
+    if (!changed.contains(key.database(), key.name())) {
+      keys.add(key);
+      expected.add(current);
+    }
+  }
+
+  @Override
+  public void unsupported(Key key, String what) {
+    if (isAlone) {
+      report.unsupported(what, key, options.has(ImportOptions.Flag.SKIP_UNSUPPORTED));
+    }
+  }
+
+  private void compareBatch() {
+    if (keys.isEmpty()) {
+      return;
+    }
+    List<byte[]> names = keys.stream().map(Key::name).toList();
+    Comparison.Seen[] ours =
+        Comparison.look(Objects.requireNonNull(target), keys.getFirst().database(), names, cutoff);
+    long soon = Comparison.cutoff();
+    for (int i = 0; i < ours.length; i++) {
+      if (!expected.get(i).isAlike(ours[i], soon)) {
+        report.different(expected.get(i).difference(ours[i]), keys.get(i));
+      }
+    }
+    report.compared(keys.size());
+    keys.clear();
+    expected.clear();
+  }
+}

@@ -1,0 +1,41 @@
+package io.pontoon.ops.transfer;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the user has asked for, besides the source and the target.
+ *
+ * @param retryMillis how long the source or the target may stay unavailable
+ */
+@NullMarked
+public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMillis) {
+  /** The flags of {@code pontoon import} that have the same names. */
+  public enum Flag {
+    REPLACE,
+    FLUSH,
+    MERGE,
+    SKIP_UNSUPPORTED,
+    SCAN,
+    UNTIL_CAUGHT_UP,
+    COMPARE
+  }
+
+  public static final int RETRY_SECONDS = 60;
+
+  /** With the system's directory for temporary files, and the default patience. */
+  public static ImportOptions of(Flag... flags) {
+    Path temp = Path.of(System.getProperty("java.io.tmpdir"));
+    return new ImportOptions(Set.of(flags), temp, RETRY_SECONDS * 1000L);
+  }
+
+  boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  /** Whether keys and function libraries that Pontoon has may be overwritten. */
+  boolean overwrites() {
+    return has(Flag.REPLACE) || has(Flag.FLUSH);
+  }
+}

@@ -1,0 +1,73 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.Timer;
+import org.jspecify.annotations.NullMarked;
+
+/** What the threads of one live import share. */
+@NullMarked
+record ImportRun(
+    Source source,
+    Destination target,
+    TargetState state,
+    ImportOptions options,
+    TransferReport report,
+    Messages messages) {
+  private static final int RETRY_MILLIS = 1_000;
+
+  static final String SAFE =
+      "Every write so far is there: safe to switch. Stop the writers, %s, then press Ctrl-C.";
+
+  static final String EXISTING =
+      "nothing was imported, because Pontoon already has %s of the source's keys (for example %s);"
+          + " --flush empties it first, --replace overwrites only those keys";
+
+  boolean has(ImportOptions.Flag flag) {
+    return options.has(flag);
+  }
+
+  KeyReader sourceReader() {
+    return new KeyReader(source, options.retryMillis());
+  }
+
+  KeyReader targetReader() {
+    return new KeyReader(Source.single(target.place()), options.retryMillis());
+  }
+
+  /** Existing keys were refused beforehand unless they may be overwritten. */
+  KeyWriter writer(TransferReport counting) {
+    return new KeyWriter(target, true, options.tempDirectory(), counting)
+        .replacingFunctions(options.overwrites());
+  }
+
+  void unsupported(Key key, String what) {
+    report.unsupported(what, key, has(ImportOptions.Flag.SKIP_UNSUPPORTED));
+  }
+
+  /** Reports keys that Pontoon had before the import and that the source does not have. */
+  void reportForeignKeys(long count) {
+    String found = "Pontoon has " + TransferReport.shown(count) + " keys that the source does not";
+    if (count > 0 && has(ImportOptions.Flag.MERGE)) {
+      report.note(found);
+    } else if (count > 0) {
+      report.incomplete(
+          found + "; import again with --flush to delete them, or --merge to keep them");
+    }
+  }
+
+  /** Waits until Pontoon accepts connections again, or passes the failure on. */
+  void awaitTarget(TargetFailure failure) {
+    for (Timer down = new Timer(); down.millis() <= options.retryMillis(); ) {
+      Timer.pause(RETRY_MILLIS);
+      try (Pipeline to = new Pipeline(target.place())) {
+        to.insist(Words.of("DBSIZE"), true);
+        return;
+      } catch (TargetFailure e) {
+        failure.addSuppressed(e);
+      }
+    }
+    throw new TransferException(
+        failure.getMessage() + "; check the cluster, or raise --retry-seconds", failure);
+  }
+}

@@ -1,0 +1,79 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.SourceException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Redis before 7.0 replicates TTLs as durations, so a command that is replayed late gives its key
+ * too late a deadline. This remembers such keys and reads their TTLs from the source. One thread,
+ * but {@link #isEmpty} may be called by any.
+ */
+@NullMarked
+final class LateTtls implements AutoCloseable {
+  private static final int KEYS_MAX = 1_000_000;
+  private static final int BATCH = 2_000;
+
+  private final ImportRun run;
+  private final KeyReader source;
+  private final Set<Key> keys = new LinkedHashSet<>();
+  private volatile boolean isEmpty = true;
+  private boolean isRefused;
+
+  LateTtls(ImportRun run) {
+    this.run = run;
+    this.source = run.sourceReader();
+  }
+
+  /** {@code isLate}: whether the source may have executed the command a while ago. */
+  void note(SourceCommand command, long database, boolean isLate) {
+    boolean carriesTtl = !isEmpty && command.name().matches("RENAME(NX)?|COPY|MOVE");
+    if (!carriesTtl && !(isLate && command.hasRelativeTtl())) {
+      return;
+    } else if (isRefused || keys.size() >= KEYS_MAX) {
+      run.report()
+          .note(
+              "this source replicates relative TTLs, so some keys expire later than there, by the"
+                  + " delay of their last write");
+      return;
+    }
+    keys.addAll(command.keys(database));
+    isEmpty = false;
+  }
+
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
+  /** Passes on the deadlines of some keys. Commands that are still to come override them. */
+  void correct(BiConsumer<Key, Long> deadline, Runnable await) {
+    List<Key> batch = keys.stream().limit(BATCH).toList();
+    batch.forEach(keys::remove);
+    try {
+      Key.byDatabase(batch)
+          .forEach(
+              (database, names) -> {
+                long[] deadlines = source.deadlines(database, names);
+                for (int i = 0; i < deadlines.length; i++) {
+                  if (deadlines[i] >= 0) {
+                    deadline.accept(new Key(database, names.get(i)), deadlines[i]);
+                  }
+                }
+              });
+    } catch (SourceException e) {
+      isRefused = true;
+      keys.clear();
+    }
+    await.run();
+    isEmpty = keys.isEmpty();
+  }
+
+  @Override
+  public void close() {
+    source.close();
+  }
+}

@@ -1,0 +1,180 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.source.KeyReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads a value of Pontoon's that is too large for DUMP, page by page. */
+@NullMarked
+final class PagedValue {
+  private static final int PAGE = 500;
+  private static final int STRING_PAGE = 4 << 20;
+
+  private final KeyReader reader;
+  private final Key key;
+
+  PagedValue(KeyReader reader, Key key) {
+    this.reader = reader;
+    this.key = key;
+  }
+
+  void read(ValueVisitor to) {
+    switch (ask("TYPE").utf8()) {
+      case "string" -> to.string(string());
+      case "list" -> ranges(List.of(), "LRANGE", 1, part -> to.element(part.getFirst().bytes()));
+      case "zset" ->
+          ranges(
+              List.of("WITHSCORES"),
+              "ZRANGE",
+              2,
+              part -> to.scored(part.getFirst().bytes(), score(part.getLast())));
+      case "set" ->
+          scan("SSCAN", 1, page -> page.forEach(member -> to.member(member.getFirst().bytes())));
+      case "hash" -> scan("HSCAN", 2, page -> fields(page, to));
+      case "stream" -> stream(to.stream());
+      default -> {} // it has gone
+    }
+  }
+
+  private byte[] string() {
+    byte[] all = new byte[(int) ask("STRLEN").number()];
+    for (int at = 0; at < all.length; at += STRING_PAGE) {
+      byte[] page = ask("GETRANGE", at, Math.min(all.length, at + STRING_PAGE) - 1).bytes();
+      System.arraycopy(page, 0, all, at, page.length);
+    }
+    return all;
+  }
+
+  private static double score(Reply text) {
+    return Double.parseDouble(text.utf8().replace("inf", "Infinity"));
+  }
+
+  private void ranges(List<String> options, String command, int width, Consumer<List<Reply>> to) {
+    for (long at = 0, count = PAGE; count == PAGE; at += PAGE) {
+      List<Object> words = new ArrayList<>(List.of(at, at + PAGE - 1));
+      words.addAll(options);
+      List<List<Reply>> page = split(ask(command, words.toArray()), width);
+      page.forEach(to);
+      count = page.size();
+    }
+  }
+
+  private static List<List<Reply>> split(Reply array, int width) {
+    return IntStream.range(0, array.parts().size() / width)
+        .mapToObj(i -> array.parts().subList(i * width, (i + 1) * width))
+        .toList();
+  }
+
+  private void scan(String command, int width, Consumer<List<List<Reply>>> to) {
+    KeySet seen = new KeySet();
+    String cursor = "0";
+    do {
+      Reply page = ask(command, cursor, "COUNT", PAGE);
+      cursor = page.parts().getFirst().utf8();
+      to.accept(
+          split(page.parts().getLast(), width).stream()
+              .filter(element -> seen.add(0, element.getFirst().bytes()))
+              .toList());
+    } while (!cursor.equals("0"));
+  }
+
+  private void fields(List<List<Reply>> page, ValueVisitor to) {
+    if (page.isEmpty()) {
+      return;
+    }
+    List<Object> words = new ArrayList<>(List.of("FIELDS", page.size()));
+    page.forEach(field -> words.add(field.getFirst().bytes()));
+    List<Reply> deadlines = ask("HPEXPIRETIME", words.toArray()).parts();
+    for (int i = 0; i < page.size(); i++) {
+      long deadline = deadlines.get(i).number();
+      if (deadline < 0) {
+        to.field(page.get(i).getFirst().bytes(), page.get(i).getLast().bytes());
+      } else {
+        to.field(page.get(i).getFirst().bytes(), page.get(i).getLast().bytes(), deadline);
+      }
+    }
+  }
+
+  private void stream(StreamVisitor to) {
+    pages(
+        from -> ask("XRANGE", from, "+", "COUNT", PAGE),
+        (id, entry) ->
+            to.entry(id[0], id[1], entry.getLast().parts().stream().map(Reply::bytes).toList()));
+    long[] last = id(field(info("STREAM"), "last-generated-id"));
+    to.head(last[0], last[1], 0, 0, 0);
+    for (Reply group : info("GROUPS").parts()) {
+      byte[] name = field(group, "name").bytes();
+      long[] delivered = id(field(group, "last-delivered-id"));
+      to.group(name, delivered[0], delivered[1], -1);
+      for (Reply each : info("CONSUMERS", name).parts()) {
+        byte[] consumer = field(each, "name").bytes();
+        to.consumer(consumer, 0, 0);
+        pages(
+            from -> ask("XPENDING", name, from, "+", PAGE, consumer),
+            (id, entry) -> to.owned(id[0], id[1]));
+      }
+      pages(
+          from -> ask("XPENDING", name, from, "+", PAGE),
+          (id, entry) -> {
+            if (entry.get(2).number() < 0) { // its idle time
+              to.released(id[0], id[1]);
+            }
+          });
+    }
+  }
+
+  /** Goes through a range whose elements begin with their id. */
+  private static void pages(Function<String, Reply> range, BiConsumer<long[], List<Reply>> to) {
+    for (String from = "-"; ; ) {
+      List<Reply> page = range.apply(from).parts();
+      page.forEach(entry -> to.accept(id(entry.parts().getFirst()), entry.parts()));
+      if (page.size() < PAGE) {
+        return;
+      }
+      from = "(" + page.getLast().parts().getFirst().utf8();
+    }
+  }
+
+  private static long[] id(Reply text) {
+    return Arrays.stream(text.utf8().split("-", 2)).mapToLong(Long::parseUnsignedLong).toArray();
+  }
+
+  private static Reply field(Reply pairs, String name) {
+    return split(pairs, 2).stream()
+        .filter(pair -> pair.getFirst().utf8().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .getLast();
+  }
+
+  private Reply info(String what, Object... rest) {
+    return call(Words.of("XINFO", what, key.name()), rest);
+  }
+
+  private Reply ask(String command, Object... rest) {
+    return call(Words.of(command, key.name()), rest);
+  }
+
+  private Reply call(List<byte[]> words, Object... rest) {
+    words.addAll(Words.of(rest));
+    String[] command =
+        words.stream()
+            .map(word -> new String(word, StandardCharsets.ISO_8859_1))
+            .toArray(String[]::new);
+    Reply reply = reader.call(key.database(), command);
+    if (reply.isError()) {
+      throw new TransferException("cannot compare " + key + ": " + reply.utf8());
+    }
+    return reply;
+  }
+}

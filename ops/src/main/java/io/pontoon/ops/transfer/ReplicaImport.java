@@ -1,0 +1,180 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Timer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** An import that follows the source as a replica does, until the switch. */
+@NullMarked
+final class ReplicaImport {
+  private static final int POLL_MILLIS = 200;
+  private static final int MEASURE_MILLIS = 1_000;
+
+  /** At the end it waits so long for the lag to fall further. */
+  private static final int DRAIN_MILLIS = 10_000;
+
+  /** After the signal, a write within this time shows that writers are still running. */
+  private static final int WATCH_MILLIS = 300;
+
+  private final ImportRun run;
+  private final TransferReport report;
+  private final BooleanSupplier isStopped;
+  private final ExpiryLease lease;
+  private @Nullable String unpaused;
+  private Shards.Lag lag = new Shards.Lag(0, "");
+
+  ReplicaImport(ImportRun run, BooleanSupplier isStopped) {
+    this.run = run;
+    this.report = run.report();
+    this.isStopped = isStopped;
+    this.lease = new ExpiryLease(run.target().place());
+  }
+
+  /** Returns null, or why the source does not allow replication; nothing is written then. */
+  @Nullable String run() {
+    try (lease) {
+      unpaused = lease.acquire();
+      Admission admission = new Admission(run);
+      try (Shards shards = new Shards(run, admission)) {
+        while (!shards.areSurveyed() && shards.refusal() == null && !isStopped.getAsBoolean()) {
+          poll(shards, POLL_MILLIS / 4);
+        }
+        if (shards.refusal() != null) {
+          return shards.refusal();
+        } else if (isStopped.getAsBoolean()) {
+          report.incomplete("stopped before the first key");
+        } else if (admission.decide()) {
+          follow(shards);
+        }
+      }
+    }
+    return null;
+  }
+
+  private void follow(Shards shards) {
+    if (unpaused != null) {
+      run.messages()
+          .say(
+              "warning: "
+                  + unpaused
+                  + ". A key whose TTL is renewed may be lost, so if any key has a TTL, all are"
+                  + " compared at the end");
+    }
+    while (!lag.isZero() && !isStopped.getAsBoolean()) {
+      poll(shards, POLL_MILLIS / 4);
+    }
+    try (KeyReader source = run.sourceReader();
+        KeyReader target = run.targetReader()) {
+      Comparison comparison =
+          new Comparison(report, run.options(), run.messages())
+              .beside(() -> drain(shards), () -> shards.measure(0));
+      boolean isCompared = lag.isZero() && run.has(ImportOptions.Flag.COMPARE);
+      if (isCompared) {
+        comparison.compare(source, target);
+      }
+      if (!run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP)) {
+        followUntilStopped(shards);
+      }
+      if (!finish(shards)) {
+        return;
+      } else if (mustCompare(shards) || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
+        comparison.compare(source, target);
+      }
+      comparison.finish(source, target);
+      lease.requireUnbroken();
+    }
+  }
+
+  private boolean mustCompare(Shards shards) {
+    return unpaused != null && shards.hasDeadlines();
+  }
+
+  private void followUntilStopped(Shards shards) {
+    boolean wasSafe = false;
+    while (!isStopped.getAsBoolean()) {
+      boolean isSafe = report.isWhole() && (lag.isZero() || (wasSafe && shards.areReplaying()));
+      if (isSafe && !wasSafe) {
+        run.messages().progress(progress(shards));
+        run.messages()
+            .say(
+                mustCompare(shards)
+                    ? "Caught up. Stop the writers, then press Ctrl-C for the final comparison."
+                    : ImportRun.SAFE.formatted("wait until the lag is 0"));
+      } else if (wasSafe && !isSafe) {
+        run.messages().say("Do not switch now" + (report.isWhole() ? "." : report.problems()));
+      }
+      wasSafe = isSafe;
+      poll(shards, POLL_MILLIS);
+    }
+  }
+
+  /** Returns whether everything that the source has executed is in Pontoon. */
+  private boolean finish(Shards shards) {
+    if (!shards.areReplaying()) {
+      report.incomplete("stopped before all keys were there; import again with --flush");
+      return false;
+    }
+    shards.distrustSilence();
+    boolean isLevel = drain(shards);
+    if (isLevel && !run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP)) {
+      long writes = shards.dataWrites();
+      Timer.pause(WATCH_MILLIS);
+      isLevel = drain(shards);
+      if (shards.dataWrites() != writes) {
+        report.incomplete(
+            "the source is still being written to, and later writes are missing in Pontoon; import"
+                + " again with --flush, and stop the writers before Ctrl-C");
+      }
+    }
+    run.messages().progress(progress(shards));
+    run.state().reportEvictions(report);
+    if (!isLevel) {
+      report.incomplete(
+          "stopped without the source's last writes (%s); import again with --flush"
+              .formatted(lagText()));
+    }
+    return isLevel;
+  }
+
+  /** Waits for as long as the lag falls; returns whether it has reached zero. */
+  private boolean drain(Shards shards) {
+    long least = Long.MAX_VALUE;
+    Timer sinceLeast = new Timer();
+    for (poll(shards, 0); !lag.isZero(); poll(shards, POLL_MILLIS / 4)) {
+      if (lag.unknown() == null && lag.bytes() < least) {
+        least = lag.bytes();
+        sinceLeast.reset();
+      } else if (sinceLeast.millis() > DRAIN_MILLIS) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void poll(Shards shards, long pauseMillis) {
+    Timer.pause(pauseMillis);
+    lag = shards.measure(MEASURE_MILLIS);
+    lease.requireUnbroken();
+    if (run.messages().isProgressDue()) {
+      run.state().reportEvictions(report);
+      run.messages().progress(progress(shards));
+    }
+  }
+
+  private String progress(Shards shards) {
+    String lagText = lagText();
+    return TransferReport.shown(report.keys())
+        + " keys"
+        + (shards.areReplaying()
+            ? ", then " + TransferReport.shown(report.commands()) + " commands"
+            : "")
+        + (lagText.isEmpty() ? "" : "; " + lagText);
+  }
+
+  private String lagText() {
+    String unknown = lag.unknown();
+    return unknown == null ? lag.bytes() + " bytes behind" : unknown;
+  }
+}

@@ -1,0 +1,226 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.source.ClusterNodes;
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Timer;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An import from a source that does not allow replication. It copies every key with SCAN and DUMP.
+ * Further passes compare both sides and copy what differs, until one finds nothing.
+ */
+@NullMarked
+final class ScanImport {
+  static final String LIMITS =
+      "Copying with SCAN and DUMP. This cannot follow writes: a key that changes after it was read"
+          + " is stale until the next pass over all keys. Only a pass that finds no difference"
+          + " while the writers are stopped shows that Pontoon equals the source.";
+
+  private static final Set<String> TYPES =
+      Set.of("none", "string", "list", "set", "zset", "hash", "stream");
+
+  /** When it is to end, it makes at most so many passes to find one without a difference. */
+  private static final int LAST_PASSES = 3;
+
+  private static final int BETWEEN_PASSES_MILLIS = 1_000;
+
+  private final ImportRun run;
+  private final TransferReport report;
+  private final BooleanSupplier isStopped;
+  private final KeyReader source;
+  private final KeyReader target;
+
+  /** Keys that only Pontoon had at the beginning; they are never deleted. */
+  private final KeySet foreign = new KeySet();
+
+  private int passes;
+  private long seen;
+  private long differences;
+
+  ScanImport(ImportRun run, BooleanSupplier isStopped) {
+    this.run = run;
+    this.report = run.report();
+    this.isStopped = isStopped;
+    this.source = run.sourceReader();
+    this.target = run.targetReader();
+  }
+
+  void run() {
+    run.messages().say(LIMITS);
+    try (source;
+        target) {
+      if (admit()) {
+        copyAll();
+        converge();
+        run.state().reportEvictions(report);
+      }
+    }
+  }
+
+  /** Surveys both sides; returns whether the import may begin. */
+  private boolean admit() {
+    KeySet unsupported = new KeySet();
+    for (int database : source.databases()) {
+      source.scan(database, page -> survey(database, page, unsupported));
+    }
+    if (!report.isWhole()) {
+      report.incomplete(Survey.REFUSED);
+      return false;
+    } else if (run.has(ImportOptions.Flag.FLUSH)) {
+      run.state().flush();
+      return true;
+    }
+    KeySet existing = new KeySet();
+    Key[] example = new Key[1];
+    Comparison.scanTarget(
+        source,
+        target,
+        (key, isAtSource) -> {
+          (isAtSource ? existing : foreign).add(key.database(), key.name());
+          example[0] = isAtSource ? key : example[0];
+        });
+    if (existing.size() > 0 && !run.options().overwrites()) {
+      report.incomplete(
+          ImportRun.EXISTING.formatted(TransferReport.shown(existing.size()), example[0]));
+      return false;
+    }
+    run.reportForeignKeys(foreign.size());
+    return true;
+  }
+
+  private void survey(int database, List<byte[]> page, KeySet reported) {
+    if (seen == 0) {
+      source.dump(database, page.subList(0, 1), (i, dump, expireAt) -> {}); // is it allowed?
+    }
+    List<String> types = source.types(database, page);
+    for (int i = 0; i < page.size(); i++) {
+      boolean isHigh = database >= Database.COUNT;
+      if ((isHigh || !TYPES.contains(types.get(i))) && reported.add(database, page.get(i))) {
+        String what = isHigh ? Snapshots.HIGH_DATABASE : "keys of the type " + types.get(i);
+        run.unsupported(new Key(database, page.get(i)), what);
+      }
+    }
+    seen += page.size();
+    run.messages().progressIfDue(() -> TransferReport.shown(seen) + " keys checked");
+  }
+
+  private void copyAll() {
+    try (KeyWriter writer = run.writer(report)) {
+      copyFunctions(writer);
+      for (int database : source.databases().headSet(Database.COUNT)) {
+        source.scan(
+            database,
+            page -> {
+              if (isStopped.getAsBoolean()) {
+                throw new TransferException(
+                    "stopped before all keys were there; import again with --flush");
+              }
+              writer.copy(source, database, page, this::lateUnsupported);
+              run.messages().progressIfDue(() -> TransferReport.shown(report.keys()) + " keys");
+            });
+      }
+      writer.finish();
+    }
+  }
+
+  /** If the user has asked to skip such keys, the survey has counted them. */
+  private void lateUnsupported(Key key, String what) {
+    if (!run.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
+      run.unsupported(key, what);
+    }
+  }
+
+  private void copyFunctions(KeyWriter writer) {
+    Reply list = source.call(0, "FUNCTION", "LIST", "WITHCODE");
+    if (list.isError() && !list.utf8().contains("unknown command")) {
+      report.note("function libraries were not copied: the source answers " + list.utf8());
+    }
+    Functions.codes(list).forEach(writer::function);
+  }
+
+  private void converge() {
+    boolean wasAlike = false;
+    while (!run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP) && !isStopped.getAsBoolean()) {
+      boolean isAlike = pass() && report.isWhole();
+      if (isAlike && !wasAlike) {
+        run.messages().say(ImportRun.SAFE.formatted("wait for a pass with 0 differences"));
+      } else if (wasAlike && !isAlike) {
+        run.messages().say("Do not switch now: the source has changed.");
+      }
+      wasAlike = isAlike;
+      for (Timer rest = new Timer();
+          rest.millis() < BETWEEN_PASSES_MILLIS && !isStopped.getAsBoolean(); ) {
+        Timer.pause(BETWEEN_PASSES_MILLIS / 20);
+      }
+    }
+    for (int i = 0; i < LAST_PASSES; i++) {
+      if (pass()) {
+        report.compared(seen);
+        return;
+      }
+    }
+    report.incomplete(
+        "the last pass found %s differences, and SCAN cannot follow writes or resharding; stop the writers and import again with --scan --flush"
+            .formatted(TransferReport.shown(differences)));
+  }
+
+  /** Copies what differs; returns whether nothing did. */
+  private boolean pass() {
+    passes++;
+    seen = 0;
+    differences = 0;
+    ClusterNodes before = run.source().refresh();
+    TransferReport failures = report.partWithoutKeys();
+    try (KeyWriter writer = run.writer(failures).replacingFunctions(true)) {
+      if (report.isWhole()) {
+        copyFunctions(writer);
+      }
+      for (int database : source.databases()) {
+        source.scan(database, page -> repair(writer, database, page));
+      }
+      writer.finish();
+      Comparison.scanTarget(
+          source,
+          target,
+          (key, isAtSource) -> {
+            if (!isAtSource && !foreign.contains(key.database(), key.name())) {
+              repair(writer, key.database(), List.of(key.name()));
+              seen--;
+            }
+          });
+      writer.finish();
+    }
+    if (failures.isWhole()) {
+      report.discard(failures);
+    }
+    run.messages().progress(progress());
+    // A key that migrates during the pass can be missed on both of its nodes.
+    ClusterNodes after = run.source().refresh();
+    return differences == 0 && !after.isMigrating() && before.masters().equals(after.masters());
+  }
+
+  private void repair(KeyWriter writer, int database, List<byte[]> page) {
+    if (database >= Database.COUNT) {
+      page.forEach(name -> lateUnsupported(new Key(database, name), Snapshots.HIGH_DATABASE));
+      return;
+    }
+    List<byte[]> different =
+        new Comparison(report, run.options(), run.messages())
+            .different(source, target, database, page);
+    writer.copy(source, database, different, this::lateUnsupported);
+    report.copiedAgain(different.size());
+    seen += page.size();
+    differences += different.size();
+    run.messages().progressIfDue(this::progress);
+  }
+
+  private String progress() {
+    return "pass %d: %s keys compared, %s differences"
+        .formatted(passes, TransferReport.shown(seen), TransferReport.shown(differences));
+  }
+}

@@ -1,0 +1,244 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.source.ReplicaFeed;
+import io.pontoon.ops.source.Sync;
+import io.pontoon.ops.source.Timer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings one server, or one shard of a cluster, into Pontoon: a snapshot, then the writes. It
+ * starts over when the source cannot resume its stream, or the order of the writes was lost in
+ * Pontoon.
+ */
+@NullMarked
+final class ShardFollower {
+  private static final int POLL_MILLIS = 20;
+
+  /** It gives up after starting over so often without catching up. */
+  private static final int RESTARTS_MAX = 5;
+
+  private final ImportRun run;
+  private final int shard;
+  private final MovedSlots moved;
+  private final Admission admission;
+  private final ReplicaFeed feed;
+  private final AtomicInteger restarts = new AtomicInteger();
+  private TransferReport report;
+  private boolean hasWritten;
+  private volatile boolean isSurveyed;
+  private volatile boolean hasDeadlines;
+  private volatile boolean isEnding;
+  private volatile @Nullable StreamReplay replay;
+
+  /** Ends the reading of a snapshot that is no longer wanted. */
+  private static final class Abandoned extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  ShardFollower(ImportRun run, int shard, Endpoint from, MovedSlots moved, Admission admission) {
+    this.run = run;
+    this.shard = shard;
+    this.moved = moved;
+    this.admission = admission;
+    this.report = run.report().part();
+    this.feed =
+        new ReplicaFeed(
+            from, run.options().tempDirectory(), run.options().retryMillis(), this::applied);
+  }
+
+  /** Returns after {@link #end}. */
+  void run() {
+    feed.start();
+    try (feed) {
+      while (!isEnding) {
+        Sync sync = feed.take();
+        if (sync == null) {
+          Timer.pause(POLL_MILLIS);
+        } else {
+          follow(sync);
+        }
+      }
+    }
+  }
+
+  private void follow(Sync sync) {
+    try (sync) {
+      long keys = survey(sync);
+      long database = load(sync, keys);
+      try (StreamReplay next = new StreamReplay(run, shard, moved, sync, report)) {
+        replay = next;
+        if (!isEnding) {
+          next.run(database);
+        }
+        hasDeadlines |= next.hasDeadlines();
+      }
+      restart("the source cannot resume its stream where the link broke");
+    } catch (Abandoned e) {
+      restart("the source cannot resume its stream where the link broke");
+    } catch (TargetFailure e) {
+      replay = null;
+      restart(String.valueOf(e.getMessage()));
+      run.awaitTarget(e);
+      feed.reconnect();
+    } catch (RdbException e) {
+      throw new TransferException("the data of " + place() + ": " + e.getMessage(), e);
+    } finally {
+      replay = null;
+    }
+  }
+
+  private void restart(String why) {
+    if (isEnding) {
+      return;
+    } else if (restarts.incrementAndGet() > RESTARTS_MAX) {
+      throw new TransferException(
+          "giving up after "
+              + RESTARTS_MAX
+              + " new snapshots: "
+              + why
+              + "; check the network and the cluster, and raise the source's repl-backlog-size");
+    }
+    run.messages().say(place() + ": starting over with a new snapshot: " + why);
+  }
+
+  /** Returns how many keys the snapshot has. */
+  private long survey(Sync sync) {
+    isSurveyed = false;
+    run.report().discard(report);
+    report = run.report().part();
+    long keys;
+    try (Survey survey = admission.survey(shard, report)) {
+      read(sync, survey);
+      survey.finish();
+      hasDeadlines |= survey.hasDeadlines();
+      keys = survey.keys();
+    }
+    isSurveyed = true;
+    while (!admission.isOpen()) {
+      requireWanted(sync);
+      Timer.pause(POLL_MILLIS);
+    }
+    return keys;
+  }
+
+  private void read(Sync sync, Snapshots.Keys to) {
+    RdbInput.Source bytes = sync.snapshot().reader();
+    RdbInput.Source whileWanted =
+        (into, at, most) -> {
+          requireWanted(sync);
+          return bytes.read(into, at, most);
+        };
+    Snapshots.read(new RdbInput(whileWanted, DumpInput.STRING_MAX), true, to);
+  }
+
+  private void requireWanted(Sync sync) {
+    if (isEnding || sync.isSuperseded()) {
+      throw new Abandoned();
+    }
+  }
+
+  /** Returns the database in which the writes begin. */
+  private long load(Sync sync, long keys) {
+    boolean isAgain = hasWritten;
+    if (isAgain) {
+      removeEarlierKeys(keys);
+    }
+    hasWritten = true;
+    try (KeyWriter writer = run.writer(report).sharedWith(moved).whileExpiryIsPaused(true)) {
+      writer.replacingFunctions(isAgain || run.options().overwrites());
+      SnapshotLoad load = new SnapshotLoad(writer, key -> isReplayed(sync, key));
+      try {
+        read(sync, load);
+        writer.finish();
+      } finally {
+        writer.settle();
+      }
+      sync.snapshot().close();
+      return load.streamDatabase();
+    }
+  }
+
+  private boolean isReplayed(Sync sync, Key key) {
+    if (!run.source().isCluster()) {
+      return true;
+    }
+    while (moved.isFull()) {
+      requireWanted(sync);
+      Timer.pause(POLL_MILLIS);
+    }
+    return moved.replays(shard, List.of(key));
+  }
+
+  /** Keys that the source has deleted meanwhile are in no snapshot and no stream. */
+  private void removeEarlierKeys(long newKeys) {
+    if (!admission.isExclusive()) {
+      throw new TransferException(
+          place()
+              + " must be read again, and its deleted keys cannot be told from Pontoon's own; raise"
+              + " the source's repl-backlog-size, remove the imported keys and import again");
+    } else if (run.source().isCluster()) {
+      ShardFlush.run(run, moved, shard, database -> true);
+      return;
+    } else if (newKeys == 0 && run.state().keys() > 0) {
+      throw new TransferException(
+          place()
+              + " has come back empty, as after a restart without persistence. Pontoon keeps its"
+              + " keys; to delete them, import again with --flush");
+    }
+    run.state().flush();
+    run.state().flushImportedFunctions();
+  }
+
+  private long applied() {
+    StreamReplay current = replay;
+    return current == null ? 0 : current.applied();
+  }
+
+  /** Null while a snapshot is awaited or loaded. */
+  @Nullable StreamReplay replay() {
+    StreamReplay current = replay;
+    return current == null || current.sync().isSuperseded() ? null : current;
+  }
+
+  ReplicaFeed feed() {
+    return feed;
+  }
+
+  HostPort place() {
+    return feed.server().place();
+  }
+
+  int shard() {
+    return shard;
+  }
+
+  boolean isSurveyed() {
+    return isSurveyed;
+  }
+
+  /** Whether a key or a field with a deadline has been seen. */
+  boolean hasDeadlines() {
+    StreamReplay current = replay;
+    return hasDeadlines || (current != null && current.hasDeadlines());
+  }
+
+  void hasCaughtUp() {
+    restarts.set(0);
+  }
+
+  /** Lets {@link #run} return, at the end of the transaction that is being replayed. */
+  void end() {
+    isEnding = true;
+    StreamReplay current = replay;
+    if (current != null) {
+      current.end();
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.CommandBytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A command of a replication stream or an AOF, in the form in which Pontoon executes it. */
+@NullMarked
+final class SourceCommand {
+  private static final CommandTable TABLE = CommandTable.standard();
+
+  /** Longer arguments are values, which are not copied to find the keys. */
+  private static final int KEY_SEARCH_MAX = 1 << 20;
+
+  /** These store nothing. A transaction's commands are executed one by one. */
+  private static final Set<String> IGNORED =
+      Set.of("PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH");
+
+  private static final Set<String> WITHOUT_DATABASE =
+      Set.of("FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT");
+
+  private static final Set<String> OF_ALL_KEYS = Set.of("FLUSHALL", "FLUSHDB", "SWAPDB");
+
+  /** Commands of Redis 8.4 and Valkey 9 that move or empty whole slots. */
+  private static final Set<String> OF_SLOTS = Set.of("TRIMSLOTS", "SFLUSH", "CLUSTER");
+
+  /** What expiry and its renewal send; these go on after an application has stopped writing. */
+  private static final Set<String> OF_EXPIRY =
+      Set.of("DEL", "UNLINK", "HDEL", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "HPEXPIREAT");
+
+  private static final Pattern OF_UNSUPPORTED_TYPE =
+      Pattern.compile(".*\\..*|V(ADD|REM|SETATTR)|AR[A-Z]+");
+
+  private final String name;
+  private final List<byte[]> words;
+  private final @Nullable CommandSpec spec;
+
+  /** Takes over the list. */
+  SourceCommand(List<byte[]> words) {
+    this.name = Words.keyword(words.getFirst());
+    this.words = words;
+    adapt();
+    this.spec = TABLE.find(words.getFirst(), 0, words.getFirst().length);
+  }
+
+  private void adapt() {
+    switch (name) {
+      case "RESTORE-ASKING", "RESTORE" -> {
+        words.set(0, CommandBytes.utf8("RESTORE"));
+        words.add(CommandBytes.utf8("REPLACE")); // the source may have replaced an expired key
+      }
+      case "XADD" -> {
+        if (hasIdempotentId()) {
+          words.add(2, CommandBytes.utf8("REPLAY"));
+        }
+      }
+      case "HPEXPIREAT" -> limitFieldDeadline(2);
+      case "HSETEX", "HGETEX" -> {
+        for (int i = 2; i < words.size() && !is(i, "FIELDS"); i++) {
+          if (is(i, "PXAT")) {
+            limitFieldDeadline(i + 1);
+          }
+        }
+      }
+      case "FUNCTION" -> {
+        if (is(1, "LOAD") && words.size() == 3) { // each shard of a cluster sends it
+          words.add(2, CommandBytes.utf8("REPLACE"));
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** XADD's options end at the entry's id. */
+  private boolean hasIdempotentId() {
+    for (int i = 2; i < words.size(); i++) {
+      if (is(i, "IDMP") || is(i, "IDMPAUTO")) {
+        return true;
+      } else if (is(i, "MINID")) {
+        i += is(i + 1, "=") || is(i + 1, "~") ? 2 : 1;
+      } else if (Words.keyword(words.get(i)).indexOf('-') > 0) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  /** Valkey accepts later deadlines than Redis and Pontoon. */
+  private void limitFieldDeadline(int i) {
+    if (i < words.size()
+        && words.get(i).length > 13
+        && number(i) > ValuePieces.FIELD_DEADLINE_MAX) {
+      words.set(i, CommandBytes.utf8(Long.toString(ValuePieces.FIELD_DEADLINE_MAX)));
+    }
+  }
+
+  boolean is(int i, String keyword) {
+    return i < words.size()
+        && words.get(i).length == keyword.length()
+        && Words.keyword(words.get(i)).equals(keyword);
+  }
+
+  /** Word {@code i} as a number; -1 if it is none. */
+  long number(int i) {
+    try {
+      return i < words.size() ? Long.parseLong(Words.keyword(words.get(i))) : -1;
+    } catch (NumberFormatException e) {
+      return -1;
+    }
+  }
+
+  /** In upper case, as the source sent it. */
+  String name() {
+    return name;
+  }
+
+  List<byte[]> words() {
+    return words;
+  }
+
+  /** Null if Pontoon does not have the command. */
+  @Nullable CommandSpec spec() {
+    return spec;
+  }
+
+  boolean isIgnored() {
+    return IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
+  }
+
+  boolean affectsAllKeys() {
+    return OF_ALL_KEYS.contains(name);
+  }
+
+  boolean affectsSlots() {
+    return OF_SLOTS.contains(name);
+  }
+
+  boolean isOfExpiry() {
+    return OF_EXPIRY.contains(name);
+  }
+
+  /** Why Pontoon cannot hold its effect, continuing a number; null if it can. */
+  @Nullable String unsupported(long database) {
+    if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
+      return name + " commands, whose data type Pontoon does not have";
+    }
+    long highest = Math.max(WITHOUT_DATABASE.contains(name) ? 0 : database, otherDatabase());
+    highest = name.equals("SWAPDB") ? Math.max(number(1), number(2)) : highest;
+    return highest < Database.COUNT ? null : "commands for databases above " + (Database.COUNT - 1);
+  }
+
+  /** The database that MOVE or COPY writes to; -1 for the selected one. */
+  private long otherDatabase() {
+    for (int i = 3; name.equals("COPY") && i < words.size(); i++) {
+      if (is(i, "DB")) {
+        return number(i + 1);
+      }
+    }
+    return name.equals("MOVE") ? number(2) : -1;
+  }
+
+  /** Whether it may give a key or a field a deadline. */
+  boolean setsDeadline() {
+    return name.contains("EXPIRE")
+        || name.matches("P?SETEX|[MH]SETEX|H?GETEX|INCREX")
+        || (name.equals("SET") && words.size() > 4)
+        || (name.startsWith("RESTORE") && number(2) > 0);
+  }
+
+  /** Whether its TTL counts from its execution, as Redis replicated it before 7.0. */
+  boolean hasRelativeTtl() {
+    return switch (name) {
+      case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> true;
+      case "SET", "GETEX" ->
+          IntStream.range(2, words.size()).anyMatch(i -> is(i, "EX") || is(i, "PX"));
+      case "RESTORE", "RESTORE-ASKING" ->
+          number(2) > 0 && IntStream.range(4, words.size()).noneMatch(i -> is(i, "ABSTTL"));
+      default -> false;
+    };
+  }
+
+  /** The arguments without the name. */
+  Args args() {
+    return Args.of(words.subList(1, words.size()));
+  }
+
+  /** The keys that it names; none if Pontoon does not know the command. */
+  List<Key> keys(long database) {
+    if (spec == null) {
+      return List.of();
+    }
+    List<byte[]> arguments = new ArrayList<>(words.subList(1, words.size()));
+    arguments.replaceAll(word -> word.length > KEY_SEARCH_MAX ? new byte[0] : word);
+    Args args = Args.of(arguments);
+    CommandSpec row =
+        spec.hasSubcommands() && words.size() > 1
+            ? spec.subcommand(words.get(1), 0, words.get(1).length)
+            : spec;
+    List<Key> keys = new ArrayList<>(1);
+    if (row != null && row.accepts(args.count())) {
+      KeyCursor cursor = new KeyCursor();
+      for (cursor.reset(row, args); cursor.next(); ) {
+        keys.add(new Key(database, words.get(cursor.index() + 1)));
+      }
+    }
+    if (otherDatabase() >= 0 && !keys.isEmpty()) {
+      keys.add(new Key(otherDatabase(), words.get(name.equals("MOVE") ? 1 : 2)));
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,205 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.ops.source.CommandReader;
+import io.pontoon.ops.source.Sync;
+import io.pontoon.ops.source.Timer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/** Replays the writes that follow one snapshot. One thread runs it; others ask how far it is. */
+@NullMarked
+final class StreamReplay implements AutoCloseable {
+  private static final int POLL_MILLIS = 50;
+
+  /** A relative TTL that is replayed later than this is corrected. */
+  private static final int LATE_MILLIS = 700;
+
+  private final ImportRun run;
+  private final int shard;
+  private final MovedSlots moved;
+  private final Sync sync;
+  private final WriteStream writes;
+  private final LateTtls lateTtls;
+  private final AtomicLong dataWrites = new AtomicLong();
+
+  /** Since the source was last known to have no writes that are not replayed. */
+  private final Timer sinceLevel = new Timer();
+
+  private volatile boolean wasLevel;
+  private volatile boolean hasDeadlines;
+  private volatile boolean isEnding;
+
+  /** The offsets up to which commands have been sent, and answered. */
+  private volatile long sentTo;
+
+  private volatile long answeredTo;
+  private long receivedTo;
+  private boolean isInTransaction;
+
+  StreamReplay(ImportRun run, int shard, MovedSlots moved, Sync sync, TransferReport report) {
+    this.run = run;
+    this.shard = shard;
+    this.moved = moved;
+    this.sync = sync;
+    this.writes = new WriteStream(run.target().place(), run.state(), run.options(), report);
+    this.lateTtls = new LateTtls(run);
+    sentTo = sync.start();
+    answeredTo = sync.start();
+    receivedTo = sync.start();
+  }
+
+  /** Returns when the sync is superseded or {@link #end} was called. */
+  void run(long database) {
+    writes.select(database);
+    RdbInput in = new RdbInput(this::receive, 0);
+    try {
+      while (!isOver() && !in.isAtEnd()) {
+        List<byte[]> words = CommandReader.next(in);
+        long end = sync.start() + in.position();
+        if (!words.isEmpty()) {
+          replay(new SourceCommand(words), end);
+        }
+        sentTo = end;
+      }
+    } catch (RdbException e) {
+      if (!sync.isSuperseded()) {
+        throw e;
+      }
+    } finally {
+      writes.pipeline().settle();
+    }
+  }
+
+  private boolean isOver() {
+    return sync.isSuperseded() || (isEnding && !isInTransaction);
+  }
+
+  private int receive(byte[] to, int at, int most) {
+    int count = sync.read(to, at, most, 0);
+    while (count == 0) {
+      boolean isBetweenCommands = receivedTo == sentTo;
+      if (sync.isSuperseded() || (isBetweenCommands && isOver())) {
+        return -1;
+      } else if (isBetweenCommands && !lateTtls.isEmpty()) {
+        lateTtls.correct(this::setDeadline, writes.pipeline()::await);
+      }
+      writes.pipeline().flush();
+      count = sync.read(to, at, most, lateTtls.isEmpty() || !isBetweenCommands ? POLL_MILLIS : 0);
+    }
+    receivedTo += count;
+    return count;
+  }
+
+  private void setDeadline(Key key, long deadline) {
+    writes.pipeline().select(key.database());
+    writes
+        .pipeline()
+        .send(Words.of("PEXPIREAT", key.name(), deadline), reply -> moved.handOver(List.of(key)));
+  }
+
+  private void replay(SourceCommand command, long end) {
+    if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
+      isInTransaction = command.name().equals("MULTI");
+    }
+    if (writes.consumes(command)) {
+      return;
+    }
+    dataWrites.addAndGet(command.isOfExpiry() ? 0 : 1);
+    if (!hasDeadlines && command.setsDeadline()) {
+      hasDeadlines = true;
+    }
+    boolean isCluster = run.source().isCluster();
+    if (isCluster && (command.affectsAllKeys() || command.affectsSlots())) {
+      replayForShard(command);
+      return;
+    }
+    List<Key> keys = isCluster ? command.keys(writes.database()) : List.of();
+    while (isCluster && moved.isFull() && !sync.isSuperseded()) {
+      writes.pipeline().flush();
+      Timer.pause(POLL_MILLIS);
+    }
+    if (!moved.replays(shard, keys)) {
+      run.report().executed();
+      return;
+    }
+    lateTtls.note(command, writes.database(), !wasLevel || sinceLevel.millis() > LATE_MILLIS);
+    writes.execute(
+        command,
+        () -> {
+          boolean counts = !moved.handOver(keys);
+          answeredTo = end;
+          return counts;
+        });
+  }
+
+  /** A command without keys concerns only the shard that sent it. */
+  private void replayForShard(SourceCommand command) {
+    writes.pipeline().await();
+    switch (command.name()) {
+      case "FLUSHALL" -> ShardFlush.run(run, moved, shard, database -> true);
+      case "FLUSHDB" ->
+          ShardFlush.run(run, moved, shard, database -> database == writes.database());
+      case "SWAPDB" ->
+          throw new TransferException("cannot follow SWAPDB in one shard of a cluster");
+      default -> moved.move(slots(command)::get);
+    }
+    run.report().executed();
+  }
+
+  /** Of CLUSTER FLUSHSLOT slot, SFLUSH first last ..., or TRIMSLOTS RANGES count first last .... */
+  private static BitSet slots(SourceCommand command) {
+    BitSet slots = new BitSet();
+    if (command.name().equals("CLUSTER")) {
+      slots.set((int) command.number(2));
+      return slots;
+    }
+    for (int i = command.is(1, "RANGES") ? 3 : 1; command.number(i + 1) >= 0; i += 2) {
+      slots.set((int) command.number(i), (int) command.number(i + 1) + 1);
+    }
+    return slots;
+  }
+
+  /** The replication offset up to which all writes are in Pontoon, or handed over. */
+  long applied() {
+    long sent = sentTo;
+    return writes.pipeline().isIdle() ? sent : answeredTo;
+  }
+
+  /** Everything that the source had executed when {@code measured} began is applied. */
+  void wasLevelAt(Timer measured) {
+    sinceLevel.resetTo(measured);
+    wasLevel = true;
+  }
+
+  boolean hasLateTtls() {
+    return !lateTtls.isEmpty();
+  }
+
+  boolean hasDeadlines() {
+    return hasDeadlines;
+  }
+
+  /** How many commands have come that are neither deletions nor changes of a TTL. */
+  long dataWrites() {
+    return dataWrites.get();
+  }
+
+  Sync sync() {
+    return sync;
+  }
+
+  /** Stops before the next command that is not inside a transaction. */
+  void end() {
+    isEnding = true;
+  }
+
+  @Override
+  public void close() {
+    writes.close();
+    lateTtls.close();
+  }
+}

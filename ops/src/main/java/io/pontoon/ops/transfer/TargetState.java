@@ -1,0 +1,125 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.source.SourceServer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/** What Pontoon held when an import began, and whether it has lost keys since. Thread-safe. */
+@NullMarked
+final class TargetState {
+  private static final int TIMEOUT_MILLIS = 30_000;
+
+  private final Endpoint place;
+  private final long evicted;
+  private final boolean hadFunctions;
+  private final boolean acceptsAnyKeys;
+
+  /**
+   * Looks at the cluster.
+   *
+   * @throws ServerException if it cannot be reached, or does not know DUMP yet
+   */
+  TargetState(Endpoint place) {
+    this.place = place;
+    try (Pipeline to = new Pipeline(place)) {
+      Reply dump = to.insist(Words.of("DUMP", "pontoon:import"), true);
+      if (dump.isError()) { // it may not know it until an upgrade is finished
+        throw new TransferException(
+            place.place() + " answers DUMP with: " + ServerException.withRemedy(dump.utf8()));
+      }
+      hadFunctions = !List.of().equals(to.insist(Words.of("FUNCTION", "LIST"), true).parts());
+      List<byte[]> spread = Words.of("SINTER");
+      IntStream.range(0, 16).forEach(i -> spread.add(CommandBytes.utf8("pontoon:import:" + i)));
+      acceptsAnyKeys = !to.insist(spread, true).isError();
+    }
+    evicted = evicted();
+  }
+
+  /** Whether one command may name keys of several groups. */
+  boolean acceptsAnyKeys() {
+    return acceptsAnyKeys;
+  }
+
+  /** The number of keys in all databases. */
+  long keys() {
+    long keys = 0;
+    try (Pipeline to = new Pipeline(place)) {
+      for (int database = 0; database < Database.COUNT; database++) {
+        if (database > 0 && to.ask(Words.of("SELECT", database)).isError()) {
+          continue; // the import cannot write there either
+        }
+        Reply size = to.insist(Words.of("DBSIZE"), true);
+        keys += size.isError() ? firstKeys(to) : size.number();
+      }
+    }
+    return keys;
+  }
+
+  /** For a user who may not count: 0 if the database is empty, else at least 1. */
+  private static long firstKeys(Pipeline to) {
+    String cursor = "0";
+    do {
+      Reply page = to.insist(Words.of("SCAN", cursor, "COUNT", 1000), true);
+      if (page.isError() || !page.parts().get(1).parts().isEmpty()) {
+        return 1;
+      }
+      cursor = page.parts().getFirst().utf8();
+    } while (!cursor.equals("0"));
+    return 0;
+  }
+
+  /** Deletes all keys. */
+  void flush() {
+    require(Words.of("FLUSHALL"));
+  }
+
+  /** Deletes the function libraries, if all of them were imported. */
+  void flushImportedFunctions() {
+    if (!hadFunctions) {
+      require(Words.of("FUNCTION", "FLUSH"));
+    }
+  }
+
+  private void require(List<byte[]> command) {
+    try (Pipeline to = new Pipeline(place)) {
+      Reply reply = to.insist(command, true);
+      if (reply.isError()) {
+        String name = Words.keyword(command.getFirst());
+        throw new TransferException(place.place() + " answers " + name + " with: " + reply.utf8());
+      }
+    }
+  }
+
+  /** Refuses a cluster that would execute the source's commands differently. */
+  void requireRedisSemantics() {
+    try (RespConnection connection = place.connect(TIMEOUT_MILLIS)) {
+      List<String> value = connection.call("CONFIG", "GET", "default-expiry").lines();
+      if (value.size() == 2 && !value.getLast().equals("0")) {
+        throw new TransferException(
+            "the cluster's default-expiry would give imported strings a TTL that they do not have;"
+                + " run CONFIG SET default-expiry 0 for the time of the import");
+      }
+    }
+  }
+
+  private long evicted() {
+    try (SourceServer server = new SourceServer(place)) {
+      return Long.parseLong(server.info("stats").getOrDefault("evicted_keys", "0"));
+    } catch (ServerException e) {
+      return evicted; // whoever writes will notice
+    }
+  }
+
+  void reportEvictions(TransferReport report) {
+    if (evicted() > evicted) {
+      report.incomplete("Pontoon has evicted keys during the import; raise its maxmemory");
+    }
+  }
+}

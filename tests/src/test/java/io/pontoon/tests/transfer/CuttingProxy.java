@@ -1,0 +1,119 @@
+package io.pontoon.tests.transfer;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A TCP proxy in front of a local port that can cut its connections, or silently stall them. */
+final class CuttingProxy implements AutoCloseable {
+  private final ServerSocket listener;
+  private final int to;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
+  private final AtomicLong cutAfter = new AtomicLong(Long.MAX_VALUE);
+  private volatile boolean refuses;
+
+  CuttingProxy(int to) {
+    this.to = to;
+    try {
+      listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Thread.ofPlatform().daemon().start(this::accept);
+  }
+
+  int port() {
+    return listener.getLocalPort();
+  }
+
+  private void accept() {
+    while (!listener.isClosed()) {
+      Socket client = null;
+      try {
+        client = listener.accept();
+        if (refuses) {
+          client.close();
+          continue;
+        }
+        Socket server = new Socket(InetAddress.getLoopbackAddress(), to);
+        pump(client, server);
+        pump(server, client);
+      } catch (IOException e) {
+        close(client);
+      }
+    }
+  }
+
+  private void pump(Socket from, Socket into) {
+    sockets.add(from);
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              byte[] buffer = new byte[8192];
+              try (from;
+                  into) {
+                into.setTcpNoDelay(true);
+                InputStream in = from.getInputStream();
+                for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+                  if (cutAfter.addAndGet(-count) < 0) {
+                    cutAfter.set(Long.MAX_VALUE);
+                    into.getOutputStream().write(buffer, 0, count / 2);
+                    cut();
+                  } else if (!stalled.contains(from)) {
+                    into.getOutputStream().write(buffer, 0, count);
+                  }
+                }
+              } catch (IOException e) {
+                // It was cut.
+              } finally {
+                sockets.remove(from);
+              }
+            });
+  }
+
+  void cut() {
+    sockets.forEach(CuttingProxy::close);
+  }
+
+  /** Cuts once, in the middle of the read that exceeds so many more bytes. */
+  void cutAfter(long bytes) {
+    cutAfter.set(bytes);
+  }
+
+  /** The present connections stay open and deliver nothing any more. */
+  void stall() {
+    stalled.addAll(sockets);
+  }
+
+  /** Cuts, and refuses new connections while {@code meanwhile} runs. */
+  void downDuring(Runnable meanwhile) {
+    refuses = true;
+    cut();
+    meanwhile.run();
+    refuses = false;
+  }
+
+  private static void close(java.io.Closeable socket) {
+    try {
+      if (socket != null) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      // It is closed either way.
+    }
+  }
+
+  @Override
+  public void close() {
+    close(listener);
+    cut();
+  }
+}

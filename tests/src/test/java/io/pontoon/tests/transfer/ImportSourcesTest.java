@@ -1,0 +1,222 @@
+package io.pontoon.tests.transfer;
+
+import static io.pontoon.tests.transfer.RedisCluster.call;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.transfer.Destination;
+import io.pontoon.ops.transfer.FileImport;
+import io.pontoon.ops.transfer.ImportOptions;
+import io.pontoon.ops.transfer.ImportOptions.Flag;
+import io.pontoon.ops.transfer.TransferReport;
+import io.pontoon.tests.harness.DevServer;
+import io.pontoon.tests.harness.RedisServer;
+import io.pontoon.tests.harness.TestSeed;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every kind of source of every release, under random writes; afterwards every key is compared.
+ * {@code -Dimport.releases} names the releases, as for {@link RedisServer#ofRelease}; "installed"
+ * is the redis-server on the PATH.
+ */
+@Tag("integration")
+@Tag("long")
+class ImportSourcesTest {
+  private static final String RELEASES =
+      "redis-6.2,installed,redis-7.2,redis-7.4,redis-8.6,redis-8.8,valkey-9.0,valkey-9.1";
+
+  private static DevServer pontoon;
+
+  @BeforeAll
+  static void startPontoon() {
+    pontoon = new DevServer(4);
+  }
+
+  @AfterAll
+  static void stopPontoon() {
+    pontoon.close();
+  }
+
+  @BeforeEach
+  void empty() {
+    call(pontoon, "FLUSHALL");
+  }
+
+  static List<String> releases() {
+    return List.of(System.getProperty("import.releases", RELEASES).split(","));
+  }
+
+  static RedisServer start(String release, String... settings) {
+    return release.equals("installed")
+        ? new RedisServer(settings)
+        : RedisServer.ofRelease(release, settings);
+  }
+
+  private static RandomWriter writer(List<Integer> ports) {
+    RandomWriter writer = new RandomWriter(TestSeed.VALUE, ports);
+    writer.await(500);
+    return writer;
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aMaster(String release) {
+    try (RedisServer redis =
+            start(release, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0");
+        CuttingProxy proxy = new CuttingProxy(redis.port());
+        RandomWriter writer = writer(List.of(redis.port()))) {
+      RunningImport.fill(redis);
+      proxy.cutAfter(30_000); // inside the snapshot
+      try (RunningImport running = new RunningImport(proxy.port(), pontoon, Flag.COMPARE)) {
+        running.await("safe to switch");
+        proxy.downDuring(() -> writer.await(500));
+        running.awaitNext("; 0 bytes behind");
+        assertFalse(running.output().contains("starting over"), running::output);
+
+        call(redis, "CONFIG", "SET", "repl-backlog-size", "16384");
+        proxy.downDuring(
+            () -> {
+              call(redis, "DEL", "{0}list");
+              writer.await(1500);
+            });
+        running.await("starting over");
+        call(redis, "CONFIG", "SET", "repl-backlog-size", "10mb");
+        running.awaitNext("; 0 bytes behind");
+        proxy.cutAfter(5_000); // inside a command
+        writer.await(500);
+        proxy.downDuring(() -> writer.await(2500));
+        writer.stop();
+        running.assertSwitches(List.of(redis.port()), pontoon);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aReplica(String release) {
+    try (RedisServer master = start(release, "--repl-diskless-sync-delay", "0");
+        RedisServer replica =
+            start(
+                release,
+                "--repl-diskless-sync",
+                "no",
+                "--replicaof",
+                "127.0.0.1",
+                "" + master.port());
+        CuttingProxy proxy = new CuttingProxy(replica.port());
+        RespConnection client = master.connect()) {
+      RedisCluster.await(replica, "master_link_status:up", "INFO", "replication");
+      client.ask("SELECT", "5");
+      client.ask("SET", "before", "1");
+      client.ask("WAIT", "1", "0");
+      try (RunningImport running = new RunningImport(proxy.port(), pontoon)) {
+        running.await("safe to switch");
+        client.ask("SET", "without a SELECT in the stream", "1");
+        try (RandomWriter writer = writer(List.of(master.port()))) {
+          proxy.downDuring(() -> writer.await(500));
+          writer.stop();
+        }
+        client.ask("SET", "last", "1");
+        client.ask("WAIT", "1", "0");
+        running.assertSwitches(List.of(master.port()), pontoon);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aClusterThatReshardsAndFailsOver(String release) {
+    try (RedisCluster cluster = new RedisCluster(settings -> start(release, settings));
+        CuttingProxy proxy = new CuttingProxy(cluster.node(0).port());
+        RandomWriter writer = writer(cluster.ports())) {
+      RunningImport.fill(cluster.owner(0));
+      try (RunningImport running = new RunningImport(proxy.port(), pontoon, Flag.COMPARE)) {
+        cluster.migrate(1, cluster.node(0));
+        cluster.migrate(2, cluster.node(2));
+        running.await("safe to switch");
+        proxy.downDuring(
+            () -> {
+              cluster.migrate(3, cluster.node(1));
+              cluster.migrate(3, cluster.node(2));
+              cluster.migrate(4, cluster.node(0));
+              writer.await(300);
+            });
+        cluster.failOver();
+        call(cluster.node(0), "FLUSHALL");
+        cluster.migrate(0, cluster.add());
+        cluster.migrateAtomically(5, cluster.node(2));
+        cluster.migrateAtomically(6, cluster.node(2));
+        writer.await(300);
+        cluster.killMaster();
+        writer.await(300);
+        running.awaitNext("; 0 bytes behind");
+        writer.stop();
+        running.assertSwitches(cluster.masterPorts(), pontoon);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aServiceWithoutReplication(String release) {
+    try (RedisServer redis =
+            start(release, "--rename-command", "PSYNC", "", "--rename-command", "REPLCONF", "");
+        CuttingProxy proxy = new CuttingProxy(redis.port());
+        RandomWriter writer = writer(List.of(redis.port()))) {
+      RunningImport.fill(redis);
+      proxy.cutAfter(30_000);
+      try (RunningImport running = new RunningImport(proxy.port(), pontoon)) {
+        running.await("This cannot follow writes");
+        running.await("pass 1");
+        call(redis, "DEL", "{0}list");
+        proxy.downDuring(() -> writer.await(300));
+        writer.stop();
+        running.assertSwitches(List.of(redis.port()), pontoon);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void itsFiles(String release) {
+    try (RedisServer redis = start(release, "--appendonly", "yes", "--appendfsync", "no")) {
+      Path dir = Path.of(call(redis, "CONFIG", "GET", "dir").texts().getLast());
+      Path aof = dir.resolve(release.equals("redis-6.2") ? "appendonly.aof" : "appendonlydir");
+      RunningImport.fill(redis);
+      for (String preamble : List.of("yes", "no")) {
+        try (RandomWriter writer = writer(List.of(redis.port()))) {
+          call(redis, "CONFIG", "SET", "aof-use-rdb-preamble", preamble);
+          call(redis, "BGREWRITEAOF");
+          RedisCluster.await(redis, "aof_rewrite_in_progress:0", "INFO", "persistence");
+          writer.await(700);
+          writer.stop();
+        }
+        // A rewritten AOF can hold less than the server did: the judge is what Redis loads from it.
+        redis.kill();
+        redis.start();
+        assertImported(aof, redis);
+      }
+      call(redis, "SAVE");
+      assertImported(dir.resolve("dump.rdb"), redis);
+    }
+  }
+
+  private static void assertImported(Path file, RedisServer redis) {
+    TransferReport report = new TransferReport();
+    new FileImport(file, report)
+        .run(
+            new Destination(RunningImport.at(pontoon.port()), 2),
+            ImportOptions.of(Flag.FLUSH, Flag.COMPARE),
+            line -> {});
+    assertTrue(report.isWhole(), () -> RunningImport.shown(report));
+    Contents.assertEqual(List.of(redis.port()), pontoon);
+  }
+}

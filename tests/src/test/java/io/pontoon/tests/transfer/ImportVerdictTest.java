@@ -1,0 +1,302 @@
+package io.pontoon.tests.transfer;
+
+import static io.pontoon.tests.transfer.RedisCluster.call;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.DevServer;
+import io.pontoon.tests.harness.Launcher;
+import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.RedisServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The command's exit code and its "safe to switch" tell the truth, and it cleans up after itself.
+ */
+@Tag("integration")
+@Tag("long")
+class ImportVerdictTest {
+  private static final String SAFE = "safe to switch";
+
+  private final Launcher launcher = new Launcher("import");
+  private final Path output = launcher.dir().resolve("output");
+  private RedisServer redis = new RedisServer("--repl-diskless-sync-delay", "0");
+  private static DevServer pontoon;
+
+  @BeforeAll
+  static void startPontoon() {
+    pontoon = new DevServer(4);
+  }
+
+  @AfterAll
+  static void stopPontoon() {
+    pontoon.close();
+  }
+
+  @BeforeEach
+  void begin() {
+    call(pontoon, "FLUSHALL");
+    call(redis, "MSET", "a", "1", "b", "2");
+  }
+
+  @AfterEach
+  void end() {
+    launcher.close();
+    redis.close();
+    call(pontoon, "CONFIG", "SET", "expiry-paused-until", "0");
+  }
+
+  private String[] arguments(Object... more) {
+    return Stream.concat(
+            Stream.of("import", "--to", "127.0.0.1:" + pontoon.port()), Stream.of(more))
+        .map(word -> word instanceof Integer port ? "--from=127.0.0.1:" + port : word.toString())
+        .toArray(String[]::new);
+  }
+
+  /** Runs the command; a number stands for the source at that port. */
+  private void assertEnds(int exit, String text, Object... more) {
+    Processes.Ended ended = launcher.run(arguments(more));
+    assertEquals(exit, ended.exit(), ended.text());
+    assertTrue(ended.text().contains(text), ended.text());
+  }
+
+  private void awaitOutput(String text) {
+    Await.until(
+        () -> text + " in " + Processes.read(output),
+        Await.PATIENCE,
+        () -> Processes.read(output).contains(text));
+  }
+
+  private int stop(Process process) throws InterruptedException {
+    process.destroy();
+    return process.waitFor();
+  }
+
+  private String paused() {
+    return call(pontoon, "CONFIG", "GET", "expiry-paused-until").texts().getLast();
+  }
+
+  @Test
+  void aSignalLeavesTheRightTtlsAndExpiryRunning() throws InterruptedException {
+    call(redis, "PEXPIREAT", "a", "4102444800000");
+    Process process = launcher.start(output, arguments(redis.port()));
+    awaitOutput(SAFE);
+    assertNotEquals("0", paused());
+    call(redis, "SET", "last", "1");
+    assertEquals(0, stop(process), () -> Processes.read(output));
+    assertEquals("0", paused());
+    Contents.assertEqual(List.of(redis.port()), pontoon);
+  }
+
+  @Test
+  void afterAKillKeysExpireAgainByThemselves() {
+    Process process = launcher.start(output, arguments(redis.port()));
+    awaitOutput(SAFE);
+    call(redis, "SET", "short", "1", "EX", "5");
+    RedisCluster.await(pontoon, "1", "EXISTS", "short");
+    process.destroyForcibly();
+    RedisCluster.await(pontoon, "0", "EXISTS", "short");
+  }
+
+  @Test
+  void aSignalWhileWritesAreMissingIsAFailure() throws InterruptedException {
+    try (CuttingProxy proxy = new CuttingProxy(redis.port())) {
+      Process process = launcher.start(output, arguments(proxy.port()));
+      awaitOutput(SAFE);
+      proxy.downDuring(
+          () -> {
+            call(redis, "SET", "missing", "1");
+            process.destroy();
+            process.onExit().join();
+          });
+      assertEquals(1, process.waitFor());
+      awaitOutput("stopped without the source's last writes");
+    }
+  }
+
+  @Test
+  void aSignalWhileWritersRunIsAFailure() {
+    try (RandomWriter writer = new RandomWriter(1, List.of(redis.port()));
+        RunningImport running = new RunningImport(redis.port(), pontoon)) {
+      running.await(SAFE);
+      writer.await(10);
+      assertFalse(running.stop(), running::output);
+    }
+  }
+
+  @Test
+  void aRefusedWriteShowsAtOnce() throws InterruptedException {
+    Process process = launcher.start(output, arguments(redis.port()));
+    awaitOutput(SAFE);
+    call(pontoon, "SET", "list", "a string");
+    call(redis, "RPUSH", "list", "x");
+    awaitOutput("bytes behind; NOT TAKEN: 1 RPUSH commands");
+    awaitOutput("Do not switch now");
+    assertEquals(1, stop(process));
+  }
+
+  @Test
+  void keysThatOnlyPontoonHasAreNeverPassedOver() {
+    assertEnds(0, "taken: 2 keys", redis.port(), "--until-caught-up");
+    call(redis, "DEL", "b");
+    assertEnds(1, "already has 1 of the source's keys", redis.port(), "--until-caught-up");
+    assertEnds(
+        1, "1 keys that the source does not", redis.port(), "--until-caught-up", "--replace");
+    assertEnds(1, "1 keys that only Pontoon has (for example b)", redis.port(), "--compare-only");
+    assertEnds(
+        0, "all alike", redis.port(), "--until-caught-up", "--replace", "--merge", "--compare");
+    assertEnds(
+        1,
+        "1 keys that the source does not",
+        redis.port(),
+        "--until-caught-up",
+        "--replace",
+        "--scan");
+    assertEquals("2", call(pontoon, "GET", "b").text());
+    call(redis, "SAVE");
+    Path dump = Path.of(call(redis, "CONFIG", "GET", "dir").texts().getLast(), "dump.rdb");
+    assertEnds(1, "1 keys that only Pontoon has", dump, "--replace", "--compare");
+    assertEnds(0, "all alike", redis.port(), "--until-caught-up", "--flush", "--compare");
+    call(pontoon, "EXPIRE", "a", "1000");
+    assertEnds(1, "1 keys with another TTL", redis.port(), "--compare-only");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--connections=1", "--scan"})
+  void unsupportedDataIsRefusedBeforeTheFirstKey(String how) {
+    redis.close();
+    redis =
+        RedisServer.ofRelease("redis-8.8", "--repl-diskless-sync-delay", "0", "--databases", "20");
+    try (RespConnection source = redis.connect()) {
+      source.ask("SET", "a", "1");
+      source.ask("VADD", "vectors", "VALUES", "2", "1", "2", "one");
+      source.ask("ARSET", "array", "0", "x");
+      source.ask("SELECT", "17");
+      source.ask("MSET", "a", "1", "b", "2");
+    }
+    Processes.Ended refused = launcher.run(arguments(redis.port(), "--until-caught-up", how));
+    assertEquals(1, refused.exit());
+    for (String text :
+        List.of(
+            "example vectors",
+            "example array",
+            "2 keys of databases above 15",
+            "--skip-unsupported")) {
+      assertTrue(refused.text().contains(text), refused.text());
+    }
+    assertEquals(0, call(pontoon, "DBSIZE").number());
+    assertEnds(
+        0,
+        "skipped as asked: 2 keys",
+        redis.port(),
+        "--until-caught-up",
+        how,
+        "--skip-unsupported",
+        "--compare");
+    assertEquals(List.of("a"), call(pontoon, "KEYS", "*").texts());
+  }
+
+  @Test
+  void theDocumentedReplicaUserIsEnough() {
+    call(redis, "ACL", "SETUSER", "replica", "on", ">secret", "+psync", "+replconf", "+ping");
+    Endpoint source =
+        new Endpoint(RunningImport.at(redis.port()).place(), new Access(null, "replica", "secret"));
+    try (RunningImport running = new RunningImport(source, pontoon.port())) {
+      running.await(SAFE);
+      call(redis, "INCR", "a");
+      running.assertSwitches(List.of(redis.port()), pontoon);
+    }
+  }
+
+  @Test
+  void aLinkThatSilentlyStallsIsReplaced() {
+    try (CuttingProxy proxy = new CuttingProxy(redis.port());
+        RunningImport running = new RunningImport(proxy.port(), pontoon)) {
+      running.await(SAFE);
+      proxy.stall();
+      call(redis, "INCR", "a");
+      RedisCluster.await(pontoon, "2", "GET", "a");
+      running.assertSwitches(List.of(redis.port()), pontoon);
+    }
+  }
+
+  @Test
+  void aBrokenConnectionToPontoonLosesNothing() {
+    try (CuttingProxy proxy = new CuttingProxy(pontoon.port());
+        RandomWriter writer = new RandomWriter(1, List.of(redis.port()));
+        RunningImport running = new RunningImport(RunningImport.at(redis.port()), proxy.port())) {
+      running.await(SAFE);
+      proxy.downDuring(() -> writer.await(300));
+      running.await("starting over");
+      running.awaitNext("; 0 bytes behind");
+      writer.stop();
+      running.assertSwitches(List.of(redis.port()), pontoon);
+    }
+  }
+
+  @Test
+  void aSourceThatRestartsEmptyDoesNotEmptyPontoon() throws InterruptedException {
+    Process process = launcher.start(output, arguments(redis.port()));
+    awaitOutput(SAFE);
+    redis.kill();
+    redis.start();
+    assertEquals(1, process.waitFor());
+    awaitOutput("has come back empty");
+    assertEquals(2, call(pontoon, "DBSIZE").number());
+  }
+
+  @Test
+  void valuesLargerThanDumpAllowsAreTakenAndCompared() {
+    call(redis, "SETRANGE", "large", "" + (20 << 20), "end");
+    String fill =
+        """
+        local long = string.rep('x', 1024 * 1024)
+        for i = 1, 70 do redis.call('RPUSH', 'list', i .. long) end
+        """;
+    call(redis, "EVAL", fill, "0");
+    assertEnds(0, "compared: 4 keys, all alike", redis.port(), "--until-caught-up", "--compare");
+    assertEquals((20 << 20) + 3, call(pontoon, "STRLEN", "large").number());
+    call(pontoon, "LSET", "list", "69", "y".repeat(1 << 20));
+    assertEnds(1, "1 keys with another value (for example list)", redis.port(), "--compare-only");
+  }
+
+  @Test
+  void anAofIsTakenWholeOrNotAtAll() throws IOException {
+    Path aof = launcher.dir().resolve("appendonly.aof");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (String line :
+        List.of("SET n 1 PXAT 1000", "INCR n", "PERSIST n", "RPUSH l a", "MULTI", "INCR n")) {
+      bytes.write(RespConnection.encode(List.of(line.split(" "))));
+    }
+    Files.write(aof, bytes.toByteArray());
+    assertEnds(1, "ends inside a transaction; redis-check-aof --fix", aof);
+    assertEquals(0, call(pontoon, "DBSIZE").number());
+    Files.write(aof, RespConnection.encode(List.of("EXEC")), StandardOpenOption.APPEND);
+    assertEnds(0, "then executed: 5 commands", aof);
+    assertEnds(1, "already has 2 of the source's keys", aof);
+    assertEnds(0, "then executed: 5 commands", aof, "--replace");
+    assertEquals("3", call(pontoon, "GET", "n").text());
+    assertEquals(1, call(pontoon, "LLEN", "l").number());
+    assertEquals("0", paused());
+  }
+}

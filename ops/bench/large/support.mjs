@@ -29,15 +29,16 @@ export async function fill(client, prefix, count) {
 }
 
 /** Processor time of all servers so far, in ms. */
-function cpuMillis() {
+export function cpuMillis() {
   const fields = (pid) => readFileSync(`/proc/${pid}/stat`, "latin1").split(") ")[1].split(" ");
   return pids.map(fields).reduce((sum, each) => sum + 10 * (Number(each[11]) + Number(each[12])), 0);
 }
 
-/** Resident memory of the largest server, in MB. */
-function residentMegabytes() {
+/** Resident memory of the largest server, in MB; with a role, of those that were started in it, if any. */
+export function residentMegabytes(role) {
+  const inRole = pids.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "latin1").split("\0").includes(role));
   const resident = (pid) => /VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))[1] / 1000;
-  return Math.max(0, ...pids.map(resident));
+  return Math.max(0, ...(inRole.length > 0 ? inRole : pids).map(resident));
 }
 
 /** Repeats an action until the returned function is called, which gives its longest time in ms. */

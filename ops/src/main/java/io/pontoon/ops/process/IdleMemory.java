@@ -56,7 +56,9 @@ public final class IdleMemory {
     if (concurrent && ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
       LongConsumer trim = mallocTrim();
       IdleMemory memory = new IdleMemory(IdleMemory::collect, () -> trim.accept(0));
+      HeapTarget target = new HeapTarget();
       while (true) {
+        target.update();
         memory.tick(threads.getTotalThreadAllocatedBytes());
         LockSupport.parkNanos(TICK_NANOS);
       }

@@ -1,0 +1,50 @@
+package io.pontoon.ops.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps ZGC's soft maximum near the live heap. Without one ZGC lets garbage fill the whole heap,
+ * which is sized for the largest commands. A fixed one would make it collect without pause when
+ * much is live. The heap still grows to its maximum when it has to.
+ */
+@NullMarked
+final class HeapTarget {
+  private static final String OPTION = "SoftMaxHeapSize";
+
+  /** Room for short-lived objects. */
+  private static final long YOUNG_BYTES = 128 << 20;
+
+  private final HotSpotDiagnosticMXBean vm =
+      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+  private final List<MemoryPoolMXBean> old =
+      ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getName().equals("ZGC Old Generation"))
+          .toList();
+  private final boolean setByUser =
+      vm.getVMOption(OPTION).getOrigin() != VMOption.Origin.DEFAULT
+          && vm.getVMOption(OPTION).getOrigin() != VMOption.Origin.ERGONOMIC;
+  private long current;
+
+  /** The soft maximum when {@code live} bytes have survived the last major collection. */
+  static long of(long live, long heapMax) {
+    return Math.min(YOUNG_BYTES + live + live / 2, heapMax / 10 * 9);
+  }
+
+  void update() {
+    MemoryUsage survived = old.isEmpty() ? null : old.getFirst().getCollectionUsage();
+    if (survived == null || setByUser) {
+      return;
+    }
+    long next = of(survived.getUsed(), Runtime.getRuntime().maxMemory());
+    if (next != current) {
+      current = next;
+      vm.setVMOption(OPTION, Long.toString(next));
+    }
+  }
+}

@@ -69,7 +69,7 @@ public final class Mailboxes {
     Mailbox mailbox = open.remove(id);
     if (mailbox != null) {
       trim(mailbox, mailbox.end());
-      subscriptions.removeAll(id);
+      subscriptions.removeAll(each -> each == id);
       listInterested();
     }
   }
@@ -166,13 +166,18 @@ public final class Mailboxes {
 
   /** Whether nothing was ever done here. Then nothing is written that version 4 could not read. */
   public boolean isUnused() {
-    return posted == 0 && open.isEmpty() && dropped.isEmpty();
+    return posted == 0 && open.isEmpty() && dropped.isEmpty() && subscriptions.isEmpty();
   }
 
   /**
    * What travels with a frozen slot, so that its next group serves the same loops from the start.
    */
   public byte[] handOver(int slot) {
+    return handOver(slot, true);
+  }
+
+  /** {@code withSubscriptions}: false when they were sent as {@link #subscriptionPieces}. */
+  public byte[] handOver(int slot, boolean withSubscriptions) {
     if (isUnused()) {
       return new byte[0];
     }
@@ -193,9 +198,30 @@ public final class Mailboxes {
       to.putVarint(mailbox.end());
     }
     if (slot == ChannelKind.SLOT) {
-      subscriptions.write(to);
+      (withSubscriptions ? subscriptions : new SubscriptionTable()).write(to);
     }
     return to.toBytes();
+  }
+
+  /**
+   * The subscriptions that must travel ahead of a frozen slot's last piece because they are too
+   * many for it; mostly none.
+   */
+  public List<byte[]> subscriptionPieces(int slot) {
+    return slot != ChannelKind.SLOT || subscriptions.fitsOneEntry()
+        ? List.of()
+        : subscriptions.pieces();
+  }
+
+  /**
+   * Adds one of the {@link #subscriptionPieces} of a slot that is arriving.
+   *
+   * @throws IllegalArgumentException when it is cut off
+   */
+  public void takeSubscriptions(byte[] piece) {
+    if (piece.length > 0) {
+      subscriptions.read(new ByteReader(piece, 0, piece.length));
+    }
   }
 
   /**
@@ -219,11 +245,12 @@ public final class Mailboxes {
       }
     }
     if (slot == ChannelKind.SLOT) {
-      subscriptions.read(from, open.keySet());
+      subscriptions.read(from);
+      subscriptions.removeAll(id -> !open.containsKey(id));
     }
   }
 
-  /** A slot is another group's for good. */
+  /** A slot is another group's for good, or begins to arrive anew. */
   public void slotGone(int slot) {
     if (slot == ChannelKind.SLOT) {
       subscriptions.clear();
@@ -272,6 +299,7 @@ public final class Mailboxes {
 
   /** Replaces all by what {@link #write} wrote. */
   public void read(byte[] written) {
+    subscriptions.clear();
     List.copyOf(open.keySet()).forEach(this::close);
     dropped.clear();
     posted = 0;
@@ -295,6 +323,6 @@ public final class Mailboxes {
       }
     }
     listInterested();
-    subscriptions.read(from, open.keySet());
+    subscriptions.read(from);
   }
 }

@@ -4,30 +4,38 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.message.ChannelKind;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * For each channel and pattern, how many subscribers each router loop has. Empty but in the group
  * that holds {@link ChannelKind#SLOT}.
  */
 public final class SubscriptionTable {
-  /** It has to fit one log entry when the slot moves. */
-  private static final long BYTES_MAX = 16 << 20;
+  /** A table of this size fits one log entry when the slot moves. It is always allowed. */
+  private static final long ENTRY_BYTES_MAX = 16 << 20;
 
   /** Charged for each subscription of a loop beside its name. */
   private static final int OVERHEAD = 32;
 
-  /** By kind, name and mailbox. */
-  private final Map<ChannelKind, Map<String, Map<Long, Integer>>> counts =
-      new EnumMap<>(ChannelKind.class);
+  /** The heap that a subscription takes beside its name. */
+  private static final int HEAP_OVERHEAD = 160;
+
+  private static final int PIECE_BYTES = 2 << 20;
+  private static final long[] NONE = {};
+
+  /** By kind and name: pairs of a mailbox and its count, in ascending order of mailboxes. */
+  private final Map<ChannelKind, Map<String, long[]>> counts = new EnumMap<>(ChannelKind.class);
 
   private long bytes;
+  private long size;
   private long patternBytes;
 
   SubscriptionTable() {
@@ -39,39 +47,80 @@ public final class SubscriptionTable {
       counts.put(kind, new LinkedHashMap<>());
     }
     bytes = 0;
+    size = 0;
     patternBytes = 0;
+  }
+
+  boolean isEmpty() {
+    return size == 0;
+  }
+
+  /** As {@link #set(ChannelKind, String, long, int, long)}, within what fits one log entry. */
+  public boolean set(ChannelKind kind, String name, long mailbox, int count) {
+    return set(kind, name, mailbox, count, 0);
   }
 
   /**
    * Sets the number of a loop's subscribers; false, and nothing is done, when the table is full.
+   *
+   * @param heapMax the heap that the table may take
    */
-  public boolean set(ChannelKind kind, String name, long mailbox, int count) {
-    Map<String, Map<Long, Integer>> names = counts.get(kind);
-    boolean had = names.getOrDefault(name, Map.of()).containsKey(mailbox);
-    long more = ((count > 0 ? 1L : 0L) - (had ? 1 : 0)) * (name.length() + OVERHEAD);
-    if (bytes + more > BYTES_MAX) {
+  public boolean set(ChannelKind kind, String name, long mailbox, int count, long heapMax) {
+    Map<String, long[]> names = counts.get(kind);
+    long[] loops = names.getOrDefault(name, NONE);
+    int at = 0;
+    while (at < loops.length && loops[at] < mailbox) {
+      at += 2;
+    }
+    boolean had = at < loops.length && loops[at] == mailbox;
+    if (had == count > 0) {
+      if (had) {
+        loops[at + 1] = count;
+      }
+      return true;
+    }
+    long after = bytes + name.length() + OVERHEAD;
+    if (!had
+        && after > ENTRY_BYTES_MAX
+        && after + (size + 1) * (HEAP_OVERHEAD - OVERHEAD) > heapMax) {
       return false;
     }
-    bytes += more;
-    int before = names.size();
-    Map<Long, Integer> loops = names.computeIfAbsent(name, none -> new TreeMap<>());
-    if (count > 0) {
-      loops.put(mailbox, count);
+    int change = had ? -1 : 1;
+    long[] next = Arrays.copyOf(loops, loops.length + 2 * change);
+    if (had) {
+      System.arraycopy(loops, at + 2, next, at, next.length - at);
     } else {
-      loops.remove(mailbox);
+      System.arraycopy(loops, at, next, at + 2, loops.length - at);
+      next[at] = mailbox;
+      next[at + 1] = count;
     }
-    if (loops.isEmpty()) {
+    if (next.length == 0) {
       names.remove(name);
+    } else {
+      names.put(name, next);
     }
-    if (kind == ChannelKind.PATTERN) {
-      patternBytes += (long) (names.size() - before) * name.length();
+    size += change;
+    bytes += (long) change * (name.length() + OVERHEAD);
+    if (kind == ChannelKind.PATTERN && (next.length == 0 || loops.length == 0)) {
+      patternBytes += (long) change * name.length();
     }
     return true;
   }
 
-  void removeAll(long mailbox) {
+  /** Removes the subscriptions of these mailboxes. */
+  void removeAll(LongPredicate mailboxes) {
+    record Ended(String name, long mailbox) {}
     for (ChannelKind kind : ChannelKind.values()) {
-      List.copyOf(names(kind)).forEach(name -> set(kind, name, mailbox, 0));
+      List<Ended> ended = new ArrayList<>();
+      for (Map.Entry<String, long[]> name : counts.get(kind).entrySet()) {
+        long[] loops = name.getValue();
+        for (int at = 0; at < loops.length; at += 2) {
+          if (mailboxes.test(loops[at])) {
+            ended.add(new Ended(name.getKey(), loops[at]));
+          }
+        }
+      }
+      ended.forEach(each -> set(kind, each.name, each.mailbox, 0));
     }
   }
 
@@ -82,7 +131,7 @@ public final class SubscriptionTable {
 
   /** How many have subscribed to exactly this name. */
   public long subscribers(ChannelKind kind, String name) {
-    return sum(counts.get(kind).getOrDefault(name, Map.of()), mailbox -> {});
+    return sum(counts.get(kind).getOrDefault(name, NONE), mailbox -> {});
   }
 
   /** Whether matching a channel of this length with all patterns takes a bearable time. */
@@ -97,7 +146,7 @@ public final class SubscriptionTable {
 
   /** Counts the subscriptions that a message meets, and names their mailboxes, some repeatedly. */
   public long receivers(ChannelKind kind, String channel, LongConsumer mailboxes) {
-    long receivers = sum(counts.get(kind).getOrDefault(channel, Map.of()), mailboxes);
+    long receivers = sum(counts.get(kind).getOrDefault(channel, NONE), mailboxes);
     if (kind == ChannelKind.CHANNEL) {
       for (var pattern : counts.get(ChannelKind.PATTERN).entrySet()) {
         if (Glob.matches(pattern.getKey(), channel)) {
@@ -108,41 +157,70 @@ public final class SubscriptionTable {
     return receivers;
   }
 
-  private static long sum(Map<Long, Integer> loops, LongConsumer mailboxes) {
+  private static long sum(long[] loops, LongConsumer mailboxes) {
     long sum = 0;
-    for (Map.Entry<Long, Integer> loop : loops.entrySet()) {
-      mailboxes.accept(loop.getKey());
-      sum += loop.getValue();
+    for (int at = 0; at < loops.length; at += 2) {
+      mailboxes.accept(loops[at]);
+      sum += loops[at + 1];
     }
     return sum;
+  }
+
+  boolean fitsOneEntry() {
+    return bytes <= ENTRY_BYTES_MAX;
   }
 
   void write(ByteWriter to) {
     for (var names : counts.values()) {
       to.putVarint(names.size());
-      for (var name : names.entrySet()) {
-        to.putText(name.getKey());
-        to.putVarint(name.getValue().size());
-        name.getValue()
-            .forEach(
-                (mailbox, count) -> {
-                  to.putVarint(mailbox);
-                  to.putVarint(count);
-                });
-      }
+      names.forEach((name, loops) -> write(name, loops, to));
     }
   }
 
-  /** Replaces all by what {@link #write} wrote, as far as the mailboxes exist. */
-  void read(ByteReader from, Set<Long> mailboxes) {
-    clear();
+  private static void write(String name, long[] loops, ByteWriter to) {
+    to.putText(name);
+    to.putVarint(loops.length / 2);
+    for (long number : loops) {
+      to.putVarint(number);
+    }
+  }
+
+  /** The table as several tables in the form of {@link #write}, each of which fits a log entry. */
+  List<byte[]> pieces() {
+    List<byte[]> pieces = new ArrayList<>();
+    ByteWriter names = new ByteWriter(256);
+    for (ChannelKind kind : ChannelKind.values()) {
+      for (var each = counts.get(kind).entrySet().iterator(); each.hasNext(); ) {
+        int count = 0;
+        for (names.clear(); each.hasNext() && names.length() < PIECE_BYTES; count++) {
+          Map.Entry<String, long[]> name = each.next();
+          write(name.getKey(), name.getValue(), names);
+        }
+        pieces.add(piece(kind, count, names));
+      }
+    }
+    return pieces;
+  }
+
+  private static byte[] piece(ChannelKind kind, int count, ByteWriter names) {
+    ByteWriter to = new ByteWriter(names.length() + 16);
+    for (ChannelKind each : ChannelKind.values()) {
+      to.putVarint(each == kind ? count : 0);
+      if (each == kind) {
+        int at = to.extend(names.length());
+        System.arraycopy(names.array(), 0, to.array(), at, names.length());
+      }
+    }
+    return to.toBytes();
+  }
+
+  /** Adds what {@link #write} wrote, however much it is. */
+  void read(ByteReader from) {
     for (ChannelKind kind : ChannelKind.values()) {
       for (long names = from.nextVarint(); names > 0; names--) {
         String name = from.nextText();
         for (long loops = from.nextVarint(); loops > 0; loops--) {
-          long mailbox = from.nextVarint();
-          int count = (int) from.nextVarint();
-          set(kind, name, mailbox, mailboxes.contains(mailbox) ? count : 0);
+          set(kind, name, from.nextVarint(), (int) from.nextVarint(), Long.MAX_VALUE);
         }
       }
     }

@@ -19,7 +19,8 @@ public sealed interface SlotChange {
    * destination's.
    *
    * @param stamp the source's time: what had expired there must not come back to life here
-   * @param mailboxes see {@code Mailboxes.handOver}; empty in all pieces but the last
+   * @param mailboxes in the last piece see {@code Mailboxes.handOver}; in others empty, or one of
+   *     {@code Mailboxes.subscriptionPieces}
    */
   record Piece(
       int slot,

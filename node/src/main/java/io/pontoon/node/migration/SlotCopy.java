@@ -3,6 +3,7 @@ package io.pontoon.node.migration;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -60,6 +61,12 @@ public final class SlotCopy implements KeyChangeListener {
   /** Names of long values that this attempt has begun to send. */
   private final Set<ByteBuffer> begunLong = new LinkedHashSet<>();
 
+  /**
+   * The subscriptions that are still to be sent ahead of the last piece; null before the keys are.
+   */
+  private ArrayDeque<byte[]> subscriptions;
+
+  private boolean sendsSubscriptions;
   private long attempt;
   private int number;
   private long cursor;
@@ -159,16 +166,20 @@ public final class SlotCopy implements KeyChangeListener {
     behind += allNamed && longKey == null ? 1 : 0;
     bytes += keys.length();
     boolean last = isFrozen() && allNamed && todo.isEmpty() && longKey == null && number > 0;
+    byte[] mailboxes = new byte[0];
+    if (last) {
+      if (subscriptions == null) {
+        subscriptions = new ArrayDeque<>(slots.mailboxes().subscriptionPieces(move.slot()));
+        sendsSubscriptions = !subscriptions.isEmpty();
+      }
+      last = subscriptions.isEmpty();
+      mailboxes =
+          last
+              ? slots.mailboxes().handOver(move.slot(), !sendsSubscriptions)
+              : subscriptions.remove();
+    }
     return new SlotChange.Piece(
-        move.slot(),
-        move.from(),
-        move.id(),
-        attempt,
-        number,
-        last,
-        stamp,
-        last ? slots.mailboxes().handOver(move.slot()) : new byte[0],
-        keys.take());
+        move.slot(), move.from(), move.id(), attempt, number, last, stamp, mailboxes, keys.take());
   }
 
   /** Sees to it that there is a name to go on with; false when all have been sent. */
@@ -253,6 +264,7 @@ public final class SlotCopy implements KeyChangeListener {
     longKey = null;
     pending = null;
     sent = false;
+    subscriptions = null;
     todo.clear();
     begunLong.clear();
     keys.take();

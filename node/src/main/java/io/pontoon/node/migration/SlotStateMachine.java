@@ -176,6 +176,7 @@ public final class SlotStateMachine {
       // What an earlier attempt, or the slot's last stay here, left. When that is much, the source
       // is asked to begin again, until enough of it has gone by nextClear.
       empty(slot);
+      mailboxes.slotGone(slot);
       if (keyspace.slotEntries(slot) > 0) {
         table.breakOff(slot);
         return Long.MIN_VALUE;
@@ -185,6 +186,8 @@ public final class SlotStateMachine {
     if (piece.last()) {
       table.take(slot);
       mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
+    } else {
+      mailboxes.takeSubscriptions(piece.mailboxes());
     }
     keyspace.hide(slot, !piece.last());
     return piece.last() ? piece.stamp() : Long.MIN_VALUE;
@@ -197,7 +200,11 @@ public final class SlotStateMachine {
    */
   public static void check(SlotChange.Piece piece, PrefixRules rules) {
     SlotKeyCodec.read(piece.keys(), piece.slot(), rules, null);
-    new Mailboxes().takeOver(piece.slot(), piece.from(), piece.mailboxes(), 0);
+    if (piece.last()) {
+      new Mailboxes().takeOver(piece.slot(), piece.from(), piece.mailboxes(), 0);
+    } else {
+      new Mailboxes().takeSubscriptions(piece.mailboxes());
+    }
   }
 
   /** The next bit of what is left over of a slot; null when there is none. */

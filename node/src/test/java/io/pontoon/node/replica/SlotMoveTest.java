@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.message.Mailboxes;
+import io.pontoon.node.message.SubscriptionTable;
 import io.pontoon.node.migration.SlotChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -42,6 +45,37 @@ class SlotMoveTest {
   private void deliverAll() {
     while (!world.letters.isEmpty()) {
       deliver();
+    }
+  }
+
+  @Test
+  void subscriptionsThatExceedALogEntryMoveInPieces() {
+    int from = world.owner(ChannelKind.SLOT);
+    int to = from % SlotWorld.GROUPS + 1;
+    String padding = "c".repeat(1_000_000);
+    for (KeyspaceStateMachine replica : List.of(at(from).machine, at(from).follower)) {
+      Mailboxes mailboxes = replica.slots().mailboxes();
+      mailboxes.open(7);
+      for (int i = 0; i < 20; i++) {
+        ChannelKind kind = i % 2 == 0 ? ChannelKind.CHANNEL : ChannelKind.SHARD;
+        assertTrue(mailboxes.subscriptions().set(kind, i + padding, 7, i + 1, 64 << 20));
+      }
+      assertFalse(mailboxes.subscriptions().set(ChannelKind.CHANNEL, "more", 7, 1, 20_000_000));
+    }
+    world.depart(ChannelKind.SLOT, to);
+    while (world.owner(ChannelKind.SLOT) != to && !world.letters.isEmpty()) {
+      deliver();
+      if (world.pieces.size() == 4) {
+        at(to).snapshot();
+      }
+    }
+    world.settle();
+    assertEquals(to, world.owner(ChannelKind.SLOT));
+    for (KeyspaceStateMachine replica : List.of(at(to).machine, at(to).follower)) {
+      SubscriptionTable table = replica.slots().mailboxes().subscriptions();
+      assertEquals(10, table.names(ChannelKind.CHANNEL).size());
+      assertEquals(10, table.names(ChannelKind.SHARD).size());
+      assertEquals(20, table.subscribers(ChannelKind.SHARD, 19 + padding));
     }
   }
 

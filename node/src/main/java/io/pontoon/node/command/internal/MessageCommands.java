@@ -27,7 +27,9 @@ import java.util.function.BiConsumer;
 public final class MessageCommands {
   private static final String DROPPED =
       "TRYAGAIN the cluster has given up this router's subscriptions; not executed";
-  private static final String TOO_MANY = "BUSY the cluster has too many subscriptions";
+  private static final String TOO_MANY =
+      "BUSY the cluster has too many subscriptions; they may take a quarter of a node's heap"
+          + " (-Xmx)";
   static final String UNREAD = "BUSY routers have too many messages yet to deliver; not executed";
   static final String TOO_LONG =
       "ERR channels and patterns are too long to be matched; not executed";
@@ -120,9 +122,11 @@ public final class MessageCommands {
       x.reply.error(DROPPED);
       return;
     }
+    long heapMax = x.limits.elementMax() == 0 ? 0 : x.limits.replyMax();
     boolean fits = true;
     for (int i = 4; i + 1 < x.args.count(); i += 2) {
-      fits &= subscriptions(x).set(kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1));
+      fits &=
+          subscriptions(x).set(kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1), heapMax);
     }
     if (!fits) {
       x.reply.error(TOO_MANY);

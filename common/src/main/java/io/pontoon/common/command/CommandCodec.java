@@ -49,8 +49,17 @@ public final class CommandCodec {
    */
   public static final int NO_WAIT = 0x200;
 
-  /** The command is executed only if the one before it in the batch was. */
+  /**
+   * With {@link #NO_WAIT}: the command is executed only if the one before it in the batch was. It
+   * may also be deferred, see {@link #DEFERRABLE}.
+   */
   public static final int FOLLOWS = 0x100;
+
+  /**
+   * In the bit of {@link #FOLLOWS}, without {@link #NO_WAIT}: the command gets {@link
+   * RunReply#NOT_TRIED} if its batch has taken too long or its replies are too large already.
+   */
+  public static final int DEFERRABLE = FOLLOWS;
 
   private static final int RUN_FLAGS = NO_WAIT | FOLLOWS;
   private static final int RUN_SHIFT = 2;

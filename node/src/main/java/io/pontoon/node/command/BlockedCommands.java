@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -46,6 +47,12 @@ public final class BlockedCommands {
   /** With more bytes of replies than this, they are kept only for {@link #HELD_MILLIS}. */
   private static final int LOST_BYTES_MAX = BYTES_MAX / 8;
 
+  /** While a router loop has not confirmed so many bytes of replies, its commands are not woken. */
+  private static final int UNCONFIRMED_BYTES_MAX = 4 << 20;
+
+  /** Older replies do not count for that: some are kept for minutes, for CLIENT OUTCOME. */
+  private static final long UNCONFIRMED_MILLIS = 1_000;
+
   private static final long EXPECTED_MILLIS = 500;
   private static final long REPLY_MILLIS = 10 * 60_000;
   private static final long NOT_HELD = -1;
@@ -76,6 +83,9 @@ public final class BlockedCommands {
     /** What its late replies count for. */
     private int replyBytes;
 
+    /** The same by the time of the replies. */
+    private final TreeMap<Long, Integer> replyBytesByTime = new TreeMap<>();
+
     /** How many of its commands are {@link Command#revised} and {@link Command#isDroppable}. */
     private int revised;
 
@@ -89,6 +99,23 @@ public final class BlockedCommands {
 
     public boolean isHeld() {
       return heldSince != NOT_HELD;
+    }
+
+    private void count(Command command, int sign) {
+      if (command.charge > 0) {
+        replyBytes += sign * command.charge;
+        replyBytesByTime.merge(
+            command.repliedAt, sign * command.charge, (a, b) -> a + b == 0 ? null : a + b);
+      }
+    }
+
+    /** Whether so many of its recent replies are unconfirmed that it is sent no more. */
+    private boolean isBehind(long now) {
+      return replyBytes > UNCONFIRMED_BYTES_MAX
+          && replyBytesByTime.tailMap(now - UNCONFIRMED_MILLIS).values().stream()
+                  .mapToInt(Integer::intValue)
+                  .sum()
+              > UNCONFIRMED_BYTES_MAX;
     }
 
     boolean isExpected() {
@@ -247,6 +274,9 @@ public final class BlockedCommands {
   /** Keys with waiting commands that have changed since those were last tried. */
   private final LinkedHashSet<ByteBuffer> changed = new LinkedHashSet<>();
 
+  /** Keys whose commands are tried again when a router loop has confirmed replies. */
+  private final LinkedHashSet<ByteBuffer> deferred = new LinkedHashSet<>();
+
   /** What has got its reply since {@link #takeReplied}. */
   private List<Command> replied = new ArrayList<>();
 
@@ -323,7 +353,7 @@ public final class BlockedCommands {
     command.arrival = ++arrivals;
     commands.put(command.id, command);
     command.from.commands.put(command.id, command);
-    command.from.replyBytes += command.charge;
+    command.from.count(command, 1);
     command.from.revised += command.revised && command.isDroppable() ? 1 : 0;
     bytes += command.bytes();
     if (command.reply == null) {
@@ -342,14 +372,47 @@ public final class BlockedCommands {
   public void remove(Command command) {
     stopWaiting(command);
     passOn(command);
+    resumeDeferred();
     bytes -= command.bytes();
-    command.from.replyBytes -= command.charge;
+    command.from.count(command, -1);
     command.from.revised -= command.revised && command.isDroppable() ? 1 : 0;
     commands.remove(command.id);
     command.from.commands.remove(command.id);
     if (command.from.commands.isEmpty()) {
       loops.remove(command.from.id);
     }
+  }
+
+  /**
+   * Whether a command that a change of this key would wake must wait until its router has confirmed
+   * earlier replies. The key then counts as changed again.
+   */
+  public boolean defers(Command command, ByteBuffer key, long now) {
+    boolean defers = command.revised && command.from.isBehind(now);
+    if (defers) {
+      deferred.add(key);
+    }
+    return defers;
+  }
+
+  /** Whether deferred commands need nothing but a log entry to be tried again. */
+  public boolean isDeferralOver(long now) {
+    return !deferred.isEmpty() && loops.values().stream().noneMatch(loop -> loop.isBehind(now));
+  }
+
+  private void resumeDeferred() {
+    while (!deferred.isEmpty()) {
+      ByteBuffer key = deferred.removeFirst();
+      changed(key.array(), 0, key.limit());
+    }
+  }
+
+  /** Has the router send a command again whose reply is too large to be kept here. */
+  public boolean sendAgain(Command command, long now) {
+    if (command.revised) {
+      reply(command, Blocked.again(command.ticket), now);
+    }
+    return command.revised;
   }
 
   /** The command has had its turn at its keys; whoever waits behind it may get what is there. */
@@ -410,12 +473,13 @@ public final class BlockedCommands {
   public void reply(Command command, byte[] reply, int charge, long now) {
     stopWaiting(command);
     bytes += charge;
-    command.from.replyBytes += charge - command.charge;
+    command.from.count(command, -1);
     command.from.revised += command.revised && !command.isDroppable() ? 1 : 0;
     command.charge = charge;
     command.reply = reply;
     passOn(command);
     command.repliedAt = now;
+    command.from.count(command, 1);
     replied.add(command);
     expireAt = Math.min(expireAt, now + REPLY_MILLIS);
   }
@@ -502,6 +566,7 @@ public final class BlockedCommands {
   private void hold(RouterLoop from, boolean hold, boolean expected, long now) {
     boolean queuesGoOn = !hold || from.expected;
     boolean wasInLine = !from.isHeld() || from.expected;
+    resumeDeferred();
     from.expected = expected;
     from.heldSince = hold ? now : NOT_HELD;
     if (hold) {
@@ -544,6 +609,9 @@ public final class BlockedCommands {
 
   /** Forgets what has been held for too long, and replies that nobody has taken. */
   public void expire(long now) {
+    if (isDeferralOver(now)) {
+      resumeDeferred();
+    }
     if (now < expireAt) {
       return;
     }
@@ -616,6 +684,7 @@ public final class BlockedCommands {
         to.putVarint(command.repliedAt);
       }
     }
+    deferred.forEach(key -> to.putSized(key.array(), 0, key.limit()));
     return to.toBytes();
   }
 
@@ -658,6 +727,9 @@ public final class BlockedCommands {
         command.repliedAt = from.nextVarint();
       }
       put(command);
+    }
+    while (from.hasMore()) {
+      deferred.add(ByteBuffer.wrap(sized(encoded, from)));
     }
   }
 

@@ -21,6 +21,9 @@ public final class Execution {
 
   private static final int PASS_SPEEDUP = 16;
 
+  /** Visiting an element takes about as long as executing so many bytes of a command. */
+  private static final int ELEMENT_BYTES = 8;
+
   public final Keyspace keyspace;
   public final RespWriter reply;
   public final Args args = new Args();
@@ -65,6 +68,7 @@ public final class Execution {
   private BatchOutcomes outcomes = BatchOutcomes.NONE;
   private GroupSettings settings;
   private LargeCommand large;
+  private Work work = new Work();
   private Execution nested;
   private boolean isNested;
 
@@ -162,6 +166,11 @@ public final class Execution {
     announce(bytes / PASS_SPEEDUP);
   }
 
+  /** As {@link #announce}, for a command that visits so many elements or keys. */
+  public void announceElements(long count) {
+    announce(count * ELEMENT_BYTES);
+  }
+
   /** Whether argument {@code i} was left in its upload, see {@link LargeCommand#store}. */
   boolean isUploaded(int i) {
     return large != null && large.isValue(args, i);
@@ -211,6 +220,7 @@ public final class Execution {
       nested = new Execution(keyspace, reply, limits, watches, blocked, transactions);
       nested.isNested = true;
       nested.counts = counts;
+      nested.work = work;
       nested.events = events;
       nested.fetched = fetched;
       nested.settings = settings;
@@ -353,6 +363,10 @@ public final class Execution {
     return entry;
   }
 
+  public Work work() {
+    return work;
+  }
+
   /** What commands found, for metrics. */
   public KeyCounts counts() {
     return counts;
@@ -392,6 +406,7 @@ public final class Execution {
   public boolean mayLookAt(long more) {
     lookedAt += more;
     if (lookedAt <= limits.elementsMax()) {
+      announceElements(more);
       return true;
     }
     result.fail(

@@ -39,6 +39,7 @@ public final class ReplyBuilder {
   private long replyMax;
 
   private int ownBytes;
+  private boolean isRefusedForRoom;
   private LongConsumer beforeLongWork = bytes -> {};
   private long announced;
   private int longFrom;
@@ -63,6 +64,7 @@ public final class ReplyBuilder {
     replyMax = limits.replyMax();
     ownBytes = 0;
     inAnyOrder = false;
+    isRefusedForRoom = false;
     longStrings = null;
   }
 
@@ -115,6 +117,11 @@ public final class ReplyBuilder {
   /** Whether the reply is the same on all replicas. */
   public boolean isAlike() {
     return ownBytes == 0 && !inAnyOrder;
+  }
+
+  /** Whether the command was not executed because its reply exceeds the {@link #limit}. */
+  public boolean isRefusedForRoom() {
+    return isRefusedForRoom;
   }
 
   /** The room for the reply that {@link #limit} has left. */
@@ -282,6 +289,7 @@ public final class ReplyBuilder {
     long length = reply.length() - replyStart + more;
     if (length > keepMax) {
       fail(Errors.NOT_KEPT);
+      isRefusedForRoom = true;
       return false;
     }
     if (length + 32 <= replyMax || (isElement && isOneElement(more))) {

@@ -9,6 +9,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ScriptState {
+  /** The budget that a script has used up when it is undone. */
+  private static final long OVERRUN_STEPS = 2_000_000;
+
   private final Execution x;
   private ScriptSources sources = new ScriptSources();
 
@@ -98,6 +101,7 @@ public final class ScriptState {
 
   /** The current script has exceeded its budget. */
   public void overrun() {
+    x.work().add(OVERRUN_STEPS);
     if (x.isRead()) {
       readOverruns++;
     } else {

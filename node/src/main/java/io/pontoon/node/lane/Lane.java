@@ -283,6 +283,11 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
+  public long monotonicNanos() {
+    return parts.clock().monotonicNanos();
+  }
+
+  @Override
   public boolean awaitsPause(Replica replica) {
     PeerPauses pauses = parts.heartbeat().pauses();
     return !pauses.isEmpty()

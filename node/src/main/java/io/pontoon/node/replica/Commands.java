@@ -128,7 +128,20 @@ public final class Commands implements CommandRunner {
       x.reply.error("ERR '" + spec.name() + "' is not carried out by a node");
     } else if (!spec.accepts(x.args.count())) {
       x.reply.error(CommandErrors.wrongArity(spec));
-    } else if (x.changes.eventClasses() != 0) {
+    } else if (spec.has(CommandSpec.Flag.FAST) || spec.isInternal() || !spec.hasKeys()) {
+      run(x, function);
+    } else {
+      long touched = x.keyspace.traffic().touched();
+      long lookedAt = x.lookedAt();
+      run(x, function);
+      if (x.result.isAlike()) {
+        x.work().add(x.keyspace.traffic().touched() - touched, x.lookedAt() - lookedAt);
+      }
+    }
+  }
+
+  private static void run(Execution x, CommandFunction function) {
+    if (x.changes.eventClasses() != 0) {
       KeyspaceEvents.run(x, function);
     } else {
       function.run(x);

@@ -50,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -60,10 +61,19 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /**
    * The bound on the replies of one batch that went through the log. They must fit a frame together
-   * with one more; reads beyond it are not executed. The replies of writes are bounded by what
+   * with one more; routers fetch those beyond it. The replies of writes are bounded by what
    * sessions keep.
    */
   private static final int ORDERED_REPLIES_MAX = 32 << 20;
+
+  /** A shorter reply travels with its batch even beyond these bounds. */
+  private static final int FETCHED_MIN = 1 << 10;
+
+  /** Once a batch's kept replies exceed this, the commands that allow it are deferred. */
+  private static final int KEPT_REPLIES_ENOUGH = 4 << 20;
+
+  /** What is announced while a lane executes many slow commands: a pause of two seconds. */
+  private static final int SLOW_BATCH_BYTES = 4 << 20;
 
   /**
    * Once the replies of one batch of reads exceed this, the remaining reads are left for the router
@@ -113,6 +123,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final NoticeSender notices;
   private final BatchOutcomes outcomes = new OwnOutcomes();
   private final Uploads uploads = new Uploads();
+  private final ApplyBudget budget = new ApplyBudget();
   private final LargeCommand large;
   private final LongReplies longReplies = new LongReplies();
   private final ReplyBuilder.LongStrings longStrings = this::addLongString;
@@ -309,6 +320,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     since = -1;
     strong = false;
     entry = index;
+    budget.beginEntry();
     boolean asksDigest = false;
     for (int section = 0; reader.next(); section++) {
       BatchOrigin batchOrigin = origins == null ? null : origins[section];
@@ -417,10 +429,12 @@ public final class KeyspaceStateMachine implements StateMachine {
   public void begin(long now) {
     transactions.rest().begin(now);
     longReplies.time(now);
+    budget.beginCycle(now);
   }
 
   @Override
-  public void beforeLongWork(LongConsumer listener) {
+  public void beforeLongWork(LongConsumer listener, LongSupplier monotonicNanos) {
+    budget.clock(monotonicNanos);
     large.beforeLongWork(listener);
   }
 
@@ -580,6 +594,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     replies.clear();
     alike = true;
     execution.beginBatch();
+    budget.beginBatch(session != 0);
     boolean looks = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
@@ -601,11 +616,17 @@ public final class KeyspaceStateMachine implements StateMachine {
       // Replies to reads may differ between replicas: the order of a scan, when a key was last
       // used.
       alike &= spec.isWrite();
+      boolean mustWait = budget.isSpent(spec);
+      if (mustWait && runFlags == 0 && enough != Integer.MAX_VALUE) {
+        events.endCommand();
+        break; // the router sends the rest of these reads again
+      }
       stopped =
-          runFlags != 0
-              ? isNotTried(spec, flags, runFlags, stopped, now)
-              : (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
-                  || locks && (waits(spec, flags, now, i) || isHidden(spec, flags));
+          isDeferred(runFlags, mustWait)
+              || ((runFlags & CommandCodec.NO_WAIT) != 0
+                  ? isNotTried(spec, flags, runFlags, stopped, now)
+                  : (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
+                      || locks && (waits(spec, flags, now, i) || isHidden(spec, flags)));
       if (stopped) {
         events.endCommand();
         replies.add(reply);
@@ -655,14 +676,19 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** Executes the current command, and adds its reply. */
   private void execute(CommandSpec spec, int room, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
+    boolean isFull = replies.length() > ORDERED_REPLIES_MAX;
+    boolean fetches = !uploads.limits().isNone();
     if (overMemory && grows(spec, execution.args()) && !ScriptRequest.is(spec)) {
       reply.error(outOfMemory(spec));
-    } else if (!spec.isWrite() && replies.length() > ORDERED_REPLIES_MAX) {
+    } else if (!spec.isWrite() && isFull && !fetches) {
       reply.error(TOO_MUCH);
     } else {
+      if (budget.beginCommand(spec)) {
+        large.announce(SLOW_BATCH_BYTES);
+      }
       execution.begin(spec, now, seed);
-      int longFrom = spec.isWrite() ? room - replies.charge() : LongReply.FROM;
-      boolean fetches = longFrom >= LongReply.FROM && !uploads.limits().isNone();
+      int left = spec.isWrite() ? room - replies.charge() : isFull ? 0 : LongReply.FROM;
+      int longFrom = fetches ? Math.max(left, FETCHED_MIN) : left;
       if (fetches) {
         execution.result.longStrings(longFrom, longStrings);
       }
@@ -670,7 +696,9 @@ public final class KeyspaceStateMachine implements StateMachine {
         execution.result.limit(fetches ? Integer.MAX_VALUE : longFrom);
         execution.script.overMemory(overMemory);
       }
+      long steps = execution.work().steps();
       commands.run(execution);
+      budget.spend(spec.isWrite() ? execution.work().steps() - steps : 0);
       noteAllChanged();
       if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
         addLong();
@@ -719,6 +747,17 @@ public final class KeyspaceStateMachine implements StateMachine {
   private boolean isRoutedEarlier(CommandSpec spec) {
     return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args())
         || spec == compound.trial();
+  }
+
+  /** Whether the current command is left for a later batch; its reply then says so. */
+  private boolean isDeferred(int runFlags, boolean isSpent) {
+    boolean deferred =
+        (runFlags & CommandCodec.DEFERRABLE) != 0
+            && (isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
+    if (deferred) {
+      reply.raw(RunReply.notTried());
+    }
+    return deferred;
   }
 
   /** Whether the current command of a run cannot be executed at once; its reply then says so. */
@@ -967,7 +1006,8 @@ public final class KeyspaceStateMachine implements StateMachine {
         scripts.write(),
         scriptClock.write(),
         slots.rules().write(),
-        uploads.write());
+        uploads.write(),
+        keyspace.writeDatabases());
   }
 
   @Override
@@ -1040,6 +1080,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       scriptClock.read(loader.part(7));
       slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
       uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
+      keyspace.readDatabases(loader.part(KeyspaceSnapshot.DATABASES_PART));
       sessions.read(loader.sessions());
       freshReply();
     }

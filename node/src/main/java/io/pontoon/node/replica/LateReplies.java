@@ -59,7 +59,8 @@ final class LateReplies {
   /** Whether the group keeps something for a router loop that is gone: it must not rest then. */
   boolean isAnyOverdue(long now) {
     return !blocked.isEmpty()
-        && blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now) || loop.isLost(now));
+        && (blocked.isDeferralOver(now)
+            || blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now) || loop.isLost(now)));
   }
 
   /** Whether {@link #changes} has any. */
@@ -71,7 +72,7 @@ final class LateReplies {
         }
       }
     }
-    return false;
+    return blocked.isDeferralOver(now);
   }
 
   /** The router loops that the leader cannot reach any more, or can again, as the log has them. */

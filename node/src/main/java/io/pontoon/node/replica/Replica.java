@@ -84,7 +84,7 @@ public final class Replica {
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
-    machine.beforeLongWork(bytes -> host.pause(group(), bytes));
+    machine.beforeLongWork(bytes -> host.pause(group(), bytes), host::monotonicNanos);
     this.rules = new ReplicaRules(this, host, proposals);
     this.transactions = new TransactionResolver(this, host, proposals);
     this.appliedIndex = restored.appliedIndex();
@@ -514,7 +514,7 @@ public final class Replica {
     StateMachine old = machine;
     machine = snapshots.install(new SnapshotId(group(), snapshot.index(), snapshot.term()));
     slots.follow(machine);
-    machine.beforeLongWork(bytes -> host.pause(group(), bytes));
+    machine.beforeLongWork(bytes -> host.pause(group(), bytes), host::monotonicNanos);
     checksums.installed(machine);
     host.dispose(old);
     machine.inUse();

@@ -89,6 +89,11 @@ public interface ReplicaHost {
   /** Tells the meta group that a phase of a change of the prefix rules is complete; may be lost. */
   void reportRules(MapChange.RulesReported report);
 
+  /** Reads the monotonic clock, which a replica otherwise gets once in a cycle. */
+  default long monotonicNanos() {
+    return 0;
+  }
+
   /** The metrics of this lane's replicas. */
   ReplicaMeters meters();
 

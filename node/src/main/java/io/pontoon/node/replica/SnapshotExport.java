@@ -40,6 +40,7 @@ public final class SnapshotExport {
   private final long[] pagedBytes = new long[Slots.COUNT];
   private final List<Span> blocks = new ArrayList<>();
   private PrefixRules rules = PrefixRules.NONE;
+  private byte[] databases = {};
 
   private SnapshotExport(SnapshotReader snapshot, BackupPart part, RdbWriter to) {
     this.snapshot = snapshot;
@@ -80,6 +81,7 @@ public final class SnapshotExport {
   private Keyspace scratch() {
     Keyspace keyspace = new Keyspace();
     keyspace.rules(rules);
+    keyspace.readDatabases(databases);
     keyspace.clock(part.stamp());
     return keyspace;
   }
@@ -95,6 +97,8 @@ public final class SnapshotExport {
         } else if (head.block(block, keyspace)) {
           rules = GroupRules.rulesOf(head.part(KeyspaceSnapshot.RULES_PART));
           keyspace.rules(rules);
+          databases = head.part(KeyspaceSnapshot.DATABASES_PART);
+          keyspace.readDatabases(databases);
         }
       }
       keyspace.loadEnded();

@@ -6,6 +6,7 @@ import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.store.Digest;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * The state that a group replicates. The effect of {@link #apply} must depend on the state and the
@@ -49,8 +50,11 @@ public interface StateMachine {
     // most need not know
   }
 
-  /** Sets who is told before a command works on megabytes, and on how many bytes; 0 after it. */
-  default void beforeLongWork(LongConsumer listener) {
+  /**
+   * Sets who is told before a command works on megabytes, and on how many bytes; 0 after it. The
+   * clock shows when many commands together take as long.
+   */
+  default void beforeLongWork(LongConsumer listener, LongSupplier monotonicNanos) {
     // most have no such commands
   }
 

@@ -72,6 +72,7 @@ public final class Keyspace implements AutoCloseable {
   }
 
   private final long seed;
+  private DatabaseMap databases = DatabaseMap.IDENTITY;
   private PrefixRules rules = PrefixRules.NONE;
   private CellArena arena = new CellArena();
   private KeyIndex index;
@@ -83,6 +84,10 @@ public final class Keyspace implements AutoCloseable {
   private final UndoJournal openJournal = new UndoJournal();
 
   private boolean isUndoable;
+
+  /** The journal that is in use while {@link #isUndoable}. */
+  private UndoJournal current = journal;
+
   private LongPredicate spared = id -> false;
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
@@ -190,13 +195,10 @@ public final class Keyspace implements AutoCloseable {
 
   /** The entry of a key alive at {@code now} (ms since 1970), or {@link #ABSENT}. */
   public long find(byte[] key, int offset, int length, long now) {
-    int slot = rules.slot(key, offset, length);
-    long hash = KeyHash.of(key, offset, length, seed);
-    long entry = index.find(slot, hash, key, offset, length);
+    long entry = findEntry(ValueType.STRING, key, offset, length);
     if (entry == ABSENT) {
       return ABSENT;
     }
-    writer.place(entry, slot, hash);
     long cell = arena.address(entry);
     // As in Redis the millisecond in which it expires is its last, so that none lives too short.
     if (!Cell.expiring(cell) || Cell.expireAt(cell) >= now) {
@@ -274,16 +276,84 @@ public final class Keyspace implements AutoCloseable {
   }
 
   public int keyLength(long entry) {
-    return Cell.keyLength(cell(entry));
+    return isRenamed(entry) ? visibleName(entry).length : Cell.keyLength(cell(entry));
   }
 
   public void readKey(long entry, byte[] to, int at) {
+    if (isRenamed(entry)) {
+      byte[] name = visibleName(entry);
+      System.arraycopy(name, 0, to, at, name.length);
+      return;
+    }
     long cell = cell(entry);
     NativeMemory.copyOut(Cell.keyAt(cell), to, at, Cell.keyLength(cell));
   }
 
+  private boolean isRenamed(long entry) {
+    return !databases.isIdentity()
+        && type(entry).isKey()
+        && database(entry) != writer.databases().of(cell(entry));
+  }
+
+  private byte[] visibleName(long entry) {
+    long cell = cell(entry);
+    byte[] stored = new byte[Cell.keyLength(cell)];
+    NativeMemory.copyOut(Cell.keyAt(cell), stored, 0, stored.length);
+    return databases.visibleName(stored, 0, stored.length);
+  }
+
+  /** Exchanges the keys of two databases in constant time. */
+  public void swapDatabases(int one, int other) {
+    if (isUndoable) {
+      current.swapping(databases);
+    }
+    databases = databases.swapped(one, other);
+  }
+
+  /** The effect of all {@link #swapDatabases} calls, for snapshots; no bytes when there is none. */
+  public byte[] writeDatabases() {
+    return databases.write();
+  }
+
+  /** Restores what {@link #writeDatabases} wrote, before the snapshot's keys are loaded. */
+  public void readDatabases(byte[] written) {
+    databases = DatabaseMap.read(written);
+  }
+
+  DatabaseMap databases() {
+    return databases;
+  }
+
+  void databases(DatabaseMap earlier) {
+    databases = earlier;
+  }
+
+  /** As {@link EntryWriter#put}, with the name that commands use. */
+  private long put(
+      ValueType type,
+      int part,
+      byte[] key,
+      int offset,
+      int length,
+      byte[] value,
+      int from,
+      int count,
+      long due) {
+    if (databases.renames(key, offset, length) && type.isKey()) {
+      byte[] name = databases.storedName(key, offset, length);
+      return writer.put(type, part, name, 0, name.length, value, from, count, due);
+    }
+    return writer.put(type, part, key, offset, length, value, from, count, due);
+  }
+
   public int valueLength(long entry) {
     return Cell.valueLength(cell(entry));
+  }
+
+  /** A rough size of a value with all its pages, found without looking at them. */
+  public long roughBytes(long entry) {
+    long pages = Pages.isPaged(this, entry) ? Pages.bound(this, entry) : 0;
+    return valueLength(entry) + pages * NativeMemory.PAGE;
   }
 
   /** Copies {@code count} bytes of a string value, from byte {@code from} on. */
@@ -328,7 +398,7 @@ public final class Keyspace implements AutoCloseable {
       long expireAt) {
     int slot = rules.slot(key, keyOffset, keyLength);
     detachPages(slot, key, keyOffset, keyLength);
-    writer.put(
+    put(
         ValueType.STRING,
         slot,
         key,
@@ -354,7 +424,7 @@ public final class Keyspace implements AutoCloseable {
         && from - before >= value.block().address) {
       arena.offer(value.block(), from - before);
     }
-    long entry = writer.put(ValueType.STRING, slot, key, 0, key.length, null, 0, length, expireAt);
+    long entry = put(ValueType.STRING, slot, key, 0, key.length, null, 0, length, expireAt);
     arena.offer(null, 0);
     if (valueAddress(entry) != from) {
       NativeMemory.copy(from, valueAddress(entry), length);
@@ -365,7 +435,7 @@ public final class Keyspace implements AutoCloseable {
   long create(ValueType type, byte[] key, int offset, int length, byte[] empty) {
     int slot = rules.slot(key, offset, length);
     detachPages(slot, key, offset, length);
-    return writer.put(type, slot, key, offset, length, empty, 0, empty.length, NO_EXPIRY);
+    return put(type, slot, key, offset, length, empty, 0, empty.length, NO_EXPIRY);
   }
 
   /** A key is about to hold something else. */
@@ -429,7 +499,7 @@ public final class Keyspace implements AutoCloseable {
       readValue(entry, 0, value, 0, size);
     }
     remove(key, offset, length);
-    long copy = writer.put(type, slot, key, offset, length, value, 0, size, due);
+    long copy = put(type, slot, key, offset, length, value, 0, size, due);
     if (value == null) {
       writer.traffic().touch(size);
       NativeMemory.copy(valueAddress(entry), valueAddress(copy), size);
@@ -447,7 +517,7 @@ public final class Keyspace implements AutoCloseable {
     writer.remove(draft);
     remove(key, offset, length);
     int slot = rules.slot(key, offset, length);
-    writer.put(type, slot, key, offset, length, value, 0, value.length, NO_EXPIRY);
+    put(type, slot, key, offset, length, value, 0, value.length, NO_EXPIRY);
   }
 
   /**
@@ -493,6 +563,7 @@ public final class Keyspace implements AutoCloseable {
    */
   public void begin() {
     isUndoable = true;
+    current = journal;
     writer.keepsIn(journal);
   }
 
@@ -527,6 +598,7 @@ public final class Keyspace implements AutoCloseable {
    */
   public void resume() {
     isUndoable = true;
+    current = openJournal;
     writer.keepsIn(openJournal);
   }
 
@@ -635,7 +707,13 @@ public final class Keyspace implements AutoCloseable {
       int valueLength,
       long dueAt) {
     int part = part(type, key, keyOffset, keyLength);
-    writer.put(type, part, key, keyOffset, keyLength, value, valueOffset, valueLength, dueAt);
+    put(type, part, key, keyOffset, keyLength, value, valueOffset, valueLength, dueAt);
+  }
+
+  /** As {@link #putEntry}, with the name as it is stored at the start of {@code bytes}. */
+  void putStored(ValueType type, byte[] bytes, int keyLength, int valueLength, long dueAt) {
+    int part = part(type, bytes, 0, keyLength);
+    writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt);
   }
 
   /** A number for a string. It may differ between replicas, see the constructor. */
@@ -647,6 +725,15 @@ public final class Keyspace implements AutoCloseable {
    * The entry of this name, or {@link #ABSENT}. Any type of key finds the key, whatever it holds.
    */
   public long findEntry(ValueType type, byte[] key, int offset, int length) {
+    if (databases.renames(key, offset, length) && type.isKey()) {
+      byte[] name = databases.storedName(key, offset, length);
+      return findStored(type, name, 0, name.length);
+    }
+    return findStored(type, key, offset, length);
+  }
+
+  /** As {@link #findEntry}, by the name as it is stored. */
+  long findStored(ValueType type, byte[] key, int offset, int length) {
     int part = part(type, key, offset, length);
     long hash = KeyHash.of(key, offset, length, seed);
     long entry = index.find(part, hash, key, offset, length);
@@ -750,8 +837,8 @@ public final class Keyspace implements AutoCloseable {
 
   /** As {@link #size}, of one numbered database. */
   public long size(int database) {
-    if (database != 0) {
-      return writer.databases().size(database, hidden);
+    if (databases.stored(database) != 0) {
+      return writer.databases().size(databases.stored(database), hidden);
     }
     long size = size();
     for (int other = 1; other < Database.ALL; other++) {
@@ -762,8 +849,8 @@ public final class Keyspace implements AutoCloseable {
 
   /** As {@link #expiring}, of one numbered database. */
   public long expiring(int database) {
-    if (database != 0) {
-      return writer.databases().expiring(database);
+    if (databases.stored(database) != 0) {
+      return writer.databases().expiring(databases.stored(database));
     }
     long expiring = expiring();
     for (int other = 1; other < Database.ALL; other++) {
@@ -774,7 +861,7 @@ public final class Keyspace implements AutoCloseable {
 
   /** The numbered database of a key. */
   public int database(long entry) {
-    return writer.databases().of(cell(entry));
+    return databases.visible(writer.databases().of(cell(entry)));
   }
 
   /**
@@ -802,6 +889,7 @@ public final class Keyspace implements AutoCloseable {
       arena.clear();
     }
     hidden.clear();
+    databases = DatabaseMap.IDENTITY;
     beginEmpty();
   }
 
@@ -978,7 +1066,10 @@ public final class Keyspace implements AutoCloseable {
    * goes by a {@link #digestWalk}.
    */
   public Digest digest() {
-    Digest[] sum = {Digest.EMPTY};
+    byte[] swaps = databases.write();
+    Digest[] sum = {
+      swaps.length == 0 ? Digest.EMPTY : new Digest(KeyHash.of(swaps, 0, swaps.length, 0), 0)
+    };
     index.walk().scan(0, Integer.MAX_VALUE, entry -> sum[0] = sum[0].plus(arena.address(entry)));
     return sum[0];
   }

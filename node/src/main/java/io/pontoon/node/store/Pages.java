@@ -137,13 +137,15 @@ final class Pages {
 
   /** Gives another value copies of the pages of this one. */
   void copy(int slot, long id, int toSlot, long toId, int bound) {
+    byte[] bytes = {};
     for (int page = 0; page < bound; page++) {
       long entry = find(slot, id, page);
       if (entry != Keyspace.ABSENT) {
         long cell = arena.address(entry);
-        byte[] bytes = new byte[Cell.valueLength(cell)];
-        NativeMemory.copyOut(Cell.valueAt(cell), bytes, 0, bytes.length);
-        put(toSlot, toId, page, bytes, bytes.length);
+        int length = Cell.valueLength(cell);
+        bytes = length > bytes.length ? new byte[2 * length] : bytes;
+        NativeMemory.copyOut(Cell.valueAt(cell), bytes, 0, length);
+        put(toSlot, toId, page, bytes, length);
       }
     }
   }

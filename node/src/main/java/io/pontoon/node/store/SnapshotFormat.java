@@ -99,6 +99,12 @@ final class SnapshotFormat {
       ValueType type = ValueType.of(in.nextByte());
       int keyLength = in.nextLength();
       int keyAt = in.skip(keyLength);
+      byte[] key = block;
+      if (type.isKey() && into.databases().renames(block, keyAt, keyLength)) {
+        key = into.databases().visibleName(block, keyAt, keyLength);
+        keyAt = 0;
+        keyLength = key.length;
+      }
       long expireAt = in.nextVarint() - 1;
       check(expireAt >= Keyspace.NO_EXPIRY, "with the expiry " + expireAt);
       if (kind == ENTRY) {
@@ -107,10 +113,10 @@ final class SnapshotFormat {
         boolean paged =
             type != ValueType.STRING && valueLength > 0 && block[valueAt] == Pages.PAGED;
         passesOver = false;
-        int slot = Keyspace.slotOf(into.rules(), type, block, keyAt, keyLength);
+        int slot = Keyspace.slotOf(into.rules(), type, key, keyAt, keyLength);
         if (selection.takes(type, slot, paged, valueLength)) {
-          into.putEntry(type, block, keyAt, keyLength, block, valueAt, valueLength, expireAt);
-          selection.loaded(type, block, keyAt, keyLength);
+          into.putEntry(type, key, keyAt, keyLength, block, valueAt, valueLength, expireAt);
+          selection.loaded(type, key, keyAt, keyLength);
         }
         return;
       }
@@ -118,7 +124,7 @@ final class SnapshotFormat {
       check(wholeLength > 0 && wholeLength <= LENGTH_MAX, "with a value of " + wholeLength);
       longLength = (int) wholeLength;
       longFilled = 0;
-      longKey = Arrays.copyOfRange(block, keyAt, keyAt + keyLength);
+      longKey = Arrays.copyOfRange(key, keyAt, keyAt + keyLength);
       longType = type;
       int slot = Keyspace.slotOf(into.rules(), type, longKey, 0, keyLength);
       // Whether it lies in pages stands in its first byte, which is not here yet.

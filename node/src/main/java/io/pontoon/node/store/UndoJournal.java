@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A log of what entries were before they changed, so that all changes can be undone. An entry is
@@ -60,6 +61,14 @@ final class UndoJournal {
   private long[] known = new long[TABLE_LENGTH];
 
   private int entries;
+
+  /** The databases before the first swap; null without one. */
+  private @Nullable DatabaseMap databases;
+
+  /** Two databases are about to be swapped. */
+  void swapping(DatabaseMap before) {
+    databases = databases == null ? before : databases;
+  }
 
   /** An entry is about to be changed or removed. */
   void changing(long cell, long hash) {
@@ -191,6 +200,9 @@ final class UndoJournal {
 
   /** Makes all entries what they were; must not be the writer's journal any more. */
   void undo(Keyspace keyspace) {
+    if (databases != null) {
+      keyspace.databases(databases);
+    }
     byte[] bytes = new byte[0];
     for (long record = last; record != 0; record = NativeMemory.getLong(log + record + PREVIOUS)) {
       long at = log + record;
@@ -203,10 +215,10 @@ final class UndoJournal {
       ValueType type = ValueType.of(NativeMemory.getByte(at + TYPE));
       long expireAt = NativeMemory.getLong(at + EXPIRE_AT);
       if (kind == WHOLE) {
-        keyspace.putEntry(type, bytes, 0, keyLength, bytes, keyLength, length, expireAt);
+        keyspace.putStored(type, bytes, keyLength, length, expireAt);
         continue;
       }
-      long entry = keyspace.findEntry(type, bytes, 0, keyLength);
+      long entry = keyspace.findStored(type, bytes, 0, keyLength);
       if (kind == PATCH) {
         keyspace.writeValue(entry, NativeMemory.getInt(at + POSITION), bytes, keyLength, length);
       } else if (kind == SHAPE) {
@@ -219,6 +231,7 @@ final class UndoJournal {
 
   /** Forgets everything. Buffers are kept for the next use unless they are large. */
   void clear() {
+    databases = null;
     if (last == 0) {
       return;
     }

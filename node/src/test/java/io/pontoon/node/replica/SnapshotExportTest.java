@@ -89,6 +89,17 @@ class SnapshotExportTest {
   }
 
   @Test
+  void keysOfSwappedDatabasesAreExportedWhereClientsSeeThem() throws IOException {
+    group.extendedCommands(true);
+    group.write("set small v");
+    group.write("rpush large " + "y".repeat(20_000) + " z");
+    group.write("swapdb 0 3");
+    group.write("set small later");
+    group.restore();
+    assertEquals("[0 small, 3 large, 3 small]", exported(1 << 20).keySet().toString());
+  }
+
+  @Test
   void timesAreThoseOfUnixAndWhatIsOverIsLeftOut() throws IOException {
     group.write("set k v px 1000");
     group.write("set gone v px 100");

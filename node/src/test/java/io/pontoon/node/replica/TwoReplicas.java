@@ -2,12 +2,16 @@ package io.pontoon.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.RunReply;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -29,6 +33,8 @@ final class TwoReplicas implements AutoCloseable {
   static final String WAITS = "waits";
   static final String ORDER = "order";
   static final String MOVED = "moved";
+  static final String NOT_TRIED = "not tried";
+  static final String LONG = "long";
 
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
@@ -94,6 +100,29 @@ final class TwoReplicas implements AutoCloseable {
     apply();
     assertEquals(1, answers.size());
     return answers.getFirst();
+  }
+
+  /** One entry with these commands as a batch, in a session of its own; returns the replies. */
+  List<String> writeAll(List<byte[]> commands) {
+    ByteBuf batch = Unpooled.wrappedBuffer(commands.toArray(byte[][]::new));
+    builder.addBatch(++sessions, 1, index, epoch, commands.size(), batch.readableBytes(), batch);
+    answers.clear();
+    apply();
+    return List.copyOf(answers);
+  }
+
+  /** One batch of plain reads; returns the replies to those that were served. */
+  List<String> readAll(List<byte[]> commands) {
+    byte[] batch = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(commands.toArray(byte[][]::new)));
+    answers.clear();
+    machine.read(
+        new EncodedCommands(batch, 0, batch.length, commands.size()), now, 0, true, origin());
+    return List.copyOf(answers);
+  }
+
+  /** Whether the entries that follow are proposed at cluster version 6. */
+  void extendedCommands(boolean allowed) {
+    builder.extendedCommands(allowed);
   }
 
   String write(String line) {
@@ -217,6 +246,12 @@ final class TwoReplicas implements AutoCloseable {
     Refusal refusal = Refusal.of(reply, at, length);
     if (refusal != null) {
       return refusal.name();
+    }
+    if (RunReply.isNotTried(reply, at, length)) {
+      return NOT_TRIED;
+    }
+    if (LongReply.is(reply, at, length)) {
+      return LONG;
     }
     if (Moved.is(reply, at, length)) {
       return MOVED;

@@ -460,7 +460,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public void reroute(MovedCommand command, long now) {
-    if (CommandCodec.runFlags(command.bytes(), 0) != 0) {
+    if ((CommandCodec.runFlags(command.bytes(), 0) & CommandCodec.NO_WAIT) != 0) {
       command.sink().onMoved(); // its pipeline sends it again, in order
       return;
     }

@@ -100,19 +100,42 @@ public final class Pipelines {
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain()) {
       steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
-      pipeline.takeFirst().runAlone();
+      alone(pipeline);
       return;
     }
     boolean shortReplies = pipeline.client.areRepliesShort();
     plan.choose(steps, limit, cluster.table(), shortReplies, pipeline.mayReserve);
     observe(pipeline);
     switch (plan.kind) {
-      case ALONE -> pipeline.takeFirst().runAlone();
+      case ALONE -> alone(pipeline);
       case READS -> new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit)).send(fanOut);
       case GROUP -> toGroup(pipeline, plan.count);
       case TRANSACTION -> asTransaction(pipeline, plan.count, now);
       case RESERVED -> reserve(pipeline, plan.count, now);
     }
+  }
+
+  /** A command that may be slow stays a step, so that its group can defer it. */
+  private void alone(Pipeline pipeline) {
+    Step step = pipeline.steps.getFirst();
+    if (step.group > 0
+        && step.isPlain()
+        && !step.goesAlone
+        && headFlags(pipeline) != 0
+        && (step.request.spec().isWrite() || step.isRead())) {
+      toGroup(pipeline, 1);
+    } else {
+      pipeline.takeFirst().runAlone();
+    }
+  }
+
+  /** The flags of the first step of a run for one group. */
+  private int headFlags(Pipeline pipeline) {
+    boolean defers =
+        pipeline.steps.getFirst().isDeferrable()
+            && pipeline.client.tracking() == null
+            && runLimit(pipeline) > 1;
+    return defers ? CommandCodec.DEFERRABLE : 0;
   }
 
   /**
@@ -174,7 +197,7 @@ public final class Pipelines {
     }
     if (count == 1) {
       pipeline.begin(1, 1);
-      pipeline.steps.getFirst().send();
+      pipeline.steps.getFirst().send(headFlags(pipeline));
       return;
     }
     int bytes = 0;
@@ -184,7 +207,7 @@ public final class Pipelines {
     link.keepTogether(bytes);
     pipeline.begin(count, count + 1);
     for (int i = 0; i < count; i++) {
-      int flags = i == 0 ? 0 : CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
+      int flags = i == 0 ? headFlags(pipeline) : CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
       Step step = pipeline.steps.get(i);
       if (step.group == link.group()) {
         step.send(link, flags, false);

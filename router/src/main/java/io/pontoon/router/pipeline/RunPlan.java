@@ -16,8 +16,8 @@ final class RunPlan {
   private static final int LEADING_READS_MAX = 64;
 
   /**
-   * So many reads behind the last write go through the log with it. There a read fails once the
-   * replies of its batch exceed 32 MiB; plain reads have no such limit.
+   * So many reads behind the last write go through the log with it. There all are executed at once
+   * however large their replies; plain reads are served a part at a time.
    */
   private static final int TRAILING_READS_MAX = 32;
 

@@ -1,6 +1,7 @@
 package io.pontoon.router.pipeline;
 
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandCost;
 import io.pontoon.common.command.RunReply;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
@@ -23,6 +24,8 @@ public abstract class Step implements ReplySink {
 
   /** In place of a group: only {@link #runAlone} can execute it. */
   protected static final int ALONE = -2;
+
+  private static final int DEFERRABLE_BYTES_MAX = 8 << 10;
 
   /** The client's command; its arguments are its own. */
   protected final Request request;
@@ -152,9 +155,14 @@ public abstract class Step implements ReplySink {
   }
 
   /** Sends it as the only step of a run: a read need not go through the log then. */
-  final void send() {
+  final void send(int flags) {
     Request command = command(false);
-    sent(command, request.session().submit(group, command.spec(), command.args(), this, 0));
+    sent(command, request.session().submit(group, command.spec(), command.args(), this, flags));
+  }
+
+  /** Whether it may be slow, and is short enough to be sent again when its group defers it. */
+  final boolean isDeferrable() {
+    return CommandCost.isVariable(request.spec()) && bytes() <= DEFERRABLE_BYTES_MAX;
   }
 
   /** Adds it to a link's ordered batch. {@code flags}: of {@link CommandCodec}. */

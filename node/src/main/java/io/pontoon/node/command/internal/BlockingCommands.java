@@ -206,7 +206,9 @@ public final class BlockingCommands {
     int place = 1;
     for (ByteBuffer key = x.blocked.nextChanged(); key != null; key = x.blocked.nextChanged()) {
       place = wakeReaders(x, key, place);
-      for (BlockedCommands.Command next = next(x, key); next != null; next = next(x, key)) {
+      for (BlockedCommands.Command next = next(x, key);
+          next != null && !x.blocked.defers(next, key, x.now);
+          next = next(x, key)) {
         carryOut(x, next, key, place++);
       }
     }
@@ -221,7 +223,8 @@ public final class BlockingCommands {
     x.blocked.visitReaders(
         key,
         command -> {
-          if (WaitQueue.isLocked(command, x.transactions.locks())) {
+          if (WaitQueue.isLocked(command, x.transactions.locks())
+              || x.blocked.defers(command, key, x.now)) {
             return true;
           }
           boolean ofGroup = command.consumerGroup() != null;
@@ -260,6 +263,9 @@ public final class BlockingCommands {
     boolean isReader = command.kindAt(key) == WaitKind.STREAM;
     if (held.blocking.foundNothing() && isReader) {
       return false;
+    }
+    if (held.result.isRefusedForRoom() && x.blocked.sendAgain(command, x.now)) {
+      return true;
     }
     if (held.spec().isInternal() && !isReader) {
       x.blocked.turn(command, x.reply.toBytes());

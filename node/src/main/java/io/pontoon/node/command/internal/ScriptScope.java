@@ -89,6 +89,7 @@ final class ScriptScope {
 
   void spend(long steps) {
     budget -= steps;
+    x.work().add(steps);
   }
 
   /** The next value of TIME, in microseconds. */

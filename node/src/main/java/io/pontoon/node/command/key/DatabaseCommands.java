@@ -93,6 +93,7 @@ public final class DatabaseCommands {
 
   /** Removes the entries that {@code finder} adds to those found. */
   private static void removeEach(Execution x, Keyspace.EntryVisitor finder) {
+    x.announceElements(x.keyspace.size());
     x.scratch.forgetFound();
     for (long cursor = 0; ; ) {
       cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, finder);
@@ -127,6 +128,9 @@ public final class DatabaseCommands {
    * more; null when they can.
    */
   public static String refusal(Execution x, CompoundCommand compound) {
+    if (x.settings().extendedCommands()) {
+      return null;
+    }
     Args args = new Args();
     for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
       if (compound.command(x.args, i).name().equals("swapdb")) {
@@ -162,13 +166,22 @@ public final class DatabaseCommands {
     }
     if (one != other) {
       x.changes.swapping((int) one, (int) other);
-      for (int slot = 0; slot < Slots.COUNT; slot++) {
-        if (x.keyspace.slotSize(slot) > 0) {
-          swap(x, slot, (int) one, (int) other);
-        }
+      if (x.settings().extendedCommands()) {
+        x.keyspace.swapDatabases((int) one, (int) other);
+      } else {
+        renameAll(x, (int) one, (int) other);
       }
     }
     x.reply.ok();
+  }
+
+  /** SWAPDB before cluster version 6, whose snapshots cannot hold a swap. */
+  private static void renameAll(Execution x, int one, int other) {
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      if (x.keyspace.slotSize(slot) > 0) {
+        swap(x, slot, one, other);
+      }
+    }
   }
 
   private static boolean isIndex(Execution x, int i, String error) {

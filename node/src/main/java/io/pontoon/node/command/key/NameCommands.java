@@ -38,7 +38,7 @@ public final class NameCommands {
     }
     if (!same) {
       Args args = x.args;
-      x.announcePass(x.keyspace.valueLength(entry));
+      x.announcePass(x.keyspace.roughBytes(entry));
       x.keyspace.rename(entry, args.array(), args.offset(1), args.length(1), x.seed);
       x.changes.changed(0);
       x.changes.changed(1);
@@ -76,7 +76,7 @@ public final class NameCommands {
       x.reply.integer(0);
       return;
     }
-    x.announcePass(x.keyspace.valueLength(entry));
+    x.announcePass(x.keyspace.roughBytes(entry));
     if (x.parser.isStandIn(0)) {
       x.keyspace.rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {

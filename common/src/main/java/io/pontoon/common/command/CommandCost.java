@@ -1,0 +1,18 @@
+package io.pontoon.common.command;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Tells the commands that may take much longer than their length suggests. */
+@NullMarked
+public final class CommandCost {
+  private CommandCost() {}
+
+  /** Whether the command's time depends on stored data or on a script. */
+  public static boolean isVariable(CommandSpec spec) {
+    return !spec.has(CommandSpec.Flag.FAST)
+        && switch (spec.name()) {
+          case "set", "setex", "psetex", "mset", "msetnx", "del", "publish" -> false;
+          default -> true;
+        };
+  }
+}

@@ -1,0 +1,88 @@
+package io.pontoon.node.replica;
+
+import static java.util.Collections.frequency;
+import static java.util.Collections.nCopies;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.SizeLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A batch that is slow or has large replies defers commands or holds replies, and fails none. */
+final class BatchBoundsTest {
+  private static final long MILLI = 1_000_000;
+
+  private final TwoReplicas group = new TwoReplicas();
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  private static byte[] flagged(String line, int flags) {
+    byte[] plain = CommandLine.encode(line);
+    Args args = new Args();
+    CommandCodec.readArgs(plain, 0, plain.length, args);
+    byte[] flagged = new byte[plain.length];
+    CommandCodec.write(flagged, 0, CommandCodec.id(plain, 0), flags, args);
+    return flagged;
+  }
+
+  @Test
+  void slowWritesBeyondAnEntrysBudgetAreDeferredAndQuickOnesPass() {
+    group.write("SETRANGE big 8000000 x");
+    List<byte[]> batch =
+        new ArrayList<>(nCopies(20, flagged("COPY big copy REPLACE", CommandCodec.DEFERRABLE)));
+    batch.add(flagged("INCR follower", CommandCodec.NO_WAIT | CommandCodec.FOLLOWS));
+    batch.add(flagged("INCR other", 0));
+    batch.add(flagged("COPY other undeferrable", 0));
+
+    List<String> expected = new ArrayList<>(nCopies(5, ":1"));
+    expected.addAll(nCopies(16, TwoReplicas.NOT_TRIED));
+    expected.addAll(nCopies(2, ":1"));
+    assertEquals(expected, group.writeAll(batch));
+    assertEquals(":1", group.writeAll(batch).getFirst(), "the next entry has its own budget");
+  }
+
+  @Test
+  void slowReadsAreBoundedByTheClockAndPeersHearOfTheSilence() {
+    AtomicLong clock = new AtomicLong();
+    List<Long> announced = new ArrayList<>();
+    group.machine.beforeLongWork(announced::add, () -> clock.addAndGet(200 * MILLI));
+    byte[] slow = flagged("LRANGE list 0 -1", CommandCodec.DEFERRABLE);
+    byte[] pipelined = flagged("LRANGE list 0 -1", 0);
+    byte[] quick = flagged("GET key", 0);
+
+    assertEquals(
+        List.of("*0", TwoReplicas.NOT_TRIED, "$-1"),
+        group.readAll(List.of(slow, slow, quick, pipelined, quick)));
+    assertTrue(announced.getFirst() > 0);
+    assertEquals(0, announced.getLast());
+  }
+
+  @Test
+  void repliesBeyondWhatABatchCarriesAreHeldForTheRouter() {
+    group.limit(SizeLimits.of(1L << 30, 0));
+    group.write("SETRANGE big 11999999 x");
+    for (String line : List.of("GET big", "GETEX big")) {
+      List<String> replies = group.writeAll(nCopies(5, flagged(line, CommandCodec.ORDERED_READ)));
+      long carried = replies.stream().filter(reply -> reply.startsWith("$12000000")).count();
+      assertTrue(carried < 5);
+      assertEquals(5 - carried, frequency(replies, TwoReplicas.LONG), line);
+    }
+  }
+
+  @Test
+  void aRunStopsOnceItsKeptRepliesAreLarge() {
+    group.write("SETRANGE big 2999999 x");
+    List<byte[]> run = new ArrayList<>(List.of(flagged("GETEX big", 0)));
+    run.addAll(nCopies(20, flagged("GETEX big", CommandCodec.NO_WAIT | CommandCodec.FOLLOWS)));
+    assertEquals(19, frequency(group.writeAll(run), TwoReplicas.NOT_TRIED));
+  }
+}

@@ -115,8 +115,7 @@ public final class OfflineReplica implements AutoCloseable {
     for (Transactions.Part part : transactions().parts()) {
       if (part.isGranted() && committed.test(part.id())) {
         entry.addTransaction(TransactionEnd.encode(part.id(), TransactionEnd.COMMIT));
-      } else if (transactions().open() instanceof Transactions.Open open
-          && open.id().equals(part.id())) {
+      } else if (transactions().isOpen(part.id())) {
         entry.addTransaction(TransactionEnd.encode(part.id(), TransactionEnd.ABORT));
       }
     }

@@ -5,7 +5,6 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Database;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,7 +17,7 @@ import java.util.Map;
  */
 public final class LockRequest {
   /** Stands for the group's one undo journal that stays open between log entries. */
-  public static final byte[] JOURNAL = "open journal \u00ff".getBytes(StandardCharsets.ISO_8859_1);
+  private static final byte[] JOURNAL = "open journal \u00ff".getBytes(StandardCharsets.ISO_8859_1);
 
   /** Whether the key is to be changed, by its name without a database. */
   private final Map<ByteBuffer, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
@@ -52,17 +51,17 @@ public final class LockRequest {
     }
   }
 
-  private ByteBuffer put(byte[] name, boolean changes) {
-    ByteBuffer wrapped = ByteBuffer.wrap(name);
-    keys.put(wrapped, changes);
+  private void put(byte[] name, boolean changes) {
+    keys.put(ByteBuffer.wrap(name), changes);
     bytes += name.length + 150;
-    return wrapped;
   }
 
-  /** Adds a key to change that is not {@linkplain #covers covered}; returns its name. */
-  ByteBuffer addNew(byte[] key, int offset, int length) {
-    ByteBuffer name = name(key, offset, length);
-    return put(Arrays.copyOfRange(key, name.position(), name.limit()), true);
+  public void addJournal() {
+    add(JOURNAL, 0, JOURNAL.length, true);
+  }
+
+  public boolean hasJournal() {
+    return covers(JOURNAL, 0, JOURNAL.length);
   }
 
   void addEverything() {

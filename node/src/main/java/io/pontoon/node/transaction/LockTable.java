@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who holds the keys of one group, and who waits for them. A key is held by one that changes it or
@@ -56,6 +57,9 @@ public final class LockTable {
   /** Keys at which the next one's turn may have come. */
   private final LinkedHashSet<ByteBuffer> freed = new LinkedHashSet<>();
 
+  /** Further keys of the open transaction; null without one, and so in every snapshot. */
+  private @Nullable HashedKeys hashed;
+
   private boolean everythingHeld;
   private long orders;
 
@@ -73,7 +77,9 @@ public final class LockTable {
       return false;
     }
     Lock lock = locks.get(LockRequest.name(key, offset, length));
-    return everythingHeld || lock != null && (lock.changing || lock.readers > 0);
+    return everythingHeld
+        || lock != null && (lock.changing || lock.readers > 0)
+        || isHeldToo(key, offset, length);
   }
 
   /**
@@ -88,7 +94,7 @@ public final class LockTable {
         return true;
       }
     }
-    return isEverythingTaken();
+    return isEverythingTaken() || hashed != null;
   }
 
   /** Whether anybody reads this key, and nobody changes it or waits to. */
@@ -110,7 +116,8 @@ public final class LockTable {
   /** Whether a command that reads or changes this key has to wait, besides for all keys. */
   public boolean mustWait(byte[] key, int offset, int length, boolean changes) {
     Lock lock = locks.get(LockRequest.name(key, offset, length));
-    return lock != null && (!lock.queue.isEmpty() || !lock.takes(changes));
+    return lock != null && (!lock.queue.isEmpty() || !lock.takes(changes))
+        || isHeldToo(key, offset, length);
   }
 
   /** Whether one who needs all of this has to wait. */
@@ -124,7 +131,8 @@ public final class LockTable {
     }
     for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
       Lock lock = locks.get(key.getKey());
-      if (lock != null && (!lock.queue.isEmpty() || !lock.takes(key.getValue()))) {
+      if (lock != null && (!lock.queue.isEmpty() || !lock.takes(key.getValue()))
+          || isHeldToo(key.getKey())) {
         return true;
       }
     }
@@ -154,9 +162,32 @@ public final class LockTable {
     }
   }
 
-  /** Gives a key that nobody holds to one that holds others, ahead of those that wait for it. */
-  void holdToo(ByteBuffer name) {
-    locks.computeIfAbsent(name, none -> new Lock()).changing = true;
+  /**
+   * Gives one more key to the holder of {@code own} and the journal, ahead of those that wait for
+   * it. Returns false if another holds it.
+   */
+  boolean holdToo(LockRequest own, ByteBuffer name) {
+    Lock lock = holders.size() == 1 ? null : locks.get(name);
+    if (lock != null && !lock.takes(true)) {
+      return own.keys().containsKey(name);
+    }
+    hashed = hashed == null ? new HashedKeys() : hashed;
+    hashed.add(name);
+    return true;
+  }
+
+  /** How many keys {@link #holdToo} has given. */
+  int heldToo() {
+    return hashed == null ? 0 : hashed.size();
+  }
+
+  /** Whether {@link #holdToo} has given this key. */
+  public boolean isHeldToo(byte[] key, int offset, int length) {
+    return hashed != null && hashed.contains(LockRequest.name(key, offset, length));
+  }
+
+  private boolean isHeldToo(ByteBuffer name) {
+    return hashed != null && hashed.contains(name);
   }
 
   /** Likewise all keys; returns false if there is another holder. */
@@ -168,8 +199,9 @@ public final class LockTable {
   /** Takes back what {@link #hold} gave. */
   void release(long number, LockRequest request) {
     holders.remove(number);
-    if (request.isEverything()) {
+    if (request.isEverything() || hashed != null && request.hasJournal()) {
       everythingHeld = false;
+      hashed = null;
       allFreed();
     }
     for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
@@ -272,7 +304,7 @@ public final class LockTable {
     }
     for (Map.Entry<ByteBuffer, Boolean> key : waiter.request().keys().entrySet()) {
       Lock lock = locks.get(key.getKey());
-      if (lock.queue.peek() != waiter || !lock.takes(key.getValue())) {
+      if (lock.queue.peek() != waiter || !lock.takes(key.getValue()) || isHeldToo(key.getKey())) {
         return false;
       }
     }

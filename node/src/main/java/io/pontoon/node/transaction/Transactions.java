@@ -31,7 +31,7 @@ public final class Transactions {
   private static final int STAGED_BITS = 16;
 
   /** A part that {@linkplain #lock locks} more keys than these gets the whole group instead. */
-  private static final int LOCKED_KEYS_MAX = 32_768;
+  private static final int LOCKED_KEYS_MAX = 2_000_000;
 
   /**
    * How long an abort is remembered: longer than any attempt takes that began before it. And for so
@@ -310,32 +310,29 @@ public final class Transactions {
   }
 
   /**
-   * Gives one more key to a part that holds its own exclusively, ahead of those that wait for it.
+   * Gives one more key to the {@linkplain #open() open} part, ahead of those that wait for it.
    * Returns false when another part is in the way.
    */
   public boolean lock(Part part, byte[] key, int offset, int length) {
     LockRequest keys = part.keys();
-    if (keys.covers(key, offset, length)) {
-      return true;
+    if (!keys.isEverything() && locks.heldToo() >= LOCKED_KEYS_MAX && locks.holdEverythingToo()) {
+      keys.addEverything();
     }
-    if (keys.names().size() >= LOCKED_KEYS_MAX) {
-      if (locks.holdEverythingToo()) {
-        keys.addEverything();
-      }
-      return keys.isEverything();
-    }
-    if (locks.isHeld(key, offset, length)) {
-      return false;
-    }
-    bytes -= keys.bytes();
-    locks.holdToo(keys.addNew(key, offset, length));
-    bytes += keys.bytes();
-    return true;
+    return keys.isEverything()
+        || locks.heldToo() < LOCKED_KEYS_MAX
+            && locks.holdToo(keys, LockRequest.name(key, offset, length));
   }
 
-  /** The part that holds {@link LockRequest#JOURNAL}, once it has begun to use it. */
+  /**
+   * The part that {@linkplain LockRequest#hasJournal holds the journal}, once it has begun to use
+   * it.
+   */
   public @Nullable Open open() {
     return open;
+  }
+
+  public boolean isOpen(Id id) {
+    return open != null && open.id().equals(id);
   }
 
   public void open(@Nullable Open transaction) {
@@ -487,6 +484,9 @@ public final class Transactions {
   public boolean isLeaving(LockRequest keys, long now) {
     if (closing.isEmpty()) {
       return false;
+    }
+    if (!keys.isEverything() && keys.hasJournal()) { // its transaction keeps all slots from leaving
+      return closing.values().stream().anyMatch(since -> now - since < LEAVES_MILLIS);
     }
     for (ByteBuffer name : keys.names()) {
       Long since = closing.get(rules.get().slot(name.array(), 0, name.limit()));

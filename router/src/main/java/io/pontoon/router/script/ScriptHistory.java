@@ -55,6 +55,11 @@ final class ScriptHistory {
     return isLong;
   }
 
+  /** Whether trying it in one log entry first would probably be wasted. */
+  boolean isAlwaysLong() {
+    return isLong && !hasFinished;
+  }
+
   boolean hasFinished() {
     return hasFinished;
   }

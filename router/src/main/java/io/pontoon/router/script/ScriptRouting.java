@@ -60,7 +60,9 @@ public final class ScriptRouting {
 
   /** The group that is to run it, or {@link #ROUTER}. */
   public int group(Invocation invocation, ScriptContext context) {
-    return mayTravel(invocation, context) ? groupOfKeys(invocation, context) : ROUTER;
+    return mayTravel(invocation, context) && !history(invocation).isAlwaysLong()
+        ? groupOfKeys(invocation, context)
+        : ROUTER;
   }
 
   /**

@@ -90,6 +90,9 @@ public final class SlicedProcedure implements Procedure {
       if (refusal == null) {
         planner.onGiveUp(() -> {});
         run.close();
+        if (slices == 0) {
+          request.finished();
+        }
         result.accept(reply);
       } else if (refusal == ScriptRefusal.TOO_LONG) {
         slices++;

@@ -44,7 +44,7 @@ public final class LockedKeys {
     boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS | PartHeader.EXCLUSIVE);
     addKeys(spec, args, changes, request);
     if (compound.isInPlace(spec, args)) {
-      request.add(LockRequest.JOURNAL, 0, LockRequest.JOURNAL.length, true);
+      request.addJournal();
     }
     if (ofPart) {
       Args held = new Args();

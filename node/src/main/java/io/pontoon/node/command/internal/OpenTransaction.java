@@ -40,7 +40,10 @@ final class OpenTransaction implements Transactions.Open {
     this.id = id;
   }
 
-  /** That of a part that holds {@link LockRequest#JOURNAL}; begins it if need be. */
+  /**
+   * That of a part that {@linkplain LockRequest#hasJournal holds the journal}; begins it if need
+   * be.
+   */
   static OpenTransaction of(Execution x, Transactions.Id id) {
     if (x.transactions.open() instanceof OpenTransaction open) {
       assert open.id.equals(id) : "two transactions hold the journal";

@@ -140,6 +140,7 @@ public final class PlannedCommands {
       long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.dueAt(entry);
       if (due != Keyspace.NO_EXPIRY
           && due < x.now
+          && !x.transactions.locks().isHeldToo(args.array(), args.offset(i), args.length(i))
           && (held == null || !held.covers(args.array(), args.offset(i), args.length(i)))) {
         return true;
       }

@@ -100,25 +100,38 @@ public final class PreparedTransactions {
     if (isPlanned && planned.isExpired(x, held == null ? null : held.keys())) {
       return;
     }
-    if (held != null && !lockAll(x, held)) {
+    if (held == null && !isPlanned && compound.firstCommand(x.args) == x.args.count()) {
+      keep(x, header, id, null);
+      x.reply.array(0);
+      return;
+    }
+    Part holding = held == null || held.keys().hasJournal() ? held : withJournal(x, held);
+    if (held != null && holding == null) {
       x.reply.raw(Refusal.LOCKED.reply());
       return;
     }
-    keep(x, header, id, held);
-    if (isPlanned) {
-      OpenTransaction.of(x, id).run(x, () -> planned.execute(x));
-    } else if (held == null && compound.firstCommand(x.args) == x.args.count()) {
-      x.reply.array(0);
+    keep(x, header, id, holding);
+    OpenTransaction open = OpenTransaction.of(x, id);
+    if (holding != null && !lockAll(x, holding)) {
+      x.reply.raw(Refusal.LOCKED.reply());
+    } else if (isPlanned) {
+      open.run(x, () -> planned.execute(x));
     } else {
-      OpenTransaction open = OpenTransaction.of(x, id);
       open.run(x, () -> open.script().run(x, compound, scripts));
     }
   }
 
+  /** Null if another transaction has the journal. */
+  private static Part withJournal(Execution x, Part held) {
+    LockRequest journal = new LockRequest();
+    journal.addJournal();
+    return x.transactions.extend(held, journal, x.now);
+  }
+
+  /** Gives the open transaction the keys of its next part, if they are free. */
   private boolean lockAll(Execution x, Part held) {
     Args args = x.args;
-    boolean isLocked =
-        x.transactions.lock(held, LockRequest.JOURNAL, 0, LockRequest.JOURNAL.length);
+    boolean isLocked = true;
     for (int i = compound.firstCommand(args) - 1; isLocked && i >= 2; i--) {
       isLocked = x.transactions.lock(held, args.array(), args.offset(i), args.length(i));
     }
@@ -127,8 +140,16 @@ public final class PreparedTransactions {
 
   /** A plan that was made under locks may need further keys. It gets them only if they are free. */
   private void preparePlanned(Execution x, PartHeader header, Id id, Part held) {
-    Part holding =
-        held == null ? null : x.transactions.extend(held, keys.of(x.spec(), x.args), x.now);
+    boolean isOpen = x.transactions.isOpen(id);
+    if (isOpen && planned.isExpired(x, held.keys())) {
+      return;
+    }
+    Part holding;
+    if (isOpen) {
+      holding = lockAll(x, held) ? held : null;
+    } else {
+      holding = held == null ? null : x.transactions.extend(held, keys.of(x.spec(), x.args), x.now);
+    }
     if (held != null && holding == null) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (planned.validate(x, id, held == null ? null : held.keys())) {

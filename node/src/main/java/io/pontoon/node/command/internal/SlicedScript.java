@@ -95,11 +95,11 @@ final class SlicedScript {
   /** Locks a key of this group; returns false if another transaction is in the way. */
   boolean lock(Execution x, byte[] key, int offset, int length) {
     Transactions.Part part = Objects.requireNonNull(x.transactions.part(id));
-    if (part.keys().covers(key, offset, length)) {
+    if (part.keys().isEverything()) {
       return true;
     }
-    if (x.now > time && x.keyspace.expiring() > 0) {
-      // If it has expired since the script began, others may have been told so.
+    if (x.now > time && x.keyspace.nextExpiryHint() < x.now) {
+      // If it is not locked yet and has expired since the script began, others may have been told.
       x.changes.removeExpired(key, offset, length, EXPIRED_FIELDS_MAX);
     }
     boolean isLocked = x.transactions.lock(part, key, offset, length);

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +51,7 @@ public final class Planner {
   private final Plan plan;
   private final RouteTable routes;
   private final KeyCursor cursor = new KeyCursor();
+  private final SplittableRandom seeds;
   private long trials;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
@@ -57,6 +59,7 @@ public final class Planner {
     this.attempt = attempt;
     this.plan = plan;
     this.routes = routes;
+    this.seeds = new SplittableRandom(context.randomness.nextLong());
   }
 
   public int clusterVersion() {
@@ -98,9 +101,7 @@ public final class Planner {
       }
       group = its;
     }
-    return group < 0
-        ? null
-        : new Call(group, spec, flags, args.copy(), context.randomness.nextLong());
+    return group < 0 ? null : new Call(group, spec, flags, args.copy(), seeds.nextLong());
   }
 
   private void callInOneGroup(Call call, boolean isReplyUsed, Consumer<byte[]> then) {
@@ -318,8 +319,7 @@ public final class Planner {
     List<Call> calls = new ArrayList<>(1);
     part.commands.forEach(
         context.compound,
-        (spec, args) ->
-            calls.add(new Call(part.group, spec, flags, args, context.randomness.nextLong())));
+        (spec, args) -> calls.add(new Call(part.group, spec, flags, args, seeds.nextLong())));
     return calls;
   }
 

@@ -171,6 +171,11 @@ public final class Execution {
     announce(count * ELEMENT_BYTES);
   }
 
+  /** Whether the current command, or the one that holds it, came in pieces. */
+  public boolean isUploaded() {
+    return large != null && large.holds(args);
+  }
+
   /** Whether argument {@code i} was left in its upload, see {@link LargeCommand#store}. */
   boolean isUploaded(int i) {
     return large != null && large.isValue(args, i);

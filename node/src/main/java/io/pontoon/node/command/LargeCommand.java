@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.UploadHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Uploads.Upload;
@@ -185,7 +186,10 @@ public final class LargeCommand {
     return refusal != null ? refusal : keyRefusal(spec, into);
   }
 
-  /** Collections copy an element on the heap when they store it, and when they split its page. */
+  /**
+   * Collections copy an element on the heap when they store it, and when they split its page. A
+   * stream's entry, and the arguments of a script, are copied as a whole.
+   */
   private long longestElement(CommandSpec spec, Args args) {
     long longest = 0;
     if (compound.is(spec)) {
@@ -196,7 +200,7 @@ public final class LargeCommand {
         }
       }
     } else if (!spec.group().equals("string")) {
-      boolean packsAll = spec.group().equals("stream");
+      boolean packsAll = spec.group().equals("stream") || ScriptRequest.is(spec);
       for (int i = 0; i < args.count(); i++) {
         longest = packsAll ? longest + args.length(i) : Math.max(longest, args.length(i));
       }
@@ -234,6 +238,10 @@ public final class LargeCommand {
     return Varint.readLength(encoded, 0, left);
   }
 
+  boolean holds(Args args) {
+    return upload != null && args.array() == array;
+  }
+
   /** Whether argument {@code i} is empty only because its bytes were left in the upload. */
   boolean isValue(Args args, int i) {
     return i == value && args.array() == array;
@@ -253,7 +261,7 @@ public final class LargeCommand {
    * @param waiting the id under which it will wait for locks; 0 for a prepared part
    */
   public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
-    if (upload == null || args.array() != array) {
+    if (!holds(args)) {
       return copy(spec, flags, args);
     }
     upload.reference = reference;

@@ -264,7 +264,7 @@ public final class TransactionParts {
       commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order)));
     } else if (spec.across() == Across.PAIRS_WITH_OPTIONS && split.hasIndependentPairs()) {
       for (int i = 0; i < of.size(); i++) {
-        fits &= of.get(i).commands.add(spec, split.pairsOf(i));
+        fits &= of.get(i).commands.addOwn(spec, 0, split.pairsOf(i));
       }
       commands.add(new Shared(spec, of, null, List.of()));
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER

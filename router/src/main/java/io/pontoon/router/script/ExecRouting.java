@@ -10,8 +10,8 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.UploadHeader;
 import io.pontoon.common.message.ChannelKind;
-import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.topology.ClusterVersion;
@@ -121,7 +121,7 @@ public final class ExecRouting {
         words.add(exec.bytes(i));
       }
       size += sizeBound(words.getLast());
-      if (size > ClientBatch.COMMAND_MAX - Long.SIZE) {
+      if (size > UploadHeader.COMMAND_MAX - Long.SIZE) {
         return null;
       }
     }

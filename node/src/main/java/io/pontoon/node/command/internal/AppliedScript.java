@@ -63,6 +63,9 @@ final class AppliedScript {
   private final boolean isTimed;
   private final long sentMicros;
 
+  /** Bytes of its arguments if they came in pieces: it may hold them and pass them on for free. */
+  private final long uploaded;
+
   private Execution x;
   private ScriptScope scope;
   private ScriptRun run;
@@ -100,6 +103,7 @@ final class AppliedScript {
     this.invocation = invocation;
     this.permissions = permissions;
     this.sliced = scope.sliced();
+    this.uploaded = sliced == null && x.isUploaded() ? CommandCodec.sizeBound(x.args) : 0;
     this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
     this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
@@ -115,7 +119,8 @@ final class AppliedScript {
       x.reply.error(CommandErrors.OUT_OF_MEMORY);
       return null;
     }
-    run = invocation.start(sliced == null ? MEMORY : MEMORY_SLICED, random.nextLong());
+    run =
+        invocation.start(sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED, random.nextLong());
     run.permit(permissions);
     if (!x.acceptsNewOptions()) {
       run.clusterVersion(ClusterVersion.EXTENDED_COMMANDS - 1);
@@ -161,7 +166,7 @@ final class AppliedScript {
         - stepsBefore
         + calls * STEPS_OF_CALL
         + elements * STEPS_OF_ELEMENT
-        + bytes / BYTES_OF_STEP;
+        + Math.max(0, bytes - uploaded) / BYTES_OF_STEP;
   }
 
   /** Runs the script to its end; returns null, or why that cannot be here. */

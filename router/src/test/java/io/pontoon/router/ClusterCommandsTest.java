@@ -149,7 +149,7 @@ class ClusterCommandsTest {
     assertEquals(3 + 1 + SHARDS + 1 + SHARDS, ring.size());
     assertTrue(ring.getLast().matches("10922 +3"), ring.getLast());
     assertEquals(3 + 1 + SHARDS + 1 + 1, rows("RING", "1").size());
-    assertTrue(client.call("RING", "x").startsWith("-ERR RING wants "));
+    assertTrue(client.call("RING", "x").startsWith("-ERR RING expects "));
     resp3();
     String all = client.call("SHARDS");
     assertTrue(

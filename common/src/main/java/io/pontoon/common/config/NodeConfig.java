@@ -210,8 +210,7 @@ public final class NodeConfig {
           "raft.log-bytes-max",
           size("64kb", "16gb"),
           "8mb",
-          "maximum size of maximum size of a group's log in memory; a follower further behind gets"
-              + " a snapshot");
+          "maximum size of a group's log in memory; a follower further behind gets a snapshot");
 
   public static final Setting<Integer> RAFT_CHECKSUM_EVERY =
       Setting.of(

@@ -101,7 +101,7 @@ final class CurrentMap {
         offer(next);
       }
     } catch (IllegalArgumentException damaged) {
-      log.warn("received received a map from another node: {}", damaged.getMessage());
+      log.warn("received a map from another node: {}", damaged.getMessage());
     }
   }
 

@@ -1,7 +1,7 @@
 package io.pontoon.node.store;
 
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -65,7 +65,7 @@ final class CellArena {
   private long[] largeBytes = new long[1];
 
   /** The blocks of large cells that came from, or were lent as, {@link NativeBytes}; by id. */
-  private final Map<Integer, NativeBytes.Block> lent = new HashMap<>();
+  private final Map<Integer, NativeBytes.Block> lent = new LinkedHashMap<>();
 
   /** Where the next large cell is to lie, and in which block; else null. */
   private NativeBytes.Block offered;

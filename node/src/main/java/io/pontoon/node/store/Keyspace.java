@@ -421,6 +421,7 @@ public final class Keyspace implements AutoCloseable {
     long before = Cell.size(key.length, length, true) - length;
     if (length > HEAP_COPY_MAX
         && !value.block().isShared()
+        && !databases.renames(key, 0, key.length)
         && from - before >= value.block().address) {
       arena.offer(value.block(), from - before);
     }

@@ -265,7 +265,7 @@ class DataCheckTest {
     assertSays(damage.held(), "entry " + index + " of group " + needleGroup);
     assertSays(damage.lost(), "entry " + index + " of group " + needleGroup + " on this node");
     assertSays(damage.lost(), "nodes 2 and 3", REFUSES);
-    assertSays(List.of(damage.todo()), "start the node again", "new replica");
+    assertSays(List.of(damage.todo()), "restart the node", "new replica");
   }
 
   @Test

@@ -206,7 +206,7 @@ class NodeTest {
     Exception why = stopped.get(300, TimeUnit.SECONDS);
     asked.interrupt();
     asked.join();
-    assertTrue(why.getMessage().contains("on command"), why.toString());
+    assertTrue(why.getMessage().contains("(injected)"), why.toString());
     stop();
     Files.delete(faults);
     start();

@@ -24,7 +24,7 @@ final class MessageVariants {
           Variant.of(
                   "subscriptions stay behind when their slot moves",
                   NODE + "migration/SlotCopy.java",
-                  "slots.mailboxes().handOver(move.slot())",
+                  "slots.mailboxes().handOver(move.slot(), !sendsSubscriptions)",
                   "new byte[0]",
                   60,
                   "^(a lost message):")

@@ -49,8 +49,8 @@ final class SlotVariants {
           Variant.of(
                   "a slot is taken with its first piece",
                   NODE + "migration/SlotStateMachine.java",
-                  "    if (piece.last()) {\n",
-                  "    if (piece.number() == 0) {\n",
+                  "    if (piece.last()) {\n      table.take(slot);\n",
+                  "    if (piece.number() == 0) {\n      table.take(slot);\n",
                   20,
                   SEEN)
               .under("slots", 8),

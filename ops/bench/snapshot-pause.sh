@@ -57,4 +57,4 @@ done
 before=$(memory VmRSS)
 run Pause "$port" "$keys" "$value" "$rate" "$seconds" "$work"/cluster/node*/data/snapshots
 echo "resident MiB of each node: before $before, at the most $(memory VmHWM)"
-grep -h "snapshot of index.*held" "$work"/cluster/node*/log | sed 's/.*held at most \([0-9]*\).*/\1/' | sort -n | tail -1 | sed 's/.*/old forms held for a snapshot: at the most & KiB/'
+grep -h "snapshot of index.*copy-on-write" "$work"/cluster/node*/log | sed 's/.*copy-on-write memory \([0-9]*\).*/\1/' | sort -n | tail -1 | sed 's/.*/peak copy-on-write memory of a snapshot: & KiB/'

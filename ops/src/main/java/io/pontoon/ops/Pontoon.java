@@ -39,7 +39,7 @@ public final class Pontoon {
       return refused.exitCode();
     } catch (RuntimeException fault) {
       // Threads that were started would keep the process.
-      LoggerFactory.getLogger(Pontoon.class).error("{} has failed", serving.title(), fault);
+      LoggerFactory.getLogger(Pontoon.class).error("{} failed", serving.title(), fault);
       return 1;
     }
   }

@@ -45,7 +45,7 @@ public final class DataCheck {
       return new DataCheck(disk).run();
     } catch (NoSuchFileException none) {
       throw new IOException(
-          directory + " is not a node's data directory: there is no " + none.getFile(), none);
+          directory + " is not a node's data directory: " + none.getFile() + " is missing", none);
     }
   }
 

@@ -40,7 +40,7 @@ final class AccessOptions {
       names = "--password-file",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "A file whose first line is the password (default: " + PASSWORD + " is).")
+      description = "A file whose first line is the password (default: " + PASSWORD + ").")
   private Path passwordFile;
 
   @Option(

@@ -67,13 +67,13 @@ final class BenchCommand implements Callable<Integer> {
       names = {"--key-prefix", "-key-prefix"},
       paramLabel = "TEXT",
       showDefaultValue = Visibility.NEVER,
-      description = "The start of each key (default: bench: and a random word).")
+      description = "The prefix of each key (default: bench: and a random word).")
   private String keyPrefix = "bench:" + UUID.randomUUID().toString().substring(0, 8) + ":";
 
   @Option(
       names = {"--value-size", "-value-size"},
       paramLabel = "SIZE",
-      description = "The bytes of each value.")
+      description = "The size of each value.")
   private String valueSize = "100";
 
   @Option(
@@ -95,7 +95,7 @@ final class BenchCommand implements Callable<Integer> {
       description = "The time between progress lines, on standard error.")
   private String interval = "5s";
 
-  @Option(names = "--timeout", paramLabel = "TIME", description = "The wait for one reply.")
+  @Option(names = "--timeout", paramLabel = "TIME", description = "The timeout for one reply.")
   private String timeout = "10s";
 
   @Option(names = "--json", description = "Print the results as JSON.")

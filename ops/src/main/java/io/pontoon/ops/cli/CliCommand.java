@@ -66,7 +66,7 @@ final class CliCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "The wait for a reply, except of blocking commands (default: 10s).")
+      description = "The timeout for a reply, except for blocking commands (default: 10s).")
   private String timeout = "10s";
 
   @Option(names = "--json", description = "Print JSON.")

@@ -74,7 +74,7 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException {
     if (Files.exists(file)) {
-      throw new StartupException("recover: " + file + " is there already");
+      throw new StartupException("recover: " + file + " already exists");
     }
     PrintWriter out = spec.commandLine().getOut();
     try (Survivors survivors =
@@ -115,7 +115,7 @@ final class RecoverCommand implements Callable<Integer> {
           plan.slots(group.id()).cardinality(),
           loss(group));
     }
-    plan.lostGroups().forEach(group -> out.printf(row, group, "nobody", 0, "all are lost"));
+    plan.lostGroups().forEach(group -> out.printf(row, group, "none", 0, "all are lost"));
     if (!plan.lostSlots().isEmpty()) {
       out.printf(
           "The keys of %d of %d slots are lost.%n", plan.lostSlots().cardinality(), Slots.COUNT);
@@ -128,7 +128,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   private static String loss(SurvivingGroup group) {
     if (group.complete()) {
-      return "all are there";
+      return "all are present";
     }
     return group.time() == 0
         ? "none is present: any may be lost"

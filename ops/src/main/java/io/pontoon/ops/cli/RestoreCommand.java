@@ -78,7 +78,7 @@ final class RestoreCommand implements Callable<Integer> {
                 + router.place()
                 + " holds "
                 + there
-                + " keys already; a backup goes into an empty one ('pontoon import' adds keys)");
+                + " keys already; restore needs an empty cluster ('pontoon import' adds keys)");
       }
       out.println("the file is intact: " + BackupSummary.read(file));
       out.flush();

@@ -29,7 +29,7 @@ public record Replication(Map<String, Long> ends, Map<String, Long> reached, Lis
         ends.put(name, number(fields, "last"));
         boolean led = !fields.getOrDefault("leader", "none").equals("none");
         if (!led || !fields.get("answered").equals(fields.get("replicas"))) {
-          missing.put(name, name + (led ? " is not whole" : " has no leader"));
+          missing.put(name, name + (led ? " is missing replicas" : " has no leader"));
         }
       } else if (fields.containsKey("lag")) {
         String group = name.substring(0, underscore);

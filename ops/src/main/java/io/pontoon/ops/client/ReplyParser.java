@@ -43,7 +43,7 @@ public final class ReplyParser {
       case '$', '=', '!' -> bulk(type, length(line));
       case '*', '~', '>' -> aggregate(type, length(line));
       case '%' -> aggregate(type, 2L * length(line));
-      default -> throw new IOException("not a reply: " + line);
+      default -> throw new IOException("invalid RESP reply: " + line);
     };
   }
 
@@ -64,15 +64,15 @@ public final class ReplyParser {
     StringBuilder text = new StringBuilder();
     for (int b = in.read(); b != '\n' || (skipsNewlines && text.isEmpty()); b = in.read()) {
       if (b < 0) {
-        throw new EOFException("the connection ended");
+        throw new EOFException("the connection was closed");
       } else if (text.length() > LINE_MAX) {
-        throw new IOException("not a reply: a line without an end");
+        throw new IOException("invalid RESP reply: a line is too long");
       } else if (b != '\n') {
         text.append((char) b);
       }
     }
     if (text.length() < 2 || text.charAt(text.length() - 1) != '\r') {
-      throw new IOException("not a line of a reply: " + text);
+      throw new IOException("invalid RESP line: " + text);
     }
     if (recording != null) {
       recording.writeBytes((text + "\n").getBytes(StandardCharsets.ISO_8859_1));
@@ -83,7 +83,7 @@ public final class ReplyParser {
   byte[] bytes(int count) throws IOException {
     byte[] bytes = in.readNBytes(count);
     if (bytes.length < count) {
-      throw new EOFException("the connection ended inside a reply");
+      throw new EOFException("the connection was closed in the middle of a reply");
     }
     if (recording != null) {
       recording.writeBytes(bytes);
@@ -95,7 +95,7 @@ public final class ReplyParser {
     try {
       return Integer.parseInt(line.substring(1));
     } catch (NumberFormatException e) {
-      throw new IOException("not a reply: " + line, e);
+      throw new IOException("invalid RESP reply: " + line, e);
     }
   }
 

@@ -75,9 +75,9 @@ public final class Pod {
     Matcher name = NAME.matcher(host);
     if (!name.matches()) {
       throw StartupException.configuration(
-          "--stateful-set: the host's name is '"
+          "--stateful-set: the host name '"
               + host
-              + "', and no pod's of a StatefulSet, which ends with a number");
+              + "' is not that of a StatefulSet's pod, which ends with a number");
     }
     String api = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
     String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT_HTTPS", "443");

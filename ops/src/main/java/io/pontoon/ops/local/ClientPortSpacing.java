@@ -38,7 +38,10 @@ public final class ClientPortSpacing {
       if (first != node.ports.first()) {
         setClientPort(node.configFile, first);
         changes.add(
-            node.configFile + ": client.port is now " + first + ", since each lane has one");
+            node.configFile
+                + ": client.port is now "
+                + first
+                + ", because each lane needs its own port");
       }
       free = first + node.ports.count();
     }

@@ -132,7 +132,7 @@ public final class ClusterChanges {
           Replication now = replication();
           return now.isWhole() && now.hasReached(ends);
         },
-        "does not catch up");
+        "has not caught up");
   }
 
   private static void await(

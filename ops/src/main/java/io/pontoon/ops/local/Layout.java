@@ -47,7 +47,7 @@ public record Layout(List<NodeAddress> nodes, int shards) {
       nodes.add(new NodeAddress(id, processLocation.host("node" + id), ports.next(), ""));
     }
     Layout layout = new Layout(nodes, wantedShards == null ? 6 : wantedShards);
-    write(file, "# The shape of this cluster, made at its first start.\n" + layout.yaml());
+    write(file, "# The layout of this cluster, written at its first start.\n" + layout.yaml());
     return layout;
   }
 

@@ -97,7 +97,7 @@ public final class LocalCluster {
     int first = wanted.port == null ? 6379 : wanted.port;
     if (first != 0 && !Ports.isFree(first)) {
       throw new StartupException(
-          "port " + first + " is taken; choose another with --port, or --port 0");
+          "port " + first + " is in use; choose another with --port, or --port 0");
     }
     Ports ports = new Ports();
     ports.taken(first);

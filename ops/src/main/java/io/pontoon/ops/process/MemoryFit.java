@@ -50,14 +50,14 @@ public final class MemoryFit {
     long data = (memory - 2 * heap - JVM_BYTES) / 100 * PERCENT / nodes;
     if (data < LEAST_BYTES) {
       throw StartupException.configuration(
-          "memory.max: of "
+          "memory.max: "
               + memory / MB
-              + " MB nothing is left for data beside a heap of "
+              + " MB leaves no room for data after a heap of "
               + heap / MB
               + " MB, buffers and the JVM; give it 512 MB or more, or set memory.max");
     }
     log.info(
-        "memory: {} MB, of them {} for the node's data, {} for the heap, the rest for buffers and"
+        "memory: {} MB in total, {} for the node's data, {} for the heap, the rest for buffers and"
             + " the JVM",
         memory / MB,
         data / MB,

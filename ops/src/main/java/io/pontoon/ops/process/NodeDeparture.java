@@ -79,7 +79,7 @@ final class NodeDeparture {
           Files.delete(file);
         }
       }
-      log.info("{} is empty again: its node has left the cluster", data);
+      log.info("{} was emptied: its node has left the cluster", data);
     } catch (IOException | UncheckedIOException e) {
       throw StartupException.storage("cannot empty " + data + ": " + ErrorText.of(e), e);
     }

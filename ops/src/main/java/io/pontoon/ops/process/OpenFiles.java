@@ -31,7 +31,7 @@ final class OpenFiles {
     }
     log.warn(
         "router.max-clients is {}, but this process may open only {} files: it is reduced to {}. To"
-            + " have more, raise 'ulimit -n'",
+            + " allow more, raise 'ulimit -n'",
         asked,
         filesMax,
         possible);

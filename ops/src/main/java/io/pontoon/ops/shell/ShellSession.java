@@ -139,7 +139,7 @@ public final class ShellSession implements AutoCloseable {
     }
     throw new StartupException(
         "not executed: the transaction was lost with the connection; "
-            + (name.equals("exec") ? "begin it again" : "type DISCARD, and begin it again"));
+            + (name.equals("exec") ? "start it again" : "type DISCARD and start it again"));
   }
 
   private StartupException lost(ServerException failure, boolean mayWrite) {

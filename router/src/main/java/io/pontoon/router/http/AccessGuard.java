@@ -61,11 +61,11 @@ final class AccessGuard {
     if (audience == HttpApi.LOCAL && !isLocal) {
       throw new ApiException(
           403,
-          "the REST API and the console serve only direct clients on loopback; to serve all who"
-              + " reach this port, start the router with http.api=on");
+          "the REST API and the console serve only direct clients on loopback; to serve other"
+              + " clients, start the router with http.api=on");
     }
     if (requiresTls && !hasTls) {
-      throw new ApiException(403, "this router requires TLS of clients; use https:// on this port");
+      throw new ApiException(403, "this router requires TLS; use https:// on this port");
     }
     checkHost(headers.get(HttpHeaderNames.HOST, "localhost"));
   }

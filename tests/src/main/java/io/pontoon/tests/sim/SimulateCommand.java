@@ -39,7 +39,10 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int STACK_FRAMES = 12;
   private static final long PROGRESS_MILLIS = 2_000;
 
-  @Option(names = "--seeds", defaultValue = "100", description = "worlds to run; default 100")
+  @Option(
+      names = "--seeds",
+      defaultValue = "100",
+      description = "simulations to run, one per seed; default 100")
   private long seeds;
 
   @Option(
@@ -57,13 +60,19 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       description = "comma-separated fault names, all, or none; default all")
   private String faults;
 
-  @Option(names = "--nodes", defaultValue = "5", description = "default 5")
+  @Option(names = "--nodes", defaultValue = "5", description = "nodes in each cluster; default 5")
   private int nodes;
 
-  @Option(names = "--routers", defaultValue = "2", description = "default 2")
+  @Option(
+      names = "--routers",
+      defaultValue = "2",
+      description = "routers in each cluster; default 2")
   private int routers;
 
-  @Option(names = "--clients", defaultValue = "12", description = "default 12")
+  @Option(
+      names = "--clients",
+      defaultValue = "12",
+      description = "clients in each cluster; default 12")
   private int clients;
 
   @Option(
@@ -104,25 +113,28 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       arity = "0..1",
       fallbackValue = "acknowledged",
       description =
-          "the same, and which commands of a connection must keep their order: per-key,"
+          "like --pipelines, and which commands of a connection must keep their order: per-key,"
               + " acknowledged or executed; default acknowledged")
   private String pipelineOrder;
 
   @Option(
       names = "--keep-going",
-      description = "run all worlds and print every failure; do not shrink, and write no trace")
+      description = "run all seeds and print every failure; do not shrink, and write no trace")
   private boolean keepGoing;
 
-  @Option(names = "--no-shrink", description = "write a failed world's trace with all its faults")
+  @Option(names = "--no-shrink", description = "write a failed run's trace with all its faults")
   private boolean noShrink;
 
-  @Option(names = "--threads", defaultValue = "0", description = "default: one for each processor")
+  @Option(
+      names = "--threads",
+      defaultValue = "0",
+      description = "simulations that run in parallel; default: one for each processor")
   private int threads;
 
   @Option(
       names = "--trace",
       defaultValue = ".",
-      description = "directory for the trace of a failed world; default: the current one")
+      description = "directory for the trace of a failed run; default: the current one")
   private Path traces;
 
   @CommandLine.Spec private CommandLine.Model.CommandSpec spec;

@@ -175,7 +175,11 @@ class ShellTest {
 
   @Test
   void helpAndCompletionComeFromTheCommandTable() {
-    assertTrue(CommandHelp.about(List.of("set")).startsWith("SET key value [NX | XX] [GET] "));
+    assertTrue(
+        CommandHelp.about(List.of("set"))
+            .startsWith(
+                "SET key value [NX | XX | IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest"
+                    + " | IFDNE ifdne-digest] [GET] "));
     assertTrue(CommandHelp.about(List.of("@hash")).contains("  HGETALL  "));
     assertTrue(CommandHelp.about(List.of("hgteall")).endsWith("did you mean HGETALL?"));
     assertTrue(CommandHelp.completions(List.of()).containsAll(Set.of("GET", "HELP")));

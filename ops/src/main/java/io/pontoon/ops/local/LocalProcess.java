@@ -11,6 +11,7 @@ import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Probe;
 import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -328,7 +329,13 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     // number but no command line.
     return line.isPresent()
         ? line.get().contains(config().toString())
-        : !Files.exists(Path.of("/proc/self"));
+        : !Files.exists(Path.of("/proc/self")) || isExiting(handle.pid());
+  }
+
+  /** Its command line is gone, but threads that free its memory still hold its ports and locks. */
+  private static boolean isExiting(long pid) {
+    String[] threads = new File("/proc/" + pid + "/task").list();
+    return threads != null && threads.length > 1;
   }
 
   /** The one-letter state that ps shows, or nothing when it cannot be told. */

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Programs run to their end, and what the operating system knows of those that go on. */
 public final class Processes {
+  /** The index of the thread count in /proc/PID/stat, counted from the state. */
+  private static final int THREADS = 17;
+
   private Processes() {}
 
   /**
@@ -111,7 +114,10 @@ public final class Processes {
     try {
       String stat = read(Path.of("/proc/" + pid + "/stat"));
       int state = stat.lastIndexOf(')') + 2;
-      return state > 1 && state < stat.length() && stat.charAt(state) != 'Z';
+      // The first thread is a zombie while the others still hold the sockets and free the memory.
+      return state > 1
+          && state < stat.length()
+          && (stat.charAt(state) != 'Z' || !stat.substring(state).split(" ")[THREADS].equals("1"));
     } catch (UncheckedIOException ended) { // while it was read
       return false;
     }

@@ -154,7 +154,8 @@ public final class TransactionScenarios extends Scenario {
       pass(SECOND / 2);
     }
     String outcome = call("CLIENT OUTCOME " + token);
-    assertTrue(outcome.startsWith("-ERR what became of"), "the outcome: " + outcome);
+    assertTrue(
+        outcome.startsWith("-ERR the outcome of the write has expired"), "the outcome: " + outcome);
   }
 
   /** A group is out of reach between its grant and the commit, and the router dies. */

@@ -89,7 +89,7 @@ public final class LargeCommand {
 
   /** Whether commands of this row stand for an uploaded one. */
   public boolean isReference(CommandSpec spec) {
-    return spec == run;
+    return spec.id() == run.id();
   }
 
   /** The epoch of the map by which the command of a reference was routed. */
@@ -105,7 +105,7 @@ public final class LargeCommand {
   }
 
   private @Nullable String heapRefusal(@Nullable CommandSpec spec, long length, int arguments) {
-    int cost = spec == compound.part() ? PART_ARGUMENT_COST : ARGUMENT_COST;
+    int cost = spec.id() == compound.part().id() ? PART_ARGUMENT_COST : ARGUMENT_COST;
     long needed = length + (long) cost * arguments;
     return needed <= uploads.limits().heapMax()
         ? null
@@ -158,7 +158,7 @@ public final class LargeCommand {
     byte[] head = new byte[Math.min(length, 3 + VARINT_MAX)];
     from.bytes.read(0, head, 0, head.length);
     CommandSpec spec = compound.command(head, 0);
-    if (spec == null || spec.route() == CommandSpec.Route.ROUTER || spec == run) {
+    if (spec == null || spec.route() == CommandSpec.Route.ROUTER || spec.id() == run.id()) {
       throw new IllegalArgumentException("not a command for nodes");
     }
     int count = length(from, 3);
@@ -239,12 +239,17 @@ public final class LargeCommand {
   }
 
   boolean holds(Args args) {
-    return upload != null && args.array() == array;
+    return upload != null && isLoaded(args);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same array, not the same bytes
+  private boolean isLoaded(Args args) {
+    return args.array() == array;
   }
 
   /** Whether argument {@code i} is empty only because its bytes were left in the upload. */
   boolean isValue(Args args, int i) {
-    return i == value && args.array() == array;
+    return i == value && isLoaded(args);
   }
 
   /** Sets the key in argument {@code key} to the value that was left in the upload. */
@@ -261,7 +266,7 @@ public final class LargeCommand {
    * @param waiting the id under which it will wait for locks; 0 for a prepared part
    */
   public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
-    if (!holds(args)) {
+    if (upload == null || !isLoaded(args)) {
       return copy(spec, flags, args);
     }
     upload.reference = reference;
@@ -279,8 +284,8 @@ public final class LargeCommand {
     announce(encoded.length);
     CommandCodec.readArgs(encoded, 0, encoded.length, x.args);
     CommandSpec spec = compound.command(encoded, 0);
-    CommandSpec loaded = spec == run ? begin(x, CommandCodec.flags(encoded, 0)) : spec;
-    if (loaded == null || loaded == run) {
+    CommandSpec loaded = spec.id() == run.id() ? begin(x, CommandCodec.flags(encoded, 0)) : spec;
+    if (loaded == null || loaded.id() == run.id()) {
       throw new IllegalStateException("an upload that was kept cannot be executed");
     }
     return loaded;

@@ -66,6 +66,7 @@ public final class RuleSurvey implements AutoCloseable {
     return scanned || overflowed;
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // names wrap whole arrays
   private long find(ByteBuffer name) {
     return keyspace.find(name.array(), 0, name.limit(), Long.MIN_VALUE);
   }

@@ -36,14 +36,14 @@ public final class ReplicaRules {
   /** Whether there is work that hibernation must not interrupt. */
   public boolean isBusy() {
     ClusterMap map = replica.slots().map();
-    return migration != null || map != null && map.rules().change().isInProgress() || isBehind();
+    return migration != null || (map != null && map.rules().change().isInProgress()) || isBehind();
   }
 
   /** Whether the group may be frozen before the next batch is applied. */
   boolean isFreezing() {
     ClusterMap map = replica.slots().map();
     return replica.appliedIndex() < freezeIndex
-        || map != null && map.rules().change().phase() == RuleChange.Phase.COPY;
+        || (map != null && map.rules().change().phase() == RuleChange.Phase.COPY);
   }
 
   /** Continues a change of the rules, if there is one. */

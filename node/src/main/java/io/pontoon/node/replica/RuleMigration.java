@@ -220,7 +220,7 @@ final class RuleMigration implements AutoCloseable {
   private static boolean has(RuleReply progress, long attempt, int index) {
     return progress.complete()
         || progress.attempt() > attempt
-        || progress.attempt() == attempt && progress.next() > index;
+        || (progress.attempt() == attempt && progress.next() > index);
   }
 
   void onReply(int node, RuleReply reply) {

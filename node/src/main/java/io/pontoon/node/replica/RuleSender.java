@@ -42,7 +42,7 @@ final class RuleSender {
 
   /** Sends the current piece if it is new or its reply is overdue. */
   void send(ReplicaHost host, GroupInfo destination, long now) {
-    if (complete || !sendsNow && now - sentAt < RESEND_NANOS) {
+    if (complete || (!sendsNow && now - sentAt < RESEND_NANOS)) {
       return;
     }
     if (node == 0 || !replied) {

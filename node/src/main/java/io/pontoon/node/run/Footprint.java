@@ -32,9 +32,11 @@ public final class Footprint {
   /** Analyzes a command that has passed the state machine's check; returns this. */
   public Footprint of(CommandSpec spec, int flags, Args args) {
     count = 0;
-    locks = compound.isPart(spec) || spec == runUpload; // what it stands for is not known yet
+    locks =
+        compound.isPart(spec) || spec.id() == runUpload.id(); // what it stands for is not known yet
     anyKey =
-        spec == runUpload || ((flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args));
+        spec.id() == runUpload.id()
+            || ((flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args));
     for (cursor.reset(spec, args); cursor.next(); ) {
       if (count == accesses.length) {
         accesses = Arrays.copyOf(accesses, count * 2);

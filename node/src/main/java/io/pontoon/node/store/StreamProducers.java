@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class StreamProducers {
   /**
+   * The limits and counters of a stream.
+   *
    * @param seconds how long an id is remembered, counted from the time in its entry's id
    * @param maxSize how many ids of one producer are remembered
    * @param added ids ever remembered

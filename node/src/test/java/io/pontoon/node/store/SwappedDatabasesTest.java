@@ -25,6 +25,7 @@ final class SwappedDatabasesTest {
   /** The length of each name's value. */
   private Map<ByteBuffer, Integer> model = new HashMap<>();
 
+  @SuppressWarnings("ByteBufferBackingArray") // keys wrap whole arrays
   private void change(Keyspace keyspace) {
     int one = random.nextInt(DATABASES);
     int other = random.nextInt(DATABASES);

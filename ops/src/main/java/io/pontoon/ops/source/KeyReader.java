@@ -254,7 +254,7 @@ public final class KeyReader implements AutoCloseable {
           place = masters.get(i).slots().get(slot) ? masters.get(i).place() : null;
         }
         if (place != null) {
-          byNode.computeIfAbsent(place, unused -> new ArrayList<>()).add(index);
+          byNode.computeIfAbsent(place, _ -> new ArrayList<>()).add(index);
         }
       }
       byNode.forEach(this::send);

@@ -40,14 +40,15 @@ public final class SpoolFile implements AutoCloseable {
 
   public void append(byte[] bytes, int offset, int count) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, count);
+    long end = length + count; // only one thread appends
     try {
       while (buffer.hasRemaining()) {
-        channel.write(buffer, length + count - buffer.remaining());
+        channel.write(buffer, end - buffer.remaining());
       }
     } catch (IOException e) {
       throw failure(e);
     }
-    length += count;
+    length = end;
   }
 
   /** Returns how many bytes were read; -1 at the end. */

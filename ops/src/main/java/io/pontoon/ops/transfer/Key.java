@@ -24,7 +24,7 @@ record Key(int database, ByteBuffer bytes) {
   static Map<Integer, List<byte[]>> byDatabase(Collection<Key> keys) {
     Map<Integer, List<byte[]>> names = new TreeMap<>();
     keys.forEach(
-        key -> names.computeIfAbsent(key.database, unused -> new ArrayList<>()).add(key.name()));
+        key -> names.computeIfAbsent(key.database, _ -> new ArrayList<>()).add(key.name()));
     return names;
   }
 

@@ -86,7 +86,7 @@ final class MovedSlots {
     for (Key key : keys) {
       stale.computeIfAbsent(
           key,
-          unused -> {
+          _ -> {
             queued.incrementAndGet();
             return queue.add(key);
           });

@@ -166,7 +166,7 @@ final class StreamPieces implements StreamVisitor {
   @Override
   public void idempotentId(byte[] producer, byte[] id, long millis, long sequence) {
     producers
-        .computeIfAbsent(new Key(0, producer), unused -> new ArrayList<>())
+        .computeIfAbsent(new Key(0, producer), _ -> new ArrayList<>())
         .add(new Produced(id, new Id(millis, sequence)));
     isExtended = true;
   }

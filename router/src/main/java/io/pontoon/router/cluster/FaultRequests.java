@@ -21,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class FaultRequests {
   /**
+   * What the nodes replied.
+   *
    * @param replies by node
    * @param silent nodes that were sent the request and did not reply
    */

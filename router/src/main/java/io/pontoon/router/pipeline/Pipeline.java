@@ -166,7 +166,7 @@ final class Pipeline implements CommandQueue {
 
   /** A group has neither executed nor refused a step. */
   void notTried(Step step) {
-    mayReserve &= step != steps.getFirst();
+    mayReserve &= !step.equals(steps.getFirst());
     landed();
   }
 

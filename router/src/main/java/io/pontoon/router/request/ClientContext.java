@@ -386,7 +386,7 @@ public final class ClientContext {
   /** Sends commands to groups at the level that the client has set for its reads. */
   public ClientSession session() {
     Consistency level = served(state.consistency);
-    if (session.consistency() != level || session.database() != state.database) {
+    if (!session.consistency().equals(level) || session.database() != state.database) {
       session = session.at(level);
     }
     return session;
@@ -395,7 +395,8 @@ public final class ClientContext {
   /** Sends a command to groups at a level of its own. */
   public ClientSession session(Consistency asked) {
     Consistency consistency = served(asked);
-    if (sessionOnce.consistency() != consistency || sessionOnce.database() != state.database) {
+    if (!sessionOnce.consistency().equals(consistency)
+        || sessionOnce.database() != state.database) {
       sessionOnce = session.at(consistency);
     }
     return sessionOnce;

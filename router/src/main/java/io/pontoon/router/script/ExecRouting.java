@@ -70,7 +70,7 @@ public final class ExecRouting {
     List<byte[]> keys = new ArrayList<>();
     for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
       CommandSpec spec = compound.command(exec, i);
-      if (spec == time || Publications.takes(spec)) {
+      if (spec.id() == time.id() || Publications.takes(spec)) {
         continue;
       }
       Args args = CompoundCommand.held(exec, i);
@@ -90,7 +90,7 @@ public final class ExecRouting {
   }
 
   private static int group(List<byte[]> keys, boolean hasScripts, RouteTable routes) {
-    if (routes.groups().length == 1 || keys.isEmpty() && !hasScripts) {
+    if (routes.groups().length == 1 || (keys.isEmpty() && !hasScripts)) {
       return routes.groupOf(ChannelKind.SLOT);
     }
     int group = keys.isEmpty() ? ROUTER : routes.groupOf(keys.getFirst());
@@ -114,7 +114,7 @@ public final class ExecRouting {
         Args args = ScriptRouting.arguments(script, CompoundCommand.held(exec, i), flags, context);
         words.add(
             encode(routing.row(script), CommandCodec.flags(exec.array(), exec.offset(i)), args));
-      } else if (spec == time) {
+      } else if (spec.id() == time.id()) {
         byte[] micros = ByteBuffer.allocate(Long.BYTES).putLong(context.micros()).array();
         words.add(encode(time, 0, Args.of(List.of(micros))));
       } else {

@@ -52,6 +52,7 @@ final class Lookahead {
   }
 
   /** {@code key}: the first argument, if the reply may be a page. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Guess(byte[] reply, byte @Nullable [] key) {}
 
   private final Planner planner;

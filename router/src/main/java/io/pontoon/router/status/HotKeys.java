@@ -26,6 +26,8 @@ public final class HotKeys {
   private static final int KEY_BYTES_MAX = 512;
 
   /**
+   * The arguments of {@code HOTKEYS START}.
+   *
    * @param count how many keys are reported
    * @param nanos how long the session lasts
    * @param sampleRatio one command in so many is counted

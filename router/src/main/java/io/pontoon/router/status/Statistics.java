@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a router tells of its past, over all loops. Metrics never go back, so {@code CONFIG
@@ -25,7 +26,7 @@ public final class Statistics {
   public final LatencyMonitor latency = new LatencyMonitor();
 
   /** The current or last session of HOTKEYS; holds null when there is none. */
-  public final AtomicReference<HotKeys> hotKeys = new AtomicReference<>();
+  public final AtomicReference<@Nullable HotKeys> hotKeys = new AtomicReference<>();
 
   public final NodeHistory history = new NodeHistory();
   private final CommandTable table;

@@ -38,7 +38,7 @@ final class FaultCommand {
 
   static LocalCommand of(String row) {
     return LocalCommand.inOrder(
-        (args, client, unused, sink) -> {
+        (args, client, _, sink) -> {
           new FaultCommand(client.clusterClient(), sink, client.state().resp3).run(row, args);
           return false;
         });

@@ -27,10 +27,11 @@ final class OwnWrites {
   byte @Nullable [] reply(Call read, Call last) {
     Args written = last.args;
     int value = read.args.count();
+    CommandSpec write = writes.get(read.spec.id());
     if (last.expected != Conditions.NO_ERROR
         || written.count() != value + 1
-        || !(writes.get(read.spec.id()) instanceof CommandSpec write
-            && write.id() == last.spec.id())) {
+        || write == null
+        || write.id() != last.spec.id()) {
       return null;
     }
     for (int i = 0; i < value; i++) {

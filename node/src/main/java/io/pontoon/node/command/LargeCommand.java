@@ -105,7 +105,8 @@ public final class LargeCommand {
   }
 
   private @Nullable String heapRefusal(@Nullable CommandSpec spec, long length, int arguments) {
-    int cost = spec.id() == compound.part().id() ? PART_ARGUMENT_COST : ARGUMENT_COST;
+    int cost =
+        spec != null && spec.id() == compound.part().id() ? PART_ARGUMENT_COST : ARGUMENT_COST;
     long needed = length + (long) cost * arguments;
     return needed <= uploads.limits().heapMax()
         ? null

@@ -69,7 +69,8 @@ final class Contents {
     assertEquals(expected.deadlines.keySet(), actual.deadlines.keySet(), "what expires");
     expected.deadlines.forEach(
         (name, deadline) ->
-            assertEquals(deadline, actual.deadlines.get(name), TOLERANCE_MILLIS, name));
+            assertEquals(
+                (double) deadline, actual.deadlines.get(name), (double) TOLERANCE_MILLIS, name));
   }
 
   private void read(RespConnection server, String name, String key) {

@@ -187,6 +187,13 @@ final class Proposals {
         && host.logSpace().takesCommands(replica, length() + bytes);
   }
 
+  /** As {@link #mayAdd}, for what is accepted like a deletion when disk space is short. */
+  boolean mayAddToFreeSpace(int bytes) {
+    return replica.leads()
+        && fit(bytes, config.waitingBytesMax())
+        && host.logSpace().takesEntries(length() + bytes);
+  }
+
   /** Adds an encoded {@code SlotChange}. */
   void addSlot(byte[] change) {
     builder.addSlot(change);

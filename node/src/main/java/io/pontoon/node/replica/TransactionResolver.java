@@ -182,7 +182,9 @@ public final class TransactionResolver {
 
   private void propose(Id id, byte how) {
     byte[] end = TransactionEnd.encode(id, how);
-    if (proposals.mayAdd(end.length)) {
+    // An open transaction postpones the snapshot that would free the disk.
+    boolean isOpen = machine().transactions().isOpen(id);
+    if (isOpen ? proposals.mayAddToFreeSpace(end.length) : proposals.mayAdd(end.length)) {
       proposals.addTransaction(end);
     }
   }

@@ -95,6 +95,18 @@ class SlicedScriptsTest {
   }
 
   @Test
+  void thePatternsOfSortDoNotSeeItsWrites() {
+    group.write("RPUSH {t}names a");
+    group.write("SET {t}a old");
+    assertEquals(PAUSED, begin("redis.call('set', '{t}a', 'new')" + NEXT_SLICE));
+    assertEquals(TwoReplicas.ORDER, group.readAny("SORT_RO {t}names ALPHA GET {t}*"));
+    assertEquals("LOCKED", group.write(PartCommand.prepare(2, 0, "SORT {t}names ALPHA GET {t}*")));
+    assertEquals(TwoReplicas.WAITS, group.write("SORT {t}names ALPHA GET {t}* STORE {t}copy"));
+    group.end(1, TransactionEnd.NEVER);
+    assertEquals("$3 old", group.read("LINDEX {t}copy 0"));
+  }
+
+  @Test
   void itWaitsForAKeyOfAnotherTransaction() {
     assertEquals("*1 :1", group.write(PartCommand.prepare(2, 0, "INCR b")));
     assertEquals(refusal(ScriptRefusal.LOCKED), begin("return redis.call('incr', 'b')"));
@@ -129,7 +141,7 @@ class SlicedScriptsTest {
     byte[][] words = {bytes(""), bytes("0"), bytes("7"), bytes("0"), bytes("news"), bytes("2")};
     assertEquals("+OK", group.write(PartCommand.encode(TABLE.internal("subscribe"), words)));
     long before = group.machine.slots().mailboxes().posted();
-    assertEquals("*1 $4 :1", begin("return redis.call('publish', 'news', 'x')"));
+    assertEquals("*1 $4 :2", begin("return redis.call('publish', 'news', 'x')"));
     assertEquals(before, group.machine.slots().mailboxes().posted());
     commit();
     assertEquals(before + 1, group.machine.slots().mailboxes().posted());

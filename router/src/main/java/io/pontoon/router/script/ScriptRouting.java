@@ -1,9 +1,11 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Invocation;
@@ -32,6 +34,9 @@ public final class ScriptRouting {
 
   /** A longer source is not compiled on a lane. */
   private static final int SOURCE_MAX = 256 << 10;
+
+  /** The first slice brings the arguments, their keys twice, and must fit one command. */
+  private static final int SLICED_BYTES_MAX = ClientBatch.COMMAND_MAX / 2 - 2 * SOURCE_MAX;
 
   private static final int REMEMBERED_MAX = 4096;
   private static final byte[] NONE = {};
@@ -73,7 +78,9 @@ public final class ScriptRouting {
   public GroupRequest sliced(Invocation invocation, Args command, ScriptContext context) {
     ScriptHistory history = history(invocation);
     int group =
-        history.isLong() && mayEverTravel(invocation, context)
+        history.isLong()
+                && CommandCodec.sizeBound(command) <= SLICED_BYTES_MAX
+                && mayEverTravel(invocation, context)
             ? groupOfKeys(invocation, context)
             : ROUTER;
     return group == ROUTER

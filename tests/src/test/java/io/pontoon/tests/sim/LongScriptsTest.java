@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.tests.harness.TestSeed;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scripts that take many log entries: in slices within one group, in chunks over several. */
 @Tag("integration")
 @NullMarked
-final class LongScriptsTest extends Scenario {
+final class LongScriptsTest extends LongScriptScenario {
   /** Takes several slices, with few calls. */
   private static final String COUNT_UP =
       "for i = 1, 400 do for j = 1, 2e4 do end"
@@ -40,41 +39,6 @@ final class LongScriptsTest extends Scenario {
           + " if redis.call('get', p .. i) ~= n then return -1 end end"
           + " local list = redis.call('lrange', p .. 'list', 0, -1)"
           + " for i = 1, 500 do if list[i] ~= n then return -1 end end return n + 0";
-
-  private void begin(long seed, int groups) {
-    start(
-        seed,
-        groups,
-        config ->
-            config
-                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 2L << 20)
-                .with(NodeConfig.WAL_SEGMENT_BYTES, 1L << 20)
-                .with(NodeConfig.WAL_BYTES_MAX, 16L << 20)
-                .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20)
-                .with(NodeConfig.RAFT_LOG_BYTES_MAX, 4L << 20));
-  }
-
-  private static String eval(String script, String keysAndArguments) {
-    return "EVAL " + script.replace(' ', '\t') + " " + keysAndArguments;
-  }
-
-  /** Whether a replica of the group has changes that are not committed. */
-  private boolean isOpen(int group) {
-    return world.watch().replicasOf(group).stream().anyMatch(each -> !each.machine().maySnapshot());
-  }
-
-  private void awaitOpen(int group) {
-    long deadline = world.time() + 10 * SECOND;
-    while (!isOpen(group)) {
-      assertTrue(world.time() < deadline, "group " + group + " runs no long script");
-      pass(MILLI / 10);
-    }
-  }
-
-  private void replicasAreAlike() {
-    pass(2 * SECOND);
-    world.watch().checkEqual();
-  }
 
   @Test
   void aSlicedScriptHoldsUpOnlyItsOwnKeys() {
@@ -98,6 +62,22 @@ final class LongScriptsTest extends Scenario {
     ask(router(2), "INCR " + key, ":401");
     judge();
     replicasAreAlike();
+  }
+
+  @Tag("long")
+  @Test
+  void aScriptWhoseRouterIsLostIsUndoneOnFullDisks() {
+    begin(1, 2);
+    String key = key(1);
+    ask(router(1), eval("while true do redis.call('incr', KEYS[1]) end", "1 " + key), null);
+    awaitOpen(1);
+    world.nodes().forEach(each -> each.disk().limit(each.disk().used() + (100 << 10)));
+    delay(router(1), leader(1), 5 * SECOND);
+    pass(2 * SECOND);
+    assertTrue(isOpen(1));
+    router(1).die(SimProcess.End.KILLED);
+    await("the abort", () -> !isOpen(1));
+    check("EXISTS " + key, ":0");
   }
 
   /** In one slot the group runs a script itself, without any guess. */

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -8,6 +9,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.CommandRunner;
@@ -111,14 +113,38 @@ public final class LockedKeys {
     }
     if (!spec.hasKeys() && !spec.isWrite()) {
       x.transactions.locks().awaitHolders(id);
-    } else if (compound.isPart(spec)) {
-      PartHeader header = PartHeader.read(x.args);
-      Transactions.Id part = new Transactions.Id(header.loop(), header.number());
-      x.transactions.await(id, of(spec, x.args), part);
     } else {
-      x.transactions.await(id, of(spec, x.args), null);
+      LockRequest keys = of(spec, x.args);
+      if (maySeeOpenTransaction(x, spec)) {
+        keys.addJournal();
+      }
+      x.transactions.await(id, keys, compound.isPart(spec) ? partId(x.args) : null);
     }
     x.reply.raw(LockWait.reply(id));
+  }
+
+  private static Transactions.Id partId(Args args) {
+    PartHeader header = PartHeader.read(args);
+    return new Transactions.Id(header.loop(), header.number());
+  }
+
+  /** The patterns of SORT lead to keys that it does not name, which may have uncommitted values. */
+  private boolean maySeeOpenTransaction(Execution x, CommandSpec spec) {
+    return x.transactions.open() != null && hasPatterns(spec, x.args);
+  }
+
+  private boolean hasPatterns(CommandSpec spec, Args args) {
+    if (!compound.is(spec)) {
+      return SortSyntax.hasPatterns(spec, args);
+    }
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      CommandSpec held = compound.command(args, i);
+      if ((held.across() == Across.PATTERNS || compound.is(held))
+          && hasPatterns(held, CompoundCommand.held(args, i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether {@link #waits} would return true; changes nothing. */
@@ -134,12 +160,11 @@ public final class LockedKeys {
     if (!spec.hasKeys()) {
       return spec.isWrite() ? locks.mustWait(LockRequest.ofEverything()) : locks.hasHolders();
     }
+    if (maySeeOpenTransaction(x, spec)) {
+      return !compound.isPart(spec) || x.transactions.part(partId(args)) == null;
+    }
     if (compound.isPart(spec)) {
-      if (isUncontended(x)) {
-        return false;
-      }
-      PartHeader header = PartHeader.read(args);
-      if (x.transactions.part(new Transactions.Id(header.loop(), header.number())) != null) {
+      if (isUncontended(x) || x.transactions.part(partId(args)) != null) {
         return false;
       }
       LockRequest keys = of(spec, args);

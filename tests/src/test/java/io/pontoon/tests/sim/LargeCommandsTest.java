@@ -119,6 +119,89 @@ final class LargeCommandsTest extends Scenario {
     underFaults(1);
   }
 
+  /** What interrupts an upload. */
+  private enum Fault {
+    LEADER_DIES,
+    SLOT_MOVES,
+    SLOT_MOVES_AND_LEADER_DIES,
+    ALL_NODES_DIE,
+    ROUTER_DIES
+  }
+
+  /** Writes that append to, or set, one key or two. */
+  private static final List<String> WRITES =
+      List.of(
+          "SET <1> <value>",
+          "MSET <1> <value> <2> <value>",
+          "MULTI; APPEND <1> <value>; APPEND <2> <value>; EXEC",
+          "APPEND <1> <value>",
+          "EVAL redis.call('append',KEYS[1],ARGV[1])return(redis.call('append',KEYS[2],ARGV[1]))"
+              + " 2 <1> <2> <value>");
+
+  @Test
+  void eachFaultStrikesBetweenTwoPieces() {
+    begin(1);
+    for (Fault fault : Fault.values()) {
+      interrupt(WRITES.get(fault.ordinal()), fault);
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("worlds")
+  void eachFaultStrikesEachWrite(long seed) {
+    begin(seed);
+    for (Fault fault : Fault.values()) {
+      WRITES.forEach(write -> interrupt(write, fault));
+    }
+  }
+
+  private void interrupt(String write, Fault fault) {
+    String what = "world " + world.plan().seed() + ", " + fault + " during " + write;
+    call(keyed("DEL <1> <2>"));
+    int group = groupOf(one);
+    SimNode leader = leader(group);
+    Supplier<String> reply = ask(router(1), keyed(write), null);
+    awaitUpload(group);
+    pass(chance.between(0, 3 * MILLI));
+    strike(fault, group, leader);
+    await("a reply in " + what, () -> reply.get() != null);
+    pass(3 * SECOND);
+
+    String stored = call("GET " + one);
+    boolean isDone = stored.contains(VALUE);
+    String absent = call("GET absent");
+    assertTrue(isDone ? stored.length() < VALUE.length() + 8 : stored.equals(absent), what);
+    assertEquals(write.contains("<2>") ? stored : absent, call("GET " + two), what);
+    if (fault != Fault.ROUTER_DIES && !reply.get().startsWith("-INDETERMINATE")) {
+      assertEquals(!reply.get().startsWith("-"), isDone, what + ": " + reply.get());
+    }
+    if (fault == Fault.LEADER_DIES || fault == Fault.SLOT_MOVES) {
+      assertTrue(isDone, what + ": " + reply.get());
+    }
+    if (uploaded(1) + uploaded(2) > 0) {
+      pass(Uploads.IDLE_MILLIS * MILLI);
+    }
+    nothingIsLeft();
+  }
+
+  private void strike(Fault fault, int group, SimNode leader) {
+    if (fault == Fault.SLOT_MOVES || fault == Fault.SLOT_MOVES_AND_LEADER_DIES) {
+      world.nemesis().request(new MapChange.Depart(slotOf(one), group, 3 - group));
+      pass(chance.between(0, 20 * MILLI));
+    }
+    List<? extends SimProcess> dead =
+        switch (fault) {
+          case SLOT_MOVES -> List.of();
+          case LEADER_DIES, SLOT_MOVES_AND_LEADER_DIES -> List.of(leader);
+          case ALL_NODES_DIE -> world.nodes();
+          case ROUTER_DIES -> List.of(router(1));
+        };
+    dead.forEach(each -> each.die(SimProcess.End.POWER_CUT));
+    pass(SECOND);
+    dead.forEach(SimProcess::start);
+  }
+
   static LongStream worlds() {
     return LongStream.range(TestSeed.FIRST_WORLD, TestSeed.FIRST_WORLD + 20);
   }

@@ -1,5 +1,6 @@
 package io.pontoon.common.protocol;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,6 +25,44 @@ public record LongReply(long id, int length, boolean ofWrite, boolean isString) 
 
   private static final byte MARK = 29;
   private static final int BYTES = 1 + Long.BYTES + Integer.BYTES + 2;
+
+  /** The body of a {@link Frame#REPLY_FETCH}. */
+  public record Fetch(int group, long id, int offset, int count) {
+    public static final int BYTES = Long.BYTES + 3 * Integer.BYTES;
+
+    public ByteBuf write(ByteBuf to) {
+      return to.writeInt(group).writeLong(id).writeInt(offset).writeInt(count);
+    }
+
+    /** Throws {@link IllegalArgumentException} for a damaged body. */
+    public static Fetch read(ByteBuf body) {
+      if (body.readableBytes() != BYTES) {
+        throw new IllegalArgumentException("damaged request for a reply");
+      }
+      return new Fetch(
+          body.readInt(),
+          body.readLong(),
+          body.readInt(),
+          Math.clamp(body.readInt(), 0, PIECE_BYTES));
+    }
+  }
+
+  /** What precedes the bytes in a {@link Frame#REPLY_PIECE}. */
+  public record Piece(long id, int offset) {
+    public static final int BYTES = Long.BYTES + Integer.BYTES;
+
+    public ByteBuf write(ByteBuf to) {
+      return to.writeLong(id).writeInt(offset);
+    }
+
+    /** Throws {@link IllegalArgumentException} for a damaged body. */
+    public static Piece read(ByteBuf body) {
+      if (body.readableBytes() < BYTES) {
+        throw new IllegalArgumentException("damaged piece of a reply");
+      }
+      return new Piece(body.readLong(), body.readInt());
+    }
+  }
 
   public byte[] encode() {
     return ByteBuffer.allocate(BYTES)

@@ -116,13 +116,11 @@ final class LaneFrames {
 
   /** Sends a piece of a {@link LongReply}, or frees it. */
   private void onReplyFetch(ByteBuf body, PeerChannel router) {
-    if (body.readableBytes() != Long.BYTES + 3 * Integer.BYTES) {
-      throw new IllegalArgumentException("damaged request for a reply");
-    }
-    Replica replica = replicas.find(body.readInt());
-    long id = body.readLong();
-    int offset = body.readInt();
-    int count = Math.clamp(body.readInt(), 0, LongReply.PIECE_BYTES);
+    LongReply.Fetch fetch = LongReply.Fetch.read(body);
+    Replica replica = replicas.find(fetch.group());
+    long id = fetch.id();
+    int offset = fetch.offset();
+    int count = fetch.count();
     LongReplies held =
         replica != null && replica.machine() instanceof KeyspaceStateMachine machine
             ? machine.longReplies()
@@ -134,11 +132,11 @@ final class LaneFrames {
       return;
     }
     LongReplies.Held reply = held == null ? null : held.find(id);
-    ByteBuf frame = Frame.begin(router.alloc(), Frame.REPLY_PIECE, 12 + count).writeLong(id);
+    ByteBuf frame = Frame.begin(router.alloc(), Frame.REPLY_PIECE, LongReply.Piece.BYTES + count);
     if (reply == null || offset > reply.length() - count) {
-      frame.writeInt(LongReply.GONE);
+      new LongReply.Piece(id, LongReply.GONE).write(frame);
     } else {
-      reply.writeTo(offset, count, frame.writeInt(offset)::writeBytes);
+      reply.writeTo(offset, count, new LongReply.Piece(id, offset).write(frame)::writeBytes);
     }
     router.send(Frame.finish(frame));
   }

@@ -41,8 +41,8 @@ final class LaneSnapshots {
 
   /** Continues wherever disk and connections are ready for more. */
   void pump(long now) {
+    in.pump(now); // first at the disk's rate limit: until it has arrived, a replica is of no use
     here.pump(now);
-    in.pump(now);
     out.pump();
   }
 

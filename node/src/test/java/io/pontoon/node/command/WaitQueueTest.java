@@ -112,6 +112,7 @@ class WaitQueueTest {
     for (int i = 0; i < 20; i++) {
       block(CompoundCommand.BLOCK_ID_REVISED, "blpop k 0", "k");
       write("rpush", "k", "x".repeat(500_000));
+      store.now += 200; // slowly enough for no client to be deferred
     }
     assertFalse(loop.isLost(store.now + 60_000), "it is reachable");
     blocked.hold(LOOP, true, store.now);

@@ -104,8 +104,9 @@ final class Downloads {
 
   /** Takes the body of a {@code REPLY_PIECE} frame. */
   void onPiece(int node, ByteBuf body, long now) {
-    Download download = find(node, body.readLong());
-    int offset = body.readInt();
+    LongReply.Piece piece = LongReply.Piece.read(body);
+    Download download = find(node, piece.id());
+    int offset = piece.offset();
     int count = body.readableBytes();
     if (download == null) {
       return;

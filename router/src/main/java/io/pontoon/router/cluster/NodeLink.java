@@ -20,6 +20,7 @@ import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReserveRequest;
@@ -135,8 +136,8 @@ final class NodeLink implements PeerHandler {
   /** Asks for a piece of a long reply. If that is lost, so is the connection. */
   void fetch(int group, long id, int offset, int count) {
     if (peer.isUp()) {
-      ByteBuf asked = Frame.begin(allocator, Frame.REPLY_FETCH, Long.BYTES + 3 * Integer.BYTES);
-      peer.send(Frame.finish(asked.writeInt(group).writeLong(id).writeInt(offset).writeInt(count)));
+      ByteBuf asked = Frame.begin(allocator, Frame.REPLY_FETCH, LongReply.Fetch.BYTES);
+      peer.send(Frame.finish(new LongReply.Fetch(group, id, offset, count).write(asked)));
     }
   }
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class BigValueTest {
   private static final int MEGABYTE = 1 << 20;
-  private static final int LOG_ENTRY_MEGABYTES = 64;
 
   /** A value of so many megabytes, made block by block so that the test itself need not hold it. */
   private record Value(int megabytes) {
@@ -143,40 +142,27 @@ class BigValueTest {
     }
   }
 
-  /**
-   * A log entry is bounded ({@code wal.max-record-bytes}), so what is larger may be refused; but in
-   * words, and by nobody's death.
-   */
-  @ParameterizedTest(name = "{0} MB")
-  @ValueSource(ints = {16, 100, 511})
-  void isKeptOrRefusedInWords(int megabytes, Target target) {
-    keptOrRefused(target, megabytes);
+  @Test
+  void aValueOfSeveralLogEntriesComesBackWhole(Target target) {
+    keepAndDelete(target, new Value(17));
   }
 
-  private static void keptOrRefused(Target target, int megabytes) {
-    Value value = new Value(megabytes);
+  @Tag("long")
+  @ParameterizedTest(name = "{0} MB")
+  @ValueSource(ints = {100, 512})
+  void theLargestValuesComeBackWhole(int megabytes, Target target) {
+    keepAndDelete(target, new Value(megabytes));
+  }
+
+  private static void keepAndDelete(Target target, Value value) {
     try (RespConnection connection = target.connect()) {
-      Reply reply = set(connection, "huge", value);
-      if (reply.isError()) {
-        // What fits a log entry may be slow to replicate on a busy machine; what does not must be
-        // refused outright.
-        String allowed =
-            megabytes <= LOG_ENTRY_MEGABYTES ? "(ERR|OOM|INDETERMINATE) .*" : "(ERR|OOM) .*";
-        assertTrue(reply.text().matches(allowed), () -> "refused without a clear word: " + reply);
-      } else {
-        assertHolds(connection, "huge", value);
-      }
-    } catch (UncheckedIOException e) {
-      throw new AssertionError("neither kept nor refused: the connection broke", e);
+      keep(connection, "huge", value);
+      assertHolds(connection, "huge", value);
+      assertEquals("1", connection.call("DEL", "huge").text());
     }
     if (target instanceof TestCluster cluster) {
-      cluster.nodes().forEach(node -> assertTrue(cluster.alive(node), node + " broke"));
-      assertTrue(cluster.alive(TestCluster.router()), "the router broke");
-      cluster.awaitWritable();
-    }
-    try (RespConnection connection = target.connect()) {
-      assertEquals("PONG", connection.call("PING").text());
-      connection.call("DEL", "huge");
+      cluster.nodes().forEach(node -> assertTrue(cluster.alive(node), node + " has died"));
+      assertTrue(cluster.alive(TestCluster.router()), "the router has died");
     }
   }
 }

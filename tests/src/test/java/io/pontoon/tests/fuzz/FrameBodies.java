@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.membership.GossipFrame;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.BackupReply;
@@ -18,6 +19,7 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -87,6 +89,9 @@ final class FrameBodies {
     all.put(Frame.BACKUP_REPLY, message(BackupReply.class));
     all.put(Frame.FAULT, message(FaultRequest.class));
     all.put(Frame.FAULT_REPLY, message(FaultReply.class));
+    all.put(Frame.REPLY_FETCH, LongReply.Fetch::read);
+    all.put(Frame.REPLY_PIECE, LongReply.Piece::read);
+    all.put(Frame.PAUSE, message(PeerPauses.Pause.class));
     return all;
   }
 

@@ -30,7 +30,7 @@ trap 'exit 130' INT TERM
 
 redis() { redis-cli -e -p "$redis_port" "$@"; }
 
-# writes: as many as are due, ten times a second, until the switch. Most of them leave another value when they are carried out twice.
+# writes: as many as are due, ten times a second, until the switch. Most of them leave another value when they are executed twice.
 writes() {
   local begin=${EPOCHREALTIME/[.,]/} sent=0 due
   until [ -e "$work/switch" ]; do

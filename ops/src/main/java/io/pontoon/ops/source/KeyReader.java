@@ -35,6 +35,9 @@ public final class KeyReader implements AutoCloseable {
   /** Keys that are asked for together; the server buffers their values. */
   private static final int BATCH = 250;
 
+  /** Fewer keys are asked for if the last batch's replies suggest more bytes than this. */
+  private static final long BATCH_BYTES = 16 << 20;
+
   private static final Pattern TEMPORARY =
       Pattern.compile("(?s)(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY|MASTERDOWN) .*");
 
@@ -53,6 +56,9 @@ public final class KeyReader implements AutoCloseable {
   private final long patienceMillis;
   private final Map<HostPort, Open> connections = new HashMap<>();
   private boolean knowsExpireTime = true;
+
+  /** How many values the next batch asks for; it starts small, since their sizes are unknown. */
+  private int dumpBatch = 8;
 
   /** {@code patienceMillis}: how long a server may stay unavailable. */
   public KeyReader(Source source, long patienceMillis) {
@@ -214,13 +220,20 @@ public final class KeyReader implements AutoCloseable {
 
   /** Sends the commands for each key to the node that holds it. */
   private void ask(int database, List<byte[]> keys, List<String> commands, Replies to) {
-    for (int from = 0; from < keys.size(); from += BATCH) {
+    boolean dumps = commands.contains("DUMP");
+    for (int from = 0, count; from < keys.size(); from += count) {
+      count = Math.min(keys.size() - from, dumps ? dumpBatch : BATCH);
       Batch batch = new Batch(database, keys, commands, to);
-      IntStream.range(from, Math.min(keys.size(), from + BATCH)).forEach(batch.open::add);
+      IntStream.range(from, from + count).forEach(batch.open::add);
       Timer stuck = new Timer();
       for (int round = 0; !batch.send(); round++) {
         giveUpAfter(stuck, batch.trouble);
         Timer.pause(round < 2 ? 0 : RETRY_MILLIS);
+      }
+      if (dumps) {
+        dumpBatch =
+            Math.clamp(
+                BATCH_BYTES * count / (batch.replyBytes + 1), 1, Math.min(BATCH, 2 * dumpBatch));
       }
     }
   }
@@ -229,6 +242,7 @@ public final class KeyReader implements AutoCloseable {
   private final class Batch {
     final Set<Integer> open = new LinkedHashSet<>();
     String trouble = "a slot has no master";
+    long replyBytes;
     private final Map<Integer, HostPort> redirected = new HashMap<>();
     private final Set<Integer> asking = new HashSet<>();
     private final int database;
@@ -305,6 +319,8 @@ public final class KeyReader implements AutoCloseable {
           throw refused(place, commands.get(i), reply);
         }
       }
+      byte[] last = replies.getLast().bytes();
+      replyBytes += last == null ? 0 : last.length;
       to.accept(index, replies);
       open.remove(index);
     }

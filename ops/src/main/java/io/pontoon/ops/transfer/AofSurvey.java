@@ -32,7 +32,7 @@ final class AofSurvey implements Consumer<SourceCommand> {
     hasCommands = true;
     String unsupported = command.unsupported(database);
     if (unsupported != null) {
-      if (!skips) { // else it is counted when it is skipped
+      if (!skips || !command.isSkippable(database)) { // else it is counted when it is skipped
         report.notTaken(unsupported, "");
       }
     } else if (command.spec() == null) {

@@ -75,6 +75,7 @@ public final class Comparison {
   private BooleanSupplier catchUp = () -> true;
   private Runnable tick = () -> {};
   private long compared;
+  private boolean isBegun;
 
   public Comparison(TransferReport report, ImportOptions options, Messages messages) {
     this.report = report;
@@ -109,6 +110,7 @@ public final class Comparison {
 
   /** Goes through all keys; {@link #finish} must follow. */
   void compare(KeyReader source, KeyReader target) {
+    isBegun = true;
     messages.say("comparing all keys");
     report.compared(0);
     for (int database : source.databases()) {
@@ -160,6 +162,9 @@ public final class Comparison {
     changing.clear();
     settle(source, target);
     changing.forEach(key -> report.notCompared("keys that kept changing at the source", key));
+    if (isBegun) {
+      Functions.of(source).compareWith(Functions.of(target), report);
+    }
   }
 
   /** Passes on each of Pontoon's keys, and whether the source has one of that name. */

@@ -31,6 +31,10 @@ final class FileComparison implements Snapshots.Keys {
   private final List<Comparison.Seen> expected = new ArrayList<>();
   private @Nullable KeyReader target;
   private boolean isAlone;
+
+  /** An AOF's commands may have changed the function libraries of its dump. */
+  private boolean hasCommands;
+
   private long cutoff;
   private Comparison.Seen current = new Comparison.Seen(new ValueSummary(0), -1);
 
@@ -52,7 +56,8 @@ final class FileComparison implements Snapshots.Keys {
         new AofSurvey(
             options, new TransferReport(), key -> changed.add(key.database(), key.name()));
     content.read(new Snapshots.Keys() {}, aof, () -> {});
-    if (aof.hasCommands() && isAlone) {
+    hasCommands = aof.hasCommands();
+    if (hasCommands && isAlone) {
       report.incomplete("an AOF's commands cannot be compared; compare with the server instead");
     }
     if (!aof.ofAllKeys().isEmpty()) {
@@ -108,6 +113,16 @@ final class FileComparison implements Snapshots.Keys {
   public void unsupported(Key key, String what) {
     if (isAlone) {
       report.unsupported(what, key, options.has(ImportOptions.Flag.SKIP_UNSUPPORTED));
+    }
+  }
+
+  @Override
+  public void function(byte[] code) {
+    if (!hasCommands) {
+      Functions ours = Functions.of(Objects.requireNonNull(target));
+      if (ours.refusal() == null && !ours.contains(code)) {
+        report.different(Functions.DIFFERENT, "");
+      }
     }
   }
 

@@ -157,7 +157,7 @@ public final class FileImport {
               isLoaded[0] = true;
             }
             if (!writes.consumes(command)) {
-              writes.execute(command, () -> true);
+              writes.execute(command);
             }
           },
           () -> show(() -> loaded(content)));

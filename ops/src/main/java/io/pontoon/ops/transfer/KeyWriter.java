@@ -6,7 +6,6 @@ import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.KeyReader;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -116,9 +115,16 @@ final class KeyWriter implements AutoCloseable {
     }
     Reply reply = to.insist(load, true);
     if (reply.isError()
-        && Functions.codes(to.insist(Words.of("FUNCTION", "LIST", "WITHCODE"), true)).stream()
-            .noneMatch(other -> Arrays.equals(other, code))) {
+        && !Functions.of(to.insist(Words.of("FUNCTION", "LIST", "WITHCODE"), true))
+            .contains(code)) {
       report.notTaken("function libraries, since Pontoon answers: " + reply.utf8(), "");
+    }
+  }
+
+  void deleteFunction(String library) {
+    Reply reply = pipelines.all().getFirst().insist(Words.of("FUNCTION", "DELETE", library), true);
+    if (reply.isError() && !reply.utf8().equals(WriteStream.NO_LIBRARY)) {
+      report.notTaken("deletions of libraries, since Pontoon answers: " + reply.utf8(), library);
     }
   }
 

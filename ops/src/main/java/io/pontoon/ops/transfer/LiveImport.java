@@ -34,6 +34,7 @@ public final class LiveImport {
     try (Source source = Source.discover(from)) {
       describe(source);
       TargetState state = new TargetState(target.place());
+      state.requireOtherThan(from);
       ImportRun run = new ImportRun(source, target, state, options, report, messages);
       if (!options.has(ImportOptions.Flag.SCAN)) {
         state.requireRedisSemantics();

@@ -93,7 +93,11 @@ final class ReplicaImport {
 
   private void followUntilStopped(Shards shards) {
     boolean wasSafe = false;
-    while (!isStopped.getAsBoolean()) {
+    // A comparison may have come between the last measurement and now.
+    for (poll(shards, 0); !isStopped.getAsBoolean(); poll(shards, POLL_MILLIS)) {
+      if (!wasSafe && lag.isZero() && report.isWhole()) {
+        run.state().reportEvictions(report);
+      }
       boolean isSafe = report.isWhole() && (lag.isZero() || (wasSafe && shards.areReplaying()));
       if (isSafe && !wasSafe) {
         run.messages().progress(progress(shards));
@@ -106,7 +110,6 @@ final class ReplicaImport {
         run.messages().say("Do not switch now" + (report.isWhole() ? "." : report.problems()));
       }
       wasSafe = isSafe;
-      poll(shards, POLL_MILLIS);
     }
   }
 

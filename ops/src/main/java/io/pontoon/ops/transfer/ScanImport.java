@@ -1,7 +1,6 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Timer;
@@ -38,6 +37,9 @@ final class ScanImport {
   /** Keys that only Pontoon had at the beginning; they are never deleted. */
   private final KeySet foreign = new KeySet();
 
+  /** The function libraries that the last pass copied. */
+  private Set<String> libraries = Set.of();
+
   private int passes;
   private long seen;
   private long differences;
@@ -64,6 +66,10 @@ final class ScanImport {
 
   /** Surveys both sides; returns whether the import may begin. */
   private boolean admit() {
+    reportUnlisted(Functions.of(source));
+    if (!report.isWhole()) {
+      return false;
+    }
     KeySet unsupported = new KeySet();
     for (int database : source.databases()) {
       source.scan(database, page -> survey(database, page, unsupported));
@@ -136,11 +142,25 @@ final class ScanImport {
   }
 
   private void copyFunctions(KeyWriter writer) {
-    Reply list = source.call(0, "FUNCTION", "LIST", "WITHCODE");
-    if (list.isError() && !list.utf8().contains("unknown command")) {
-      report.note("function libraries were not copied: the source answers " + list.utf8());
+    Functions functions = Functions.of(source);
+    reportUnlisted(functions);
+    libraries.stream()
+        .filter(name -> !functions.codes().containsKey(name))
+        .forEach(writer::deleteFunction);
+    functions.codes().values().forEach(writer::function);
+    libraries = functions.codes().keySet();
+  }
+
+  private void reportUnlisted(Functions functions) {
+    String why =
+        "function libraries cannot be copied, because the source answers FUNCTION LIST with: "
+            + functions.refusal();
+    if (functions.hasHidden() && !run.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
+      report.incomplete(
+          why + "; allow +function|list, or leave them behind with --skip-unsupported");
+    } else if (functions.refusal() != null) {
+      report.note(why);
     }
-    Functions.codes(list).forEach(writer::function);
   }
 
   private void converge() {

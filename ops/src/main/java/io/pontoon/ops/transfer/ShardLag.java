@@ -90,7 +90,8 @@ final class ShardLag implements AutoCloseable {
         Math.min(unchanged.millis(), follower.feed().streamingMillis()) >= QUIET_MILLIS;
     return isQuiet
         ? null
-        : "the source does not allow INFO, so the lag is unknown until its writes pause";
+        : "%s received bytes still to apply; the source does not allow INFO, so the lag is unknown until its writes pause"
+            .formatted(TransferReport.shown(Math.max(0, mark - current.applied())));
   }
 
   /** Bytes before the last {@link #mark} that are not applied; at least 1 if work is left. */

@@ -38,12 +38,19 @@ final class SourceCommand {
   private static final Set<String> OF_EXPIRY =
       Set.of("DEL", "UNLINK", "HDEL", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "HPEXPIREAT");
 
+  /** The options of XADD and XTRIM that have no argument. */
+  private static final Set<String> STREAM_FLAGS =
+      Set.of("NOMKSTREAM", "KEEPREF", "DELREF", "ACKED");
+
   private static final Pattern OF_UNSUPPORTED_TYPE =
       Pattern.compile(".*\\..*|V(ADD|REM|SETATTR)|AR[A-Z]+");
 
   private final String name;
   private final List<byte[]> words;
   private final @Nullable CommandSpec spec;
+
+  /** An idempotent XADD that added nothing: Redis replicates it too, with the id left open. */
+  private boolean isDuplicate;
 
   /** Takes over the list. */
   SourceCommand(List<byte[]> words) {
@@ -59,11 +66,7 @@ final class SourceCommand {
         words.set(0, CommandBytes.utf8("RESTORE"));
         words.add(CommandBytes.utf8("REPLACE")); // the source may have replaced an expired key
       }
-      case "XADD" -> {
-        if (hasIdempotentId()) {
-          words.add(2, CommandBytes.utf8("REPLAY"));
-        }
-      }
+      case "XADD", "XTRIM" -> adaptStreamOptions();
       case "HPEXPIREAT" -> limitFieldDeadline(2);
       case "HSETEX", "HGETEX" -> {
         for (int i = 2; i < words.size() && !is(i, "FIELDS"); i++) {
@@ -81,18 +84,36 @@ final class SourceCommand {
     }
   }
 
-  /** XADD's options end at the entry's id. */
-  private boolean hasIdempotentId() {
+  /**
+   * A source replicates an approximate trim as an exact one but keeps its LIMIT, which replicas
+   * ignore. XADD's options end at the entry's id.
+   */
+  private void adaptStreamOptions() {
+    boolean isIdempotent = false;
+    boolean isExact = true;
+    int limit = -1;
     for (int i = 2; i < words.size(); i++) {
-      if (is(i, "IDMP") || is(i, "IDMPAUTO")) {
-        return true;
-      } else if (is(i, "MINID")) {
+      if (is(i, "*")) {
+        isDuplicate = isIdempotent;
+        break;
+      } else if (is(i, "IDMP") || is(i, "IDMPAUTO")) {
+        isIdempotent = true;
+        i += is(i, "IDMP") ? 2 : 1;
+      } else if (is(i, "MINID") || is(i, "MAXLEN")) {
+        isExact = !is(i + 1, "~");
         i += is(i + 1, "=") || is(i + 1, "~") ? 2 : 1;
-      } else if (Words.keyword(words.get(i)).indexOf('-') > 0) {
-        return false;
+      } else if (is(i, "LIMIT") && i + 1 < words.size()) {
+        limit = i++;
+      } else if (!STREAM_FLAGS.contains(Words.keyword(words.get(i)))) {
+        break;
       }
     }
-    return false;
+    if (isExact && limit >= 0) {
+      words.subList(limit, limit + 2).clear();
+    }
+    if (isIdempotent) {
+      words.add(2, CommandBytes.utf8("REPLAY"));
+    }
   }
 
   /** Valkey accepts later deadlines than Redis and Pontoon. */
@@ -134,11 +155,15 @@ final class SourceCommand {
   }
 
   boolean isIgnored() {
-    return IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
+    return isDuplicate || IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
   }
 
   boolean affectsAllKeys() {
     return OF_ALL_KEYS.contains(name);
+  }
+
+  boolean deletesAllFunctions() {
+    return name.equals("FUNCTION") && (is(1, "FLUSH") || (is(1, "RESTORE") && is(3, "FLUSH")));
   }
 
   boolean affectsSlots() {
@@ -153,10 +178,25 @@ final class SourceCommand {
   @Nullable String unsupported(long database) {
     if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
       return name + " commands, whose data type Pontoon does not have";
+    } else if (!isSkippable(database)) {
+      return name + " commands that bring keys from a database above " + (Database.COUNT - 1);
     }
     long highest = Math.max(WITHOUT_DATABASE.contains(name) ? 0 : database, otherDatabase());
     highest = name.equals("SWAPDB") ? Math.max(number(1), number(2)) : highest;
     return highest < Database.COUNT ? null : "commands for databases above " + (Database.COUNT - 1);
+  }
+
+  /** False if it brings keys into a database that Pontoon has from one that it does not have. */
+  boolean isSkippable(long database) {
+    boolean swaps = name.equals("SWAPDB");
+    long from = swaps ? Math.max(number(1), number(2)) : database;
+    long into = swaps ? Math.min(number(1), number(2)) : otherDatabase();
+    return from < Database.COUNT || into < 0 || into >= Database.COUNT;
+  }
+
+  /** Whether its last key gets the value of its first. */
+  boolean copiesKey() {
+    return words.size() > 2 && (name.startsWith("RENAME") || name.equals("COPY"));
   }
 
   /** The database that MOVE or COPY writes to; -1 for the selected one. */

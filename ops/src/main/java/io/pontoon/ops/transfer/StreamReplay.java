@@ -127,13 +127,7 @@ final class StreamReplay implements AutoCloseable {
       return;
     }
     lateTtls.note(command, writes.database(), !wasLevel || sinceLevel.millis() > LATE_MILLIS);
-    writes.execute(
-        command,
-        () -> {
-          boolean counts = !moved.handOver(keys);
-          answeredTo = end;
-          return counts;
-        });
+    writes.execute(command, () -> !moved.handOver(keys), () -> answeredTo = end);
   }
 
   /** A command without keys concerns only the shard that sent it. */

@@ -58,8 +58,8 @@ final class StreamSummary implements StreamVisitor {
 
   @Override
   public void consumer(byte[] name, long seenAt, long activeAt) {
+    // Only its pending entries count: Redis does not replicate a consumer that has read nothing.
     consumer = name;
-    tell(name, "consumer", group);
   }
 
   @Override

@@ -109,6 +109,26 @@ final class TargetState {
     }
   }
 
+  /** Refuses a source that is this cluster, whose keys --flush would delete. */
+  void requireOtherThan(Endpoint source) {
+    String id = clusterId(place);
+    if (source.place().equals(place.place()) || (!id.isEmpty() && id.equals(clusterId(source)))) {
+      throw new TransferException(
+          "nothing was imported, because --from and --server name the same cluster; name the Redis"
+              + " with --from");
+    }
+  }
+
+  /** Empty if it is no Pontoon, or does not tell. */
+  private static String clusterId(Endpoint endpoint) {
+    try (SourceServer server = new SourceServer(endpoint)) {
+      return server.call("CLUSTER", "INFO").lines().stream()
+          .filter(line -> line.startsWith("pontoon_cluster_id:"))
+          .findFirst()
+          .orElse("");
+    }
+  }
+
   private long evicted() {
     try (SourceServer server = new SourceServer(place)) {
       return Long.parseLong(server.info("stats").getOrDefault("evicted_keys", "0"));

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class WriteStream implements AutoCloseable {
+  static final String NO_LIBRARY = "ERR Library not found";
+
   private final Pipeline to;
   private final TransferReport report;
   private final boolean skipsUnsupported;
@@ -53,34 +55,48 @@ final class WriteStream implements AutoCloseable {
       return true;
     }
     String unsupported = command.unsupported(database);
-    if (unsupported == null && command.affectsAllKeys() && !mayFlush) {
+    if (unsupported == null
+        && (command.affectsAllKeys() || command.deletesAllFunctions())
+        && !mayFlush) {
       report.notTaken(command.name() + " commands, which --merge does not execute", "");
       return true;
     } else if (unsupported == null) {
       return false;
     }
-    report.unsupported(unsupported, "", skipsUnsupported);
+    report.unsupported(unsupported, "", skipsUnsupported && command.isSkippable(database));
     if (command.name().equals("MOVE") && database < Database.COUNT) {
-      execute(new SourceCommand(Words.of("DEL", command.words().get(1))), () -> true);
+      execute(new SourceCommand(Words.of("DEL", command.words().get(1))));
     }
     return true;
+  }
+
+  /** Sends a command whose errors always count. */
+  void execute(SourceCommand command) {
+    execute(command, () -> true, () -> {});
   }
 
   /**
    * Sends a command without waiting for it.
    *
-   * @param answered runs after the reply, and returns whether the reply counts
+   * @param counts is asked after the reply whether an error in it counts
+   * @param done runs when the reply is in the report
    * @throws TargetFailure now or later, if the command fails for a passing reason
    */
-  void execute(SourceCommand command, BooleanSupplier answered) {
+  void execute(SourceCommand command, BooleanSupplier counts, Runnable done) {
     if (database < Database.COUNT) {
       to.select(database);
     }
     String name = command.name();
     CommandSpec spec = command.spec();
-    Consumer<Reply> then = reply -> judge(name, reply, answered);
-    if (name.startsWith("RENAME") && skipsUnsupported && !exists(command.words().get(1))) {
-      to.send(Words.of("DEL", command.words().get(2)), then); // a skipped key has replaced it
+    Consumer<Reply> then =
+        reply -> {
+          judge(name, reply, counts);
+          done.run();
+        };
+    if (skipsUnsupported && command.copiesKey() && !exists(command.words().get(1))) {
+      Key replaced = command.keys(database).getLast(); // by a key that was skipped
+      to.select(replaced.database());
+      to.send(Words.of("DEL", replaced.name()), then);
     } else if (spread != null && spec != null && isSpread(command)) {
       then.accept(spread.run(spec, command.words(), command.args()));
     } else {
@@ -96,14 +112,14 @@ final class WriteStream implements AutoCloseable {
     return command.keys(0).stream().map(key -> Slots.plain(key.name())).distinct().count() > 1;
   }
 
-  private void judge(String name, Reply reply, BooleanSupplier answered) {
+  private void judge(String name, Reply reply, BooleanSupplier counts) {
     if (Pipeline.isTemporary(reply)) {
       // Later commands are on their way, so this one cannot be repeated in its place.
       throw new TargetFailure("Pontoon answers " + name + " with: " + reply.utf8());
     }
-    boolean counts = answered.getAsBoolean();
+
     // Each shard of a cluster sends FUNCTION DELETE.
-    if (counts && reply.isError() && !reply.utf8().equals("ERR Library not found")) {
+    if (counts.getAsBoolean() && reply.isError() && !reply.utf8().equals(NO_LIBRARY)) {
       String error = reply.utf8().replaceFirst("(?s), with args beginning with.*", "");
       report.notTaken(name + " commands, since Pontoon answers: " + error, "");
     } else {

@@ -15,6 +15,10 @@ class SourceCommandTest {
     "RESTORE-ASKING k 0 v, RESTORE k 0 v REPLACE",
     "XADD k IDMP p-1 i 1-0 f v, XADD k REPLAY IDMP p-1 i 1-0 f v",
     "XADD k MINID = 1-0 IDMPAUTO p 2-0 f v, XADD k REPLAY MINID = 1-0 IDMPAUTO p 2-0 f v",
+    "XADD k NOMKSTREAM MAXLEN = 5 LIMIT 9 1-0 LIMIT 9, XADD k NOMKSTREAM MAXLEN = 5 1-0 LIMIT 9",
+    "XADD k IDMP LIMIT i LIMIT 9 MINID = 1 2-0 f v, XADD k REPLAY IDMP LIMIT i MINID = 1 2-0 f v",
+    "XTRIM k MINID = 5-0 LIMIT 9 DELREF, XTRIM k MINID = 5-0 DELREF",
+    "XTRIM k MAXLEN ~ 5 LIMIT 9, XTRIM k MAXLEN ~ 5 LIMIT 9",
     "XADD k 1-0 IDMP v, XADD k 1-0 IDMP v",
     "HPEXPIREAT k 99999999999999999 FIELDS 1 f, HPEXPIREAT k 70368744177663 FIELDS 1 f",
     "HSETEX k FIELDS 1 PXAT 99999999999999999, HSETEX k FIELDS 1 PXAT 99999999999999999"
@@ -22,6 +26,17 @@ class SourceCommandTest {
   void formsThatOnlyReplicasAcceptAreAdapted(String sent, String executed) {
     assertEquals(
         executed, String.join(" ", parse(sent).words().stream().map(Words::shown).toList()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "XADD k IDMPAUTO p * f v, true",
+    "XADD k KEEPREF IDMP p i MAXLEN 30 * f v, true",
+    "XADD k IDMP * * 1-0 * *, false",
+    "XADD k * f v, false"
+  })
+  void aDuplicateThatTheSourceDidNotAddIsIgnored(String line, boolean isIgnored) {
+    assertEquals(isIgnored, parse(line).isIgnored());
   }
 
   @ParameterizedTest
@@ -49,5 +64,19 @@ class SourceCommandTest {
   })
   void whatPontoonCannotHoldIsRecognized(String line, int database, boolean isUnsupported) {
     assertEquals(isUnsupported, parse(line).unsupported(database) != null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "MOVE k 0, 16, false",
+    "COPY a b DB 15, 16, false",
+    "SWAPDB 16 3, 0, false",
+    "SWAPDB 16 17, 0, true",
+    "MOVE k 17, 16, true",
+    "MOVE k 16, 0, true",
+    "SET k v, 16, true"
+  })
+  void keysThatLeaveAHighDatabaseCannotBeSkipped(String line, int database, boolean isSkippable) {
+    assertEquals(isSkippable, parse(line).isSkippable(database));
   }
 }

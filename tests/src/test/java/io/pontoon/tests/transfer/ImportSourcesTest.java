@@ -189,7 +189,7 @@ class ImportSourcesTest {
   void itsFiles(String release) {
     try (RedisServer redis = start(release, "--appendonly", "yes", "--appendfsync", "no")) {
       Path dir = Path.of(call(redis, "CONFIG", "GET", "dir").texts().getLast());
-      Path aof = dir.resolve(release.equals("redis-6.2") ? "appendonly.aof" : "appendonlydir");
+      Path aof = dir.resolve(release.matches("redis-[56].*") ? "appendonly.aof" : "appendonlydir");
       RunningImport.fill(redis);
       for (String preamble : List.of("yes", "no")) {
         try (RandomWriter writer = writer(List.of(redis.port()))) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.Launcher;
@@ -56,6 +57,7 @@ class ImportVerdictTest {
   @BeforeEach
   void begin() {
     call(pontoon, "FLUSHALL");
+    call(pontoon, "FUNCTION", "FLUSH");
     call(redis, "MSET", "a", "1", "b", "2");
   }
 
@@ -214,6 +216,65 @@ class ImportVerdictTest {
         "--skip-unsupported",
         "--compare");
     assertEquals(List.of("a"), call(pontoon, "KEYS", "*").texts());
+  }
+
+  @Test
+  void aKeyThatLeavesASkippedDatabaseIsNotPassedOver() throws InterruptedException {
+    redis.close();
+    redis = new RedisServer("--repl-diskless-sync-delay", "0", "--databases", "20");
+    Process process = launcher.start(output, arguments(redis.port(), "--skip-unsupported"));
+    awaitOutput(SAFE);
+    try (RespConnection source = redis.connect()) {
+      source.ask("SELECT", "17");
+      source.ask("SET", "high", "1");
+      source.ask("MOVE", "high", "0");
+    }
+    assertEquals(1, stop(process));
+    awaitOutput("NOT TAKEN: 1 MOVE commands");
+  }
+
+  @Test
+  void theClusterIsRefusedAsItsOwnSource() {
+    call(pontoon, "SET", "own", "1");
+    try (CuttingProxy otherAddress = new CuttingProxy(pontoon.port())) {
+      assertEnds(1, "the same cluster", otherAddress.port(), "--flush", "--until-caught-up");
+    }
+    assertEquals(1, call(pontoon, "DBSIZE").number());
+  }
+
+  private static String library(String name, int result) {
+    return "#!lua name=%s\nredis.register_function('%s', function() return %d end)"
+        .formatted(name, name, result);
+  }
+
+  @Test
+  void functionLibrariesAreFollowedAndCompared() {
+    call(redis, "FUNCTION", "LOAD", library("kept", 1));
+    call(redis, "FUNCTION", "LOAD", library("deleted", 1));
+    try (RunningImport running = new RunningImport(redis.port(), pontoon, Flag.SCAN)) {
+      running.await(SAFE);
+      call(redis, "FUNCTION", "DELETE", "deleted");
+      call(redis, "FUNCTION", "LOAD", "REPLACE", library("kept", 2));
+      running.assertSwitches(List.of(redis.port()), pontoon);
+    }
+    assertEquals(2, call(pontoon, "FCALL", "kept", "0").number());
+    assertTrue(call(pontoon, "FCALL", "deleted", "0").isError());
+
+    call(redis, "FUNCTION", "LOAD", "REPLACE", library("kept", 3));
+    assertEnds(1, "DIFFERENT: 1 function libraries", redis.port(), "--compare-only");
+    call(redis, "SAVE");
+    Path dump = Path.of(call(redis, "CONFIG", "GET", "dir").texts().getLast(), "dump.rdb");
+    assertEnds(1, "DIFFERENT: 1 function libraries", dump, "--compare-only");
+  }
+
+  @Test
+  void librariesThatCannotBeListedAreRefusedBeforeTheFirstKey() {
+    call(redis, "FUNCTION", "LOAD", library("hidden", 1));
+    call(redis, "ACL", "SETUSER", "default", "-function");
+    assertEnds(1, "allow +function|list", redis.port(), "--scan", "--until-caught-up");
+    assertEquals(0, call(pontoon, "DBSIZE").number());
+    assertEnds(
+        0, "cannot be copied", redis.port(), "--scan", "--until-caught-up", "--skip-unsupported");
   }
 
   @Test

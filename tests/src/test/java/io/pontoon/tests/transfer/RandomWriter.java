@@ -67,9 +67,12 @@ final class RandomWriter implements AutoCloseable {
       XADD @x * f #
       XADD @x * g # h #
       XTRIM @x MAXLEN 1#
+      XADD @x MAXLEN ~ 1# LIMIT 200 * f #
+      XTRIM @x MAXLEN ~ 0 LIMIT 100
       XGROUP CREATE @x group 0 MKSTREAM
       XREADGROUP GROUP group c# COUNT 2 STREAMS @x >
       XADD @x IDMP p# i# * f #
+      XADD @x IDMPAUTO p * f same
       XADD @x DELREF MAXLEN 2# * f #
       MSETEX 2 @s a @s b EX 3600
       SET @s w IFEQ v#

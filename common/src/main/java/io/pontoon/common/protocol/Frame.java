@@ -131,7 +131,7 @@ public final class Frame {
   /** Asks for a piece of a {@link LongReply}. Body: group (4), id (8), offset (4), count (4). */
   public static final byte REPLY_FETCH = 60;
 
-  /** The answer to {@link #REPLY_FETCH}. Body: id (8), offset (4), the bytes. */
+  /** The answer to {@link #REPLY_FETCH}. Body: group (4), id (8), offset (4), the bytes. */
   public static final byte REPLY_PIECE = 61;
 
   /** From a node: one of its lanes will be silent for a while. Body: {@code PeerPauses.Pause}. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * In place of a reply that is too long for one frame: the node holds the reply, and the router
  * fetches it in pieces with {@link Frame#REPLY_FETCH}. No client sees this.
  *
- * @param id by which the replica that has replied knows it
+ * @param id by which the replica that has replied knows it; replicas of other groups may use it too
  * @param length of the reply in bytes
  * @param ofWrite whether its command may have changed something
  * @param isString whether it is one bulk string
@@ -48,11 +48,11 @@ public record LongReply(long id, int length, boolean ofWrite, boolean isString) 
   }
 
   /** What precedes the bytes in a {@link Frame#REPLY_PIECE}. */
-  public record Piece(long id, int offset) {
-    public static final int BYTES = Long.BYTES + Integer.BYTES;
+  public record Piece(int group, long id, int offset) {
+    public static final int BYTES = Long.BYTES + 2 * Integer.BYTES;
 
     public ByteBuf write(ByteBuf to) {
-      return to.writeLong(id).writeInt(offset);
+      return to.writeInt(group).writeLong(id).writeInt(offset);
     }
 
     /** Throws {@link IllegalArgumentException} for a damaged body. */
@@ -60,7 +60,7 @@ public record LongReply(long id, int length, boolean ofWrite, boolean isString) 
       if (body.readableBytes() < BYTES) {
         throw new IllegalArgumentException("damaged piece of a reply");
       }
-      return new Piece(body.readLong(), body.readInt());
+      return new Piece(body.readInt(), body.readLong(), body.readInt());
     }
   }
 

@@ -134,9 +134,10 @@ final class LaneFrames {
     LongReplies.Held reply = held == null ? null : held.find(id);
     ByteBuf frame = Frame.begin(router.alloc(), Frame.REPLY_PIECE, LongReply.Piece.BYTES + count);
     if (reply == null || offset > reply.length() - count) {
-      new LongReply.Piece(id, LongReply.GONE).write(frame);
+      new LongReply.Piece(fetch.group(), id, LongReply.GONE).write(frame);
     } else {
-      reply.writeTo(offset, count, new LongReply.Piece(id, offset).write(frame)::writeBytes);
+      reply.writeTo(
+          offset, count, new LongReply.Piece(fetch.group(), id, offset).write(frame)::writeBytes);
     }
     router.send(Frame.finish(frame));
   }

@@ -105,7 +105,7 @@ final class Downloads {
   /** Takes the body of a {@code REPLY_PIECE} frame. */
   void onPiece(int node, ByteBuf body, long now) {
     LongReply.Piece piece = LongReply.Piece.read(body);
-    Download download = find(node, piece.id());
+    Download download = find(node, piece);
     int offset = piece.offset();
     int count = body.readableBytes();
     if (download == null) {
@@ -124,9 +124,11 @@ final class Downloads {
     }
   }
 
-  private @Nullable Download find(int node, long id) {
+  private @Nullable Download find(int node, LongReply.Piece piece) {
     for (Download each : downloads) {
-      if (each.source.node() == node && each.reply.id() == id) {
+      if (each.source.node() == node
+          && each.source.group() == piece.group()
+          && each.reply.id() == piece.id()) {
         return each;
       }
     }

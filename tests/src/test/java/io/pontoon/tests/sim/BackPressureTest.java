@@ -7,6 +7,7 @@ import io.pontoon.common.config.NodeConfig;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +43,24 @@ final class BackPressureTest extends Scenario {
     for (String reply : replies(readers)) {
       assertTrue(reply.length() > value.length(), () -> reply);
     }
+  }
+
+  /** Two of the four groups have their leader on one node, and give their replies the same id. */
+  @Test
+  @Tag("long")
+  void longRepliesOfSeveralGroupsAreNotMixedUp() {
+    start(1, 4, config -> config);
+    StringBuilder mget = new StringBuilder("MGET");
+    for (int group = 1; group <= 4; group++) {
+      String key = key(group);
+      call("SETRANGE " + key + " 17000000 of-group-" + group);
+      mget.append(' ').append(key);
+    }
+    String reply = call(mget.toString());
+    assertEquals(
+        List.of("1", "2", "3", "4"),
+        Stream.of(reply.split("of-group-")).skip(1).map(each -> each.substring(0, 1)).toList(),
+        () -> reply.substring(0, Math.min(200, reply.length())));
   }
 
   @Test

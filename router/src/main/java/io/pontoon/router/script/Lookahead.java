@@ -32,6 +32,7 @@ final class Lookahead {
   private static final int ROUND_TRIPS_MIN = 16;
   private static final int REPLIES_BYTES_MAX = 32 << 20;
   private static final int PATIENCE_MAX = 1024;
+  private static final int EARLY_MEETINGS_MAX = 3;
 
   /** What a replayed call and a round trip cost, in steps of Lua. */
   private static final long STEPS_OF_CALL = 100;
@@ -67,6 +68,7 @@ final class Lookahead {
   private @Nullable ScriptRun scout;
   private long calls;
   private int window = WINDOW_MIN;
+  private int earlyMeetings;
 
   /** Doubles whenever a scout has not paid for itself. */
   private int patience = 1;
@@ -103,9 +105,14 @@ final class Lookahead {
         && (wasTried || calls - callsAtStart > ahead)
         && scout.command().id() == run.command().id()
         && scout.args().isSameAs(run.args())) {
-      scout.reply(reply, 0, reply.length);
-      setOut(ahead >= window, replies.length(), then);
-      return true;
+      // In a loop of equal calls they also meet at once if the prefetch was of no use.
+      earlyMeetings = calls - callsAtStart <= ahead / 8 ? earlyMeetings + 1 : 0;
+      if (earlyMeetings < EARLY_MEETINGS_MAX) {
+        scout.reply(reply, 0, reply.length);
+        setOut(ahead >= window && earlyMeetings == 0, replies.length(), then);
+        return true;
+      }
+      scout = null;
     }
     long catchingUp = (run.steps() + calls * STEPS_OF_CALL) / STEPS_OF_ROUND_TRIP;
     long roundTrips = trials - trialsAtStart;

@@ -36,7 +36,7 @@ public final class ScriptProcedure implements Procedure {
   /** From here on a script is long: SCRIPT KILL finds it, and nobody queues behind it. */
   private static final long STEPS_LONG = 2_000_000;
 
-  private static final long STEPS_MAX = 1_000_000_000;
+  private static final long STEPS_MAX = 2_000_000_000;
   private static final long STEPS_OF_CALL = 200;
   private static final long STEPS_OF_ROUND_TRIP = 5_000;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SlicedProcedure implements Procedure {
   /** Each has two million steps. */
-  private static final int SLICES_MAX = 500;
+  private static final int SLICES_MAX = 1000;
 
   /** After so many slices that ended at a key of another transaction, it locks all keys first. */
   private static final int STALLS_MAX = 64;

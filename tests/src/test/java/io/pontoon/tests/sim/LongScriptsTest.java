@@ -90,6 +90,13 @@ final class LongScriptsTest extends LongScriptScenario {
             + " if v % 7 == 0 then redis.call('del', k, p .. v) elseif v % 5 == 0 then"
             + " redis.call('hset', k, 'f', i) sum = sum + redis.call('hget', k, 'f') end"
             + " sum = (sum * 31 + v) % 1000003 end return sum",
+        // Commands with several keys, under the locks of all keys: no reply is validated.
+        "if p == 'b' then redis.call('scan', 0) end local x, sum = 1, 0 for i = 1, 1000 do"
+            + " x = x * 16807 % 2147483647 local a, b = p .. x % 13, p .. i % 11"
+            + " local n = redis.call('rpush', a, i) + (redis.call('rpoplpush', a, b) or 0)"
+            + " if n % 9 == 0 then n = n + redis.call('del', a, b, a) end"
+            + " if n % 5 == 0 then redis.call('lmove', b, p .. 1, 'left', 'left') end"
+            + " sum = (sum * 31 + n + redis.call('exists', b, p .. 2, a)) % 1000003 end return sum",
         // A discarded call fails after earlier chunks were executed.
         "for i = 1, 9000 do redis.call('set', p .. i % 100, i) end"
             + " local ok = pcall(function() redis.call('lpush', p .. 1, 1) end)"
@@ -124,6 +131,25 @@ final class LongScriptsTest extends LongScriptScenario {
     long roundTrips = 100 * simulatedNanos(wipe, ":2500") / chain;
     assertTrue(roundTrips < 1000, "8,000 calls took as long as " + roundTrips + " round trips");
     check("DBSIZE", ":2500");
+  }
+
+  @Test
+  void commandsWithKeysInSeveralGroupsArePrefetched() {
+    begin(1, 2);
+    String from = key(1);
+    String to = key(2);
+    String chain = "local n = 0 for i = 1, 50 do n = redis.call('incrby', 'n', n % 97 + i) end";
+    long fifty = simulatedNanos(chain + " return 1", ":1");
+    String moves =
+        "local a, b, n = '"
+            + from
+            + "', '"
+            + to
+            + "', 0 for i = 1, 1000 do redis.call('lpush', a, i) end"
+            + " while redis.call('rpoplpush', a, b) do n = n + redis.call('exists', a, b) end"
+            + " return n";
+    long roundTrips = 50 * simulatedNanos(moves, ":1999") / fifty;
+    assertTrue(roundTrips < 300, "2,000 calls took as long as " + roundTrips + " round trips");
   }
 
   private long simulatedNanos(String script, String expected) {

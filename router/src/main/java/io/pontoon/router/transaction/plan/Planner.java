@@ -24,8 +24,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -46,12 +48,15 @@ public final class Planner {
   /** A value is small with so many bytes for each of these writes. */
   private static final int CHECKPOINT_BYTES = 64;
 
+  private static final int GUESSED_BYTES_MAX = 4096;
+
   private final TransactionContext context;
   private final PlannedAttempt attempt;
   private final Plan plan;
   private final RouteTable routes;
   private final KeyCursor cursor = new KeyCursor();
   private final SplittableRandom seeds;
+  private final Map<Integer, byte[]> lastReplies = new HashMap<>();
   private long trials;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
@@ -142,23 +147,37 @@ public final class Planner {
 
   private void callInParts(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
-    TransactionParts parts = TransactionParts.none(routes, attempt.groups());
-    parts.join(spec, flags, args, context.compound);
-    boolean needsValues =
-        parts.carriesData()
-            || SortSyntax.hasPatterns(spec, args)
-            || TransactionParts.isOfNewKeys(spec) && parts.parts().size() > 1;
-    if (!needsValues) {
+    TransactionParts parts = split(spec, flags, args);
+    if (!needsValues(spec, args, parts)) {
       finish(
           parts,
           flags,
           !isReplyUsed && !spec.isOfAllKeys() && attempt.mayAssume(spec) ? OK : null,
           then);
     } else {
-      Transfer transfer =
-          new TransferChooser(context.rows, spec, args, isResp3(flags)).choose(parts, null);
-      ask(transfer, parts, flags, then);
+      ask(transfer(spec, flags, args, parts), parts, flags, then);
     }
+  }
+
+  TransactionParts split(CommandSpec spec, int flags, Args args) {
+    TransactionParts parts = TransactionParts.none(routes, attempt.groups());
+    parts.join(spec, flags, args, context.compound);
+    return parts;
+  }
+
+  static boolean needsValues(CommandSpec spec, Args args, TransactionParts parts) {
+    return parts.carriesData()
+        || SortSyntax.hasPatterns(spec, args)
+        || TransactionParts.isOfNewKeys(spec) && parts.parts().size() > 1;
+  }
+
+  Transfer transfer(CommandSpec spec, int flags, Args args, TransactionParts parts) {
+    return new TransferChooser(context.rows, spec, args, isResp3(flags)).choose(parts, null);
+  }
+
+  /** The last short reply of a trial for a part with this command; null if there was none. */
+  byte[] lastReply(CommandSpec spec) {
+    return lastReplies.get(spec.id());
   }
 
   /** Lets the loop do other work, then goes on. */
@@ -315,7 +334,7 @@ public final class Planner {
     return fits;
   }
 
-  private List<Call> calls(Part part, int flags) {
+  List<Call> calls(Part part, int flags) {
     List<Call> calls = new ArrayList<>(1);
     part.commands.forEach(
         context.compound,
@@ -400,6 +419,9 @@ public final class Planner {
                 tryOne(
                     call,
                     reply -> {
+                      if (reply.length <= GUESSED_BYTES_MAX) {
+                        lastReplies.put(call.spec.id(), reply);
+                      }
                       replies.raw(reply);
                       tryEach(calls, replies, then);
                     }));

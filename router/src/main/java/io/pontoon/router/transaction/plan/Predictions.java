@@ -3,15 +3,19 @@ package io.pontoon.router.transaction.plan;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that a procedure is expected to make next, each on one key, with the replies of a trial. A
- * reply holds as long as the procedure has made exactly the expected writes to that key, so a wrong
- * prediction is never used.
+ * Calls that a procedure is expected to make next, with the replies of a trial. A reply holds as
+ * long as the procedure has made exactly the expected writes to its keys, so a wrong prediction is
+ * never used.
  */
 @NullMarked
 final class Predictions {
@@ -23,12 +27,16 @@ final class Predictions {
 
   /** Returns false for a read that only repeats the call before it. */
   boolean add(Call call) {
-    ArrayDeque<Call> queue =
-        expected.computeIfAbsent(call.keys.getFirst(), none -> new ArrayDeque<>(2));
-    if (!call.spec.isWrite() && !queue.isEmpty() && queue.getLast().isSameAs(call)) {
+    ArrayDeque<Call> first = expected.get(call.keys.getFirst());
+    if (!call.spec.isWrite()
+        && call.keys.size() == 1
+        && first != null
+        && first.getLast().isSameAs(call)) {
       return false;
     }
-    queue.add(call);
+    for (ByteBuffer key : distinctKeys(call)) {
+      expected.computeIfAbsent(key, none -> new ArrayDeque<>(2)).add(call);
+    }
     return true;
   }
 
@@ -37,8 +45,16 @@ final class Predictions {
     if (expected.isEmpty()) {
       return null;
     }
-    Call found = call.keys.size() == 1 ? find(call) : null;
-    if (found == null && call.spec.isWrite()) {
+    Call found = call.keys.isEmpty() ? null : find(call);
+    if (found != null) {
+      for (ByteBuffer key : distinctKeys(call)) {
+        ArrayDeque<Call> queue = Objects.requireNonNull(expected.get(key));
+        Call removed;
+        do {
+          removed = queue.removeFirst();
+        } while (!removed.equals(found));
+      }
+    } else if (call.spec.isWrite()) {
       if (call.spec.isOfAllKeys()) {
         expected.clear();
       }
@@ -47,17 +63,28 @@ final class Predictions {
     return found;
   }
 
+  private static Collection<ByteBuffer> distinctKeys(Call call) {
+    return call.keys.size() == 1 ? call.keys : new LinkedHashSet<>(call.keys);
+  }
+
+  /** The same call, if it is next at all its keys. */
   private @Nullable Call find(Call call) {
-    ArrayDeque<Call> queue = expected.get(call.keys.getFirst());
+    Call found = next(call.keys.getFirst(), call::isSameAs);
+    for (int i = 1; found != null && i < call.keys.size(); i++) {
+      found = next(call.keys.get(i), found::equals);
+    }
+    return found;
+  }
+
+  /** The first match among the calls expected for a key, if no write comes before it. */
+  private @Nullable Call next(ByteBuffer key, Predicate<Call> matches) {
+    ArrayDeque<Call> queue = expected.get(key);
     if (queue == null) {
       return null;
     }
     int skipped = 0;
     for (Call next : queue) {
-      if (next.isSameAs(call)) {
-        for (int i = 0; i <= skipped; i++) {
-          queue.removeFirst();
-        }
+      if (matches.test(next)) {
         return next;
       }
       if (next.spec.isWrite() || ++skipped > SKIPPED_MAX) {

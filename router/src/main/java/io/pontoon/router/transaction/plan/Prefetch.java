@@ -1,12 +1,18 @@
 package io.pontoon.router.transaction.plan;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Conditions;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
 import io.pontoon.router.transaction.plan.Plan.Call;
+import io.pontoon.router.transaction.transfer.ElementPlan;
+import io.pontoon.router.transaction.transfer.Transfer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,21 +45,65 @@ public final class Prefetch {
   }
 
   /**
-   * Adds a call, with the parameters of {@link Planner#call}. Returns its reply if the previous
-   * prefetch has it, and otherwise null.
+   * Adds a call, with the parameters of {@link Planner#call}. Returns its probable reply if that is
+   * known, and otherwise null.
    */
   public byte @Nullable [] add(CommandSpec spec, int flags, Args args, boolean isReplyUsed) {
     Call call = planner.inOneGroup(spec, flags, args);
-    if (call == null) {
+    boolean isTried = isReplyUsed || !attempt.mayAssume(spec);
+    return call != null ? add(call, isTried) : addInParts(spec, flags, args, isTried);
+  }
+
+  /** Adds the calls into which the planner will take a command apart. */
+  private byte @Nullable [] addInParts(CommandSpec spec, int flags, Args args, boolean isTried) {
+    if (!spec.hasKeys() || spec.across() == Across.PATTERNS || !spec.hasWholeKeys(args.count())) {
       return null;
     }
+    TransactionParts parts = planner.split(spec, flags, args);
+    byte[] reply = null;
+    if (Planner.needsValues(spec, args, parts)) {
+      if (!(planner.transfer(spec, flags, args, parts) instanceof ElementPlan transfer)) {
+        return null;
+      }
+      transfer.ask();
+      if (!addQuestions(parts, flags) || !(transfer.next() instanceof Transfer.Decided decided)) {
+        return null;
+      }
+      reply = decided.reply();
+    }
+    for (Part part : parts.parts()) {
+      for (Call call : planner.calls(part, flags)) {
+        add(call, isTried && reply == null);
+      }
+    }
+    return reply;
+  }
+
+  /** Answers a transfer's reads by the previous prefetch or by guesses; false if it cannot. */
+  private boolean addQuestions(TransactionParts parts, int flags) {
+    for (Part part : parts.parts()) {
+      RespWriter replies = new RespWriter(64);
+      replies.array(part.commands.count());
+      for (Call call : planner.calls(part, flags)) {
+        byte[] known = add(call, true);
+        byte[] reply = known != null ? known : planner.lastReply(call.spec);
+        if (reply == null) {
+          return false;
+        }
+        replies.raw(reply);
+      }
+      part.replies = replies.toBytes();
+    }
+    return true;
+  }
+
+  private byte @Nullable [] add(Call call, boolean isTried) {
     Call earlier = plan.predict(call);
-    boolean isTried = isReplyUsed || !attempt.mayAssume(spec);
-    if (call.keys.size() == 1 && (isTried || spec.isWrite()) && predictions.add(call)) {
+    if (!call.keys.isEmpty() && (isTried || call.spec.isWrite()) && predictions.add(call)) {
       call.expected = isTried ? Conditions.RETURNED : Conditions.ANY_REPLY;
       byGroup.computeIfAbsent(call.group, none -> new ArrayList<>()).add(call);
       calls++;
-      bytes += CommandCodec.sizeBound(args);
+      bytes += CommandCodec.sizeBound(call.args);
     }
     return earlier == null ? null : earlier.reply;
   }

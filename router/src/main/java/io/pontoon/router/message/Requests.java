@@ -109,8 +109,7 @@ final class Requests {
     CommandSpec row = rows.computeIfAbsent(command, table::internal);
     GroupLink link = cluster.link(group);
     if (CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX) {
-      sink.onError(
-          Failure.of("ERR the command is larger than 16 MiB, the most that one command may bring"));
+      sink.onError(Failure.of("ERR a pub/sub command may take at most 16 MiB; not executed"));
     } else if (link == null
         || !link.add(row.id(), 0, row.isWrite(), new ClientReads(), args, sink, loop.now())) {
       sink.onError(Failure.busy(group));

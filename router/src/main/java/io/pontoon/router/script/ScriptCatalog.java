@@ -432,7 +432,7 @@ public final class ScriptCatalog {
     // Only keyless commands come back so, behind another one whose slot has moved.
     Runnable again = () -> ask(home(), spec, words, then, failed);
     if (CommandCodec.sizeBound(args) > ClientBatch.COMMAND_MAX) {
-      failed.accept("ERR the command is larger than 16 MiB, the most that one command may bring");
+      failed.accept("ERR a script or function library may take at most 16 MiB; not executed");
     } else if (link == null
         || !link.add(
             spec.id(),

@@ -64,7 +64,9 @@ public final class PlannedCommands {
   private void trial(Execution x) {
     for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
       CommandSpec spec = compound.command(x.args, i);
-      if (spec.isWrite() && !spec.hasKeys() && x.keyspace.usedBytes() > FLUSHED_BYTES_MAX) {
+      boolean swapsInPlace = spec.name().equals("swapdb") && x.settings().extendedCommands();
+      boolean changesEachKey = spec.isWrite() && !spec.hasKeys() && !swapsInPlace;
+      if (changesEachKey && x.keyspace.usedBytes() > FLUSHED_BYTES_MAX) {
         x.reply.error(
             "ERR a script cannot call '"
                 + spec.name()

@@ -57,7 +57,35 @@ public final class Uploads {
   }
 
   /** The first {@code length} bytes of an upload, for a snapshot, which must release them. */
-  public record Content(NativeBytes bytes, int length) {}
+  public static final class Content {
+    private final NativeBytes bytes;
+    private final int length;
+
+    /** A copy of what a SET may overwrite meanwhile; see {@link NativeBytes#HEAD}. */
+    private final byte[] head;
+
+    private Content(NativeBytes bytes, int length) {
+      this.bytes = bytes.retain();
+      this.length = length;
+      this.head = new byte[Math.min(length, NativeBytes.HEAD)];
+      bytes.read(0, head, 0, head.length);
+    }
+
+    public int length() {
+      return length;
+    }
+
+    public void read(int at, byte[] to, int offset, int count) {
+      bytes.read(at, to, offset, count);
+      if (at < head.length) {
+        System.arraycopy(head, at, to, offset, Math.min(count, head.length - at));
+      }
+    }
+
+    public void release() {
+      bytes.release();
+    }
+  }
 
   private final Map<Long, Upload> uploads = new LinkedHashMap<>();
   private SizeLimits limits = SizeLimits.NONE;
@@ -217,7 +245,7 @@ public final class Uploads {
   /** The bytes that {@link #write} leaves out, in the order in which {@link #load} takes them. */
   public List<Content> contents() {
     List<Content> contents = new ArrayList<>();
-    uploads.values().forEach(each -> contents.add(new Content(each.bytes.retain(), each.filled)));
+    uploads.values().forEach(each -> contents.add(new Content(each.bytes, each.filled)));
     return contents;
   }
 

@@ -108,11 +108,11 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
     Uploads.Content upload = uploads.element();
     byte[] piece = new byte[1 + Math.min(KEYS_BYTES, upload.length() - uploadAt)];
     piece[0] = UPLOAD;
-    upload.bytes().read(uploadAt, piece, 1, piece.length - 1);
+    upload.read(uploadAt, piece, 1, piece.length - 1);
     uploadAt += piece.length - 1;
     if (uploadAt == upload.length()) {
       uploadAt = 0;
-      uploads.remove().bytes().release();
+      uploads.remove().release();
     }
     return piece;
   }
@@ -131,7 +131,7 @@ final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   @Override
   public void cancel() {
-    uploads.forEach(upload -> upload.bytes().release());
+    uploads.forEach(Uploads.Content::release);
     uploads.clear();
     cursor.close();
   }

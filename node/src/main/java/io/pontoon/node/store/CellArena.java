@@ -135,6 +135,10 @@ final class CellArena {
     offeredAt = address;
   }
 
+  boolean hasOffer() {
+    return offered != null;
+  }
+
   /** Lends a large cell's memory, which the caller must release. See {@link #isLent}. */
   NativeBytes.Block lend(long ref) {
     assert (ref & LARGE) != 0;

@@ -119,7 +119,9 @@ final class EntryWriter {
       leaving(before, slot, hash);
       databases.expires(arena.address(before), expireAt != Keyspace.NO_EXPIRY);
       index.changeExpiry(slot, hash, Cell.expireAt(arena.address(before)), expireAt);
-      if (arena.capacity(before) != CellArena.capacityFor(size) || needed(before, slot, hash)) {
+      if (arena.capacity(before) != CellArena.capacityFor(size)
+          || arena.hasOffer()
+          || needed(before, slot, hash)) {
         entry = arena.allocate(size);
         index.replace(slot, hash, before, entry);
         dispose(before, slot, hash);

@@ -418,10 +418,13 @@ public final class Keyspace implements AutoCloseable {
     long from = value.address(offset, length);
     int slot = rules.slot(key, 0, key.length);
     detachPages(slot, key, 0, key.length);
-    long before = Cell.size(key.length, length, true) - length;
+    int storedLength =
+        databases.renames(key, 0, key.length)
+            ? databases.storedName(key, 0, key.length).length
+            : key.length;
+    long before = Cell.size(storedLength, length, true) - length;
     if (length > HEAP_COPY_MAX
-        && !value.block().isShared()
-        && !databases.renames(key, 0, key.length)
+        && (offset <= NativeBytes.HEAD || !value.block().isShared())
         && from - before >= value.block().address) {
       arena.offer(value.block(), from - before);
     }

@@ -15,6 +15,9 @@ public final class NativeBytes {
   /** Room in front of and behind the bytes, so that a part of them can become a cell in place. */
   private static final int MARGIN = NativeMemory.PAGE;
 
+  /** A cell that is made in place may overwrite so many first bytes, even if they are shared. */
+  public static final int HEAD = 4 << 10;
+
   /** A block of the C library, and how many use it. */
   static final class Block {
     final long address;

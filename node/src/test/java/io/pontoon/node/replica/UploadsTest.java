@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +14,9 @@ import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.command.Uploads;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +144,38 @@ final class UploadsTest {
     assertEquals("\0x\r\n", fetch(reply, reply.length() - 4, 4));
     assertEquals("\n", fetch(reply, reply.length() - 1, 1));
     assertTrue(group.machine.usedBytes() < length);
+  }
+
+  @Test
+  void aSnapshotKeepsAnUploadThatHasBecomeAValueMeanwhile() {
+    group.limit(SizeLimits.of(1 << 30, 0));
+    int length = 2 << 20;
+    group.write("SWAPDB 0 1");
+    assertEquals("+OK", upload("SET k " + "o".repeat(length)));
+    byte[] command = CommandLine.encode("SET k " + "a".repeat(length) + " EX 9");
+    piece(1, command, 0, command.length);
+    List<byte[]> expected = uploadBlocks(group.machine.snapshot());
+    StateMachine.SnapshotSource source = group.machine.snapshot();
+
+    assertEquals("+OK", run(1));
+    assertEquals("$2 aa", group.read("GETRANGE k 0 1"));
+    group.write("SETRANGE k 9000 b");
+    group.write("APPEND k c");
+    assertEquals("$2 ac", group.read("GETRANGE k -2 -1"));
+    group.write("DEL k");
+    group.machine.tidy();
+
+    assertArrayEquals(expected.toArray(), uploadBlocks(source).toArray());
+  }
+
+  private static List<byte[]> uploadBlocks(StateMachine.SnapshotSource source) {
+    List<byte[]> blocks = new ArrayList<>();
+    for (byte[] block = source.next(); block != null; block = source.next()) {
+      if (block[0] == KeyspaceSnapshot.UPLOAD) {
+        blocks.add(block);
+      }
+    }
+    return blocks;
   }
 
   private String fetch(LongReply reply, int at, int count) {

@@ -69,6 +69,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** A shorter reply travels with its batch even beyond these bounds. */
   private static final int FETCHED_MIN = 1 << 10;
 
+  /** Once a batch carries so much, read replies above {@link #FETCHED_EARLY} are fetched. */
+  private static final int CARRIED_ENOUGH = 4 << 20;
+
+  private static final int FETCHED_EARLY = 64 << 10;
+
   /** Once a batch's kept replies exceed this, the commands that allow it are deferred. */
   private static final int KEPT_REPLIES_ENOUGH = 4 << 20;
 
@@ -687,7 +692,7 @@ public final class KeyspaceStateMachine implements StateMachine {
         large.announce(SLOW_BATCH_BYTES);
       }
       execution.begin(spec, now, seed);
-      int left = spec.isWrite() ? room - replies.charge() : isFull ? 0 : LongReply.FROM;
+      int left = spec.isWrite() ? room - replies.charge() : readRoom();
       int longFrom = fetches ? Math.max(left, FETCHED_MIN) : left;
       if (fetches) {
         execution.result.longStrings(longFrom, longStrings);
@@ -707,6 +712,14 @@ public final class KeyspaceStateMachine implements StateMachine {
     events.endCommand();
     // A key that has expired has changed, though no entry has removed it yet.
     addReply(spec, room, changed || (since >= 0 && keyspace.expirySeen() != Long.MIN_VALUE));
+  }
+
+  /** The longest reply to a read that still travels with the current batch. */
+  private int readRoom() {
+    if (replies.length() > ORDERED_REPLIES_MAX) {
+      return 0;
+    }
+    return replies.length() > CARRIED_ENOUGH ? FETCHED_EARLY : LongReply.FROM;
   }
 
   private boolean addLongString(long string, int from, int count) {

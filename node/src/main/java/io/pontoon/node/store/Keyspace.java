@@ -365,12 +365,17 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * A part of a string of megabytes, without a copy. Until the caller has released it, a change of
-   * the string is made to a copy.
+   * A part of a string, without a copy unless it is short. Until the caller has released it, a
+   * change of the string is made to a copy.
    */
   public NativeBytes lendValue(long entry, int from, int count) {
     long cell = cell(entry);
     checkWithin(cell, from, count);
+    if (count <= SizeClasses.MAX) { // its cell may lie in a slab, which cannot be lent
+      NativeBytes copy = new NativeBytes(count);
+      NativeMemory.copy(Cell.valueAt(cell) + from, copy.address(0, count), count);
+      return copy;
+    }
     return new NativeBytes(arena.lend(entry), Cell.valueAt(cell) + from, count);
   }
 

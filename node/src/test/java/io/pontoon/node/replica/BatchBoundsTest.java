@@ -79,6 +79,26 @@ final class BatchBoundsTest {
   }
 
   @Test
+  void aShortStringIsHeldTooWhenItsBatchIsFull() {
+    group.limit(SizeLimits.of(1L << 30, 0));
+    group.write("SETRANGE short 15999 x");
+    List<String> replies =
+        group.writeAll(nCopies(2_200, flagged("GET short", CommandCodec.ORDERED_READ)));
+    assertTrue(replies.getFirst().startsWith("$16000"));
+    assertEquals(TwoReplicas.LONG, replies.getLast());
+    assertEquals(":1", group.write("DEL short"));
+  }
+
+  @Test
+  void aBatchCarriesFewLargeReadReplies() {
+    group.limit(SizeLimits.of(1L << 30, 0));
+    group.write("SETRANGE big 999999 x");
+    List<String> replies =
+        group.writeAll(nCopies(30, flagged("GET big", CommandCodec.ORDERED_READ)));
+    assertEquals(25, frequency(replies, TwoReplicas.LONG));
+  }
+
+  @Test
   void aRunStopsOnceItsKeptRepliesAreLarge() {
     group.write("SETRANGE big 2999999 x");
     List<byte[]> run = new ArrayList<>(List.of(flagged("GETEX big", 0)));

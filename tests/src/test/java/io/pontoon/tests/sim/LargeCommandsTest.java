@@ -9,6 +9,7 @@ import io.pontoon.node.command.Uploads;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.tests.harness.TestSeed;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -141,8 +142,9 @@ final class LargeCommandsTest extends Scenario {
   @Test
   void eachFaultStrikesBetweenTwoPieces() {
     begin(1);
+    Iterator<String> writes = WRITES.iterator();
     for (Fault fault : Fault.values()) {
-      interrupt(WRITES.get(fault.ordinal()), fault);
+      interrupt(writes.next(), fault);
     }
   }
 

@@ -19,5 +19,6 @@ async function empty(label, run) {
 }
 
 await empty("drain()", () => queue.drain());
+await empty("clean()", () => queue.clean(0, 0, "wait"));
 await empty("obliterate()", () => queue.obliterate({ force: true, count: jobs }));
 await Promise.all([queue.close(), producer.close()]);

@@ -94,6 +94,10 @@ public final class RunningScripts {
     return permit.tryAcquire() ? new Run(invocation, now, permit) : null;
   }
 
+  public boolean hasLong() {
+    return !longRuns.isEmpty();
+  }
+
   /** Stops the long scripts, or the long functions; returns whether there was one. */
   boolean kill(boolean functions) {
     boolean any = false;

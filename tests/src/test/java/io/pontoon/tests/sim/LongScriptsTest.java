@@ -66,6 +66,23 @@ final class LongScriptsTest extends LongScriptScenario {
 
   @Tag("long")
   @Test
+  void aWriterWaitsForItBeyondTheDeadline() {
+    begin(1, 2);
+    String key = key(1);
+    String script = "for i = 1, 1e5 do redis.call('incr', KEYS[1]) end return 1";
+    ask(router(2), eval(script, "1 " + key), ":1");
+    awaitOpen(1);
+    ask(router(2), "INCR " + key, ":100001");
+    for (int i = 0; i < 4; i++) {
+      delay(leader(1), router(2), 1500 * MILLI);
+      pass(1500 * MILLI + 2 * world.plan().latency());
+    }
+    assertTrue(isOpen(1));
+    judge();
+  }
+
+  @Tag("long")
+  @Test
   void aScriptWhoseRouterIsLostIsUndoneOnFullDisks() {
     begin(1, 2);
     String key = key(1);

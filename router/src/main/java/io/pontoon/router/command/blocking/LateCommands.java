@@ -38,6 +38,7 @@ import java.util.TreeSet;
 public final class LateCommands implements LateReplies {
   private static final long ASK_NANOS = 20_000_000_000L;
   private static final long RETRY_NANOS = 50_000_000;
+  private static final int EXTRA_DEADLINES = 2;
 
   /** Gets the reply of one command. */
   interface Receiver {
@@ -86,6 +87,9 @@ public final class LateCommands implements LateReplies {
   private final Map<Long, LockedCommand> locked = new LinkedHashMap<>();
 
   private final Map<Integer, Group> groups = new LinkedHashMap<>();
+
+  /** Monotonic nanoseconds; see {@link #deadlineExtension}. */
+  private long extendedUntil = Long.MIN_VALUE;
 
   LateCommands(CommandTable table, RouterLoop loop, Randomness randomness) {
     this.loop = loop;
@@ -431,8 +435,9 @@ public final class LateCommands implements LateReplies {
       return;
     }
     List<LockedCommand> overdue = new ArrayList<>();
+    long extension = locked.isEmpty() ? 0 : deadlineExtension(now);
     for (LockedCommand each : locked.values()) {
-      if (now >= each.command.deadline()) {
+      if (now - extension >= each.command.deadline()) {
         overdue.add(each);
       }
     }
@@ -449,6 +454,18 @@ public final class LateCommands implements LateReplies {
         .values()
         .removeIf(
             group -> group.waiting.isEmpty() && group.ended.isEmpty() && group.asked.isEmpty());
+  }
+
+  /**
+   * A long script of this router may be what holds the locks. It can take several times as long as
+   * on Redis, so commands wait longer for it, and for its commit.
+   */
+  private long deadlineExtension(long now) {
+    long deadline = loop.clusterClient().deadline();
+    if (loop.clients().scripts().hasLong()) {
+      extendedUntil = now + deadline / 2;
+    }
+    return now < extendedUntil ? EXTRA_DEADLINES * deadline : 0;
   }
 
   private void ask(int number, Group group, long connection, long now) {

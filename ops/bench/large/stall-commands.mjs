@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // How long another client waits behind SWAPDB, behind COPY of a large value, and behind a flood of slow commands.
-import { connect, expect, fill, measure, scale } from "./support.mjs";
+import { connect, expect, fill, measure, retried, scale } from "./support.mjs";
 
 const client = connect();
 const COUNT = 1_000_000 * scale;
@@ -32,7 +32,7 @@ const SLOW = {
 };
 for (const [kind, send] of Object.entries(SLOW)) {
   await measure(`slow ${kind} from ${flood.length} clients at once`, {
-    run: async () => (await Promise.all(flood.map(send))).forEach((reply) => expect(reply, 5000)),
+    run: async () => (await Promise.all(flood.map((each) => retried(() => send(each), 1000)))).forEach((reply) => expect(reply, 5000)),
   });
 }
 flood.forEach((each) => each.disconnect());

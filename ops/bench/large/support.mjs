@@ -41,6 +41,21 @@ export function residentMegabytes(role) {
   return Math.max(0, ...(inRole.length > 0 ? inRole : pids).map(resident));
 }
 
+let shed = 0;
+
+/** Sends a command again while the router sheds load; measure() reports how often. */
+export async function retried(send, pauseMillis = 100) {
+  for (;;) {
+    try {
+      return await send();
+    } catch (error) {
+      if (!error.message.startsWith("BUSY the cluster is overloaded")) throw error;
+      shed++;
+      await sleep(pauseMillis);
+    }
+  }
+}
+
 /** Repeats an action until the returned function is called, which gives its longest time in ms. */
 function repeat(action) {
   let stopped = false;
@@ -67,7 +82,7 @@ export async function measure(label, { prepare = async () => {}, run, beside = a
   for (let round = 0; round < Number(process.env.ROUNDS ?? (scale > 1 ? 1 : 4)); round++) {
     await prepare();
     const stopBeside = repeat(beside);
-    const stopOther = repeat(() => other.set("unrelated", 1));
+    const stopOther = repeat(() => retried(() => other.set("unrelated", 1)));
     const cpu = cpuMillis();
     const began = performance.now();
     await run();
@@ -80,4 +95,6 @@ export async function measure(label, { prepare = async () => {}, run, beside = a
   print(`${label}: processor ms of all servers`, best.cpu);
   print(`${label}: longest SET of another key, ms`, best.wait);
   print(`${label}: resident MB of the largest server`, best.resident);
+  if (shed > 0) print(`${label}: commands shed and sent again, in all rounds`, shed);
+  shed = 0;
 }

@@ -63,7 +63,7 @@ final class NettyPeerChannel implements PeerChannel {
   @Override
   public String toString() {
     Hello known = hello;
-    return (known == null ? "stranger" : known.role() + " " + known.id())
+    return (known == null ? "unknown peer" : known.role() + " " + known.id())
         + " at "
         + channel.remoteAddress();
   }

@@ -213,12 +213,12 @@ public final class BackupCut {
         again("", 0);
         return;
       }
-      String refuses = "BUSY no backup: group " + group + " did not grant the lock on its keys ";
+      String refuses = "BUSY no backup: group " + group + " did not grant the lock on its keys";
       again(
           switch (veto) {
-            case Veto.Refused _, Veto.Stale _ -> refuses;
+            case Veto.Refused _, Veto.Stale _ -> refuses + "; try again";
             case Veto.Outdated _ -> MOVING;
-            case Veto.Rejected(Failure failure) -> refuses + "-" + failure.text();
+            case Veto.Rejected(Failure failure) -> refuses + ": " + failure.text();
             case Veto.Failed(Failure failure) -> failure.text();
             case Veto.QueueFull _, Veto.NoGroup _ ->
                 "BUSY no backup: group " + group + " is overloaded";

@@ -18,11 +18,9 @@ final class Leash implements AutoCloseable {
       trap '' HUP INT TERM
       cat >/dev/null
       for round in 1 2 3; do
-        for environ in /proc/[0-9]*/environ; do
-          if tr '\\000' '\\n' < "$environ" 2>/dev/null | grep -qxF "$1"; then
-            pid=${environ#/proc/}
-            kill -9 "${pid%/environ}" 2>/dev/null
-          fi
+        for environ in $(grep -lzxF "$1" /proc/[0-9]*/environ 2>/dev/null); do
+          pid=${environ#/proc/}
+          kill -9 "${pid%/environ}" 2>/dev/null
         done
       done
       """;

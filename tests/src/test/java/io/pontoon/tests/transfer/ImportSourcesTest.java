@@ -192,7 +192,9 @@ class ImportSourcesTest {
       Path aof = dir.resolve(release.matches("redis-[56].*") ? "appendonly.aof" : "appendonlydir");
       RunningImport.fill(redis);
       for (String preamble : List.of("yes", "no")) {
-        try (RandomWriter writer = writer(List.of(redis.port()))) {
+        // Redis 8.8 can add a duplicate XADD when it loads an AOF, so it could not judge those.
+        try (RandomWriter writer = new RandomWriter(TestSeed.VALUE, List.of(redis.port()), false)) {
+          writer.await(500);
           call(redis, "CONFIG", "SET", "aof-use-rdb-preamble", preamble);
           call(redis, "BGREWRITEAOF");
           RedisCluster.await(redis, "aof_rewrite_in_progress:0", "INFO", "persistence");

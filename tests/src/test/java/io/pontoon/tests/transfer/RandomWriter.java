@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
@@ -96,6 +97,7 @@ final class RandomWriter implements AutoCloseable {
   private final Random random;
   private final List<Integer> ports;
   private final boolean selects;
+  private final boolean duplicates;
   private final Map<Integer, RespConnection> connections = new HashMap<>();
   private final Map<Integer, Integer> portOfTag = new HashMap<>();
   private final Thread thread;
@@ -104,6 +106,12 @@ final class RandomWriter implements AutoCloseable {
 
   /** With one port it also uses other databases than 0. */
   RandomWriter(long seed, List<Integer> ports) {
+    this(seed, ports, true);
+  }
+
+  /** {@code duplicates}: whether an idempotent XADD may repeat an earlier one. */
+  RandomWriter(long seed, List<Integer> ports, boolean duplicates) {
+    this.duplicates = duplicates;
     this.random = new Random(seed);
     this.ports = ports;
     this.selects = ports.size() == 1;
@@ -125,6 +133,9 @@ final class RandomWriter implements AutoCloseable {
       for (int i = 0; i < 40; i++) {
         int tag = random.nextInt(TAGS);
         String form = COMMANDS.get(random.nextInt(COMMANDS.size()));
+        if (!duplicates) {
+          form = form.replaceFirst("(IDMP|IDMPAUTO) p", "$0" + UUID.randomUUID());
+        }
         String command =
             Pattern.compile("@.|#|%").matcher(form).replaceAll(sign -> fill(sign.group(), tag));
         written.addAndGet(call(tag, command.split(" ")) ? 1 : 0);

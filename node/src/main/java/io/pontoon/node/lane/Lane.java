@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * One thread's share of a node: the replicas that it owns and the duty cycle that runs them. Frames
  * and completions are queued; {@link #doWork} runs every replica that has work, then sends one
  * frame to each peer, makes one write to the WAL, and sends one frame of replies to each router.
- * Followers apply committed entries only after that write is acknowledged.
+ * Followers apply committed entries only after that write is acknowledged, and if possible after
+ * the leaders have replied.
  *
  * <p>The only lane of a node also writes the WAL, when its thread has nothing else to do: commands
  * gather while the disk is busy, and no other thread need be woken to write or to continue. Only
@@ -250,7 +251,9 @@ public final class Lane implements ReplicaHost {
     }
     runActive();
     // Followers apply when the acknowledgements of a write have left, or no write is under way.
-    if ((log.takeCompleted() || log.isIdle()) && backlogs.apply(this::prepare)) {
+    if ((log.takeCompleted() || log.isIdle())
+        && backlogs.isDue()
+        && backlogs.apply(this::prepare)) {
       runActive();
     }
     log.write();

@@ -26,6 +26,7 @@ public final class LaneLog {
   private final Runnable askLogThread;
   private final Runnable briefWork;
   private final ArrayDeque<Submission> free = new ArrayDeque<>();
+  private final SharedSync sharedSync = new SharedSync();
   private Submission open;
   private boolean planned;
   private int underWay;
@@ -71,6 +72,11 @@ public final class LaneLog {
     // Applied entries were submitted to the WAL before, and are committed: after a restart they may
     // be applied without asking other replicas.
     batch.settled(group, replica.appliedIndex());
+    if (!persist.thenSend().isEmpty()) {
+      sharedSync.followerWrote(lane.now());
+    } else if (!entries.isEmpty()) {
+      sharedSync.leaderWrote();
+    }
     open.replicas.add(replica);
     open.persists.add(persist);
   }
@@ -150,6 +156,10 @@ public final class LaneLog {
 
   /** Does the short writes, and asks the WAL's thread for the rest. */
   private void doBriefWork() {
+    if (sharedSync.pollsFirst(lane.monotonicNanos())) {
+      lane.loop().executeAfterPoll(briefWork);
+      return;
+    }
     planned = false;
     if (!wal.doBriefWork()) {
       askLogThread.run();

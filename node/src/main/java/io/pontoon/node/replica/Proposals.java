@@ -96,6 +96,11 @@ final class Proposals {
     return isEmpty() || (long) length() + bytes <= waitingMax;
   }
 
+  /** Whether entries were proposed that are not applied yet. */
+  boolean anyUnderWay() {
+    return !underWay.isEmpty();
+  }
+
   ReadQueue readsBefore() {
     return readsBefore;
   }

@@ -481,6 +481,16 @@ public final class Replica {
     return backlog.size() > 0;
   }
 
+  /** How many committed entries wait for {@link #catchUp}. */
+  public int backlog() {
+    return backlog.size();
+  }
+
+  /** Whether clients wait for entries that this replica has proposed. */
+  public boolean awaitsCommit() {
+    return !closed && proposals.anyUnderWay();
+  }
+
   /** Applies all entries that the core has returned as committed. */
   public void catchUp() {
     if (hasBacklog()) {

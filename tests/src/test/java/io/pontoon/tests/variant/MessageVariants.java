@@ -48,8 +48,8 @@ final class MessageVariants {
           Variant.of(
                   "a message does not wait for the write before it",
                   ROUTER + "command/pubsub/PubSubCommands.java",
-                  "number == last + 1",
-                  "number > last",
+                  "pipelines.add(new Publish(request, kind));",
+                  "send(request, kind, reply);",
                   60,
                   "^(a message before its write):")
               .under("kill,slow-disk", 6),

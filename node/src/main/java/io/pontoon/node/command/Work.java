@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Work {
   private static final int BYTES_OF_STEP = 16;
-  private static final int STEPS_OF_ELEMENT = 20;
+  private static final int STEPS_OF_ELEMENT = 50;
 
   private long steps;
 

@@ -18,7 +18,7 @@ final class HeapTarget {
   private static final String OPTION = "SoftMaxHeapSize";
 
   /** Room for short-lived objects. */
-  private static final long YOUNG_BYTES = 128 << 20;
+  private static final long YOUNG_BYTES = 96 << 20;
 
   private final HotSpotDiagnosticMXBean vm =
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);

@@ -116,10 +116,11 @@ final class RedisCluster implements AutoCloseable {
     String slot = call(from, "CLUSTER", "KEYSLOT", "{" + tag + "}").text();
     assertEquals("OK", call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", id(from)).text());
     assertEquals("OK", call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", id(to)).text());
-    for (List<String> keys;
-        !(keys = call(from, "CLUSTER", "GETKEYSINSLOT", slot, "9").texts()).isEmpty(); ) {
+    List<String> keys = call(from, "CLUSTER", "GETKEYSINSLOT", slot, "9").texts();
+    while (!keys.isEmpty()) {
       keys.forEach(
           key -> call(from, "MIGRATE", "127.0.0.1", "" + to.port(), key, "0", "60000", "REPLACE"));
+      keys = call(from, "CLUSTER", "GETKEYSINSLOT", slot, "9").texts();
     }
     call(to, "CLUSTER", "SETSLOT", slot, "NODE", id(to));
     masters().forEach(node -> call(node, "CLUSTER", "SETSLOT", slot, "NODE", id(to)));

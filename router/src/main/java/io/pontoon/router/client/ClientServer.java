@@ -24,6 +24,9 @@ import java.util.List;
  * Listens for clients and passes each to the {@link ClientGateway}, on the loop that Netty chose.
  */
 public final class ClientServer {
+  /** Thousands of clients connect at once after a restart. The kernel may allow fewer. */
+  private static final int ACCEPT_BACKLOG = 4096;
+
   private final NettyLoops loops;
   private final ClientGateway clientGateway;
   private final int outputPause;
@@ -74,7 +77,7 @@ public final class ClientServer {
         new ServerBootstrap()
             .group(on)
             .channel(Transport.serverChannel())
-            .option(ChannelOption.SO_BACKLOG, 511)
+            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)

@@ -11,6 +11,8 @@ public final class Work {
   private static final int BYTES_OF_STEP = 16;
   private static final int STEPS_OF_ELEMENT = 50;
 
+  private static final int STEPS_OF_INSERTION = 250;
+
   private long steps;
 
   public long steps() {
@@ -19,6 +21,11 @@ public final class Work {
 
   public void add(long more) {
     steps += more;
+  }
+
+  /** A command has put a member into a sorted set, which costs far more than reading it. */
+  public void addInsertion() {
+    steps += STEPS_OF_INSERTION;
   }
 
   /** A command has touched so many bytes of the keyspace and examined so many elements. */

@@ -404,6 +404,7 @@ public final class SortedSetAlgebra {
               if (draft[0] == ABSENT) {
                 draft[0] = sets.draft(args.array(), args.offset(0), args.length(0), x.seed);
               }
+              x.work().addInsertion();
               boolean again = sets.find(draft[0], member, 0, length);
               double combined = again ? algebra.aggregate(sets.score(), score) : score;
               draft[0] = sets.put(draft[0], combined, member, 0, length, x.seed);

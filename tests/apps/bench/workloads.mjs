@@ -243,7 +243,7 @@ const celeryKeys = QUEUES.flatMap((name) => [name, ...[3, 6, 9].map((priority) =
 export const WORKLOADS = {
   bullmq: { title: "BullMQ, 100 jobs in flight", run: bullmq },
   bull: { title: "Bull, 50 jobs in flight", run: bull },
-  "bee-queue": { title: "Bee-Queue, 50 jobs in flight", run: beeQueue, keys: ["bq:bees:waiting", "bq:bees:active", "bq:bees:jobs"] },
+  "bee-queue": { title: "Bee-Queue, 50 jobs in flight", run: beeQueue, keys: ["waiting", "active", "jobs", "id", "stalling"].map((name) => `bq:bees:${name}`) },
   sidekiq: {
     title: "Sidekiq, 25 threads, three queues",
     run: workerProcess("sidekiq", "-r", "./sidekiq_chain.rb", "-c", "25", ...queueOptions),

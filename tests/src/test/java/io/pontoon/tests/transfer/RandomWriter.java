@@ -166,7 +166,7 @@ final class RandomWriter implements AutoCloseable {
   }
 
   private boolean call(int tag, String... command) {
-    int port = portOfTag.computeIfAbsent(tag, unused -> ports.get(random.nextInt(ports.size())));
+    int port = portOfTag.computeIfAbsent(tag, _ -> ports.get(random.nextInt(ports.size())));
     try {
       Reply reply = connection(port).call(command);
       if (reply.isError() && reply.text().matches("(MOVED|ASK) .*")) {

@@ -1,7 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.codec.ByteReader;
-import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
@@ -35,7 +33,7 @@ public final class Keyspace implements AutoCloseable {
   /** The expiry of a key that never expires. */
   public static final long NO_EXPIRY = -1;
 
-  private static final int HEAP_COPY_MAX = 1 << 20;
+  static final int HEAP_COPY_MAX = 1 << 20;
 
   /** Is told entries one by one; must not change the keyspace. */
   @FunctionalInterface
@@ -94,6 +92,8 @@ public final class Keyspace implements AutoCloseable {
   private final Sets sets = new Sets(this);
   private final SortedSets sortedSets = new SortedSets(this);
   private final Streams streams = new Streams(this);
+  private final WholeValues wholeValues = new WholeValues(this);
+  private final ValueCopies copies = new ValueCopies(this);
   private final KeyWalk walk = new KeyWalk(this);
   private ExpiryScan expiryScan;
   private ExpiryScan evictionScan;
@@ -275,6 +275,14 @@ public final class Keyspace implements AutoCloseable {
     return streams;
   }
 
+  public WholeValues wholeValues() {
+    return wholeValues;
+  }
+
+  public ValueCopies copies() {
+    return copies;
+  }
+
   public int keyLength(long entry) {
     return isRenamed(entry) ? visibleName(entry).length : Cell.keyLength(cell(entry));
   }
@@ -329,7 +337,7 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /** As {@link EntryWriter#put}, with the name that commands use. */
-  private long put(
+  long put(
       ValueType type,
       int part,
       byte[] key,
@@ -458,65 +466,6 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * Gives another key a copy of a value. Handles all pages of a large one in one go.
-   *
-   * @param chance from the log's entry, alike on all replicas: for the name of pages
-   */
-  public void copy(long entry, byte[] key, int offset, int length, long expireAt, long chance) {
-    Pages pages = writer.pages();
-    int from = writer.slotOf(entry);
-    int to = rules.slot(key, offset, length);
-    ValueType type = type(entry);
-    long due = type == ValueType.HASH ? dueAt(entry) : expireAt;
-    long copy = putCopy(entry, type, to, key, offset, length, due);
-    if (Pages.isPaged(this, copy)) {
-      long id = NativeMemory.getLong(valueAddress(copy) + Pages.ID);
-      long copied = pages.freeId(to, chance);
-      NativeMemory.putLong(valueAddress(copy) + Pages.ID, copied);
-      pages.copy(from, id, to, copied, Pages.bound(this, copy));
-      if (type == ValueType.HASH) {
-        hashes.expiry().copy(copy, from, chance);
-      }
-    }
-    if (expireAt(copy) != expireAt) {
-      setExpireAt(copy, expireAt);
-    }
-  }
-
-  /**
-   * Gives a value another key, whatever that held. Quick, unless the value is large and the other
-   * key is of another slot.
-   *
-   * @param chance as for {@link #copy}
-   */
-  public void rename(long entry, byte[] key, int offset, int length, long chance) {
-    int slot = rules.slot(key, offset, length);
-    if (Pages.isPaged(this, entry) && writer.slotOf(entry) != slot) {
-      copy(entry, key, offset, length, expireAt(entry), chance);
-      remove(entry);
-      return;
-    }
-    putCopy(entry, type(entry), slot, key, offset, length, dueAt(entry));
-    writer.remove(entry);
-  }
-
-  /** Gives the bytes of an entry to another key. A long string does not pass through the heap. */
-  long putCopy(long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
-    int size = valueLength(entry);
-    byte[] value = type == ValueType.STRING && size > HEAP_COPY_MAX ? null : new byte[size];
-    if (value != null) {
-      readValue(entry, 0, value, 0, size);
-    }
-    remove(key, offset, length);
-    long copy = put(type, slot, key, offset, length, value, 0, size, due);
-    if (value == null) {
-      writer.traffic().touch(size);
-      NativeMemory.copy(valueAddress(entry), valueAddress(copy), size);
-    }
-    return copy;
-  }
-
-  /**
    * Gives a key a value that was begun without one, whatever the key held. Until then the value can
    * be read and changed as others can, and handles of others stay good while it alone is changed.
    */
@@ -627,74 +576,6 @@ public final class Keyspace implements AutoCloseable {
       openJournal.undo(this);
     }
     openJournal.clear();
-  }
-
-  /**
-   * Writes what a key holds, whatever it is and with all its pages; false when that is more than
-   * {@code most} bytes.
-   */
-  public boolean writeWhole(long entry, int most, ByteWriter to) {
-    int length = valueLength(entry);
-    if (length > most) {
-      return false;
-    }
-    to.putByte(type(entry).code());
-    to.putVarint(length);
-    int at = to.extend(length);
-    readValue(entry, 0, to.array(), at, length);
-    return !Pages.isPaged(this, entry) || writer.pages().write(this, entry, most - length, to);
-  }
-
-  /**
-   * Gives a key what {@link #writeWhole} has written.
-   *
-   * @throws IllegalArgumentException when the bytes end too early
-   */
-  public void putWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int offset, int length) {
-    putWhole(key, keyOffset, keyLength, whole, offset, length, NO_EXPIRY);
-  }
-
-  private void putWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int offset, int length, long due) {
-    ByteReader from = new ByteReader(whole, offset, offset + length);
-    ValueType type = ValueType.of(from.nextByte());
-    int count = from.nextLength();
-    int value = from.skip(count);
-    putEntry(type, key, keyOffset, keyLength, whole, value, count, due);
-    if (from.hasMore()) {
-      long entry = findEntry(type, key, keyOffset, keyLength);
-      writer.pages().read(this, entry, from, whole);
-    }
-  }
-
-  /**
-   * As {@link #putWhole}, for a key of this group whose value comes from another one.
-   *
-   * @param whole is changed, and begins at {@code from}
-   * @param dueAt see {@link #dueAt}
-   * @param chance for the name of a value's pages, which another value may have brought already
-   */
-  public void takeWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int from, long dueAt, long chance) {
-    remove(key, keyOffset, keyLength);
-    ByteReader value = new ByteReader(whole, from, whole.length);
-    ValueType type = ValueType.of(value.nextByte());
-    int length = value.nextLength();
-    int at = value.skip(length);
-    if (type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED) {
-      int slot = rules.slot(key, keyOffset, keyLength);
-      long id = writer.pages().freeId(slot, chance);
-      java.nio.ByteBuffer.wrap(whole)
-          .order(java.nio.ByteOrder.nativeOrder())
-          .putLong(at + Pages.ID, id);
-    }
-    putWhole(key, keyOffset, keyLength, whole, from, whole.length - from, dueAt);
-  }
-
-  /** Whether the times of a hash's fields do not lie with these, so that it cannot travel whole. */
-  public boolean hasTimesOfTheirOwn(long entry) {
-    return hasFieldsThatExpire(entry) && Pages.isPaged(this, entry);
   }
 
   // Entries as they lie in snapshots and travel between groups: keys and pages alike, each by

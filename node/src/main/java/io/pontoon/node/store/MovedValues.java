@@ -28,11 +28,11 @@ public final class MovedValues {
   /** Returns false, and writes nothing, if the value has more than about {@code most} bytes. */
   public boolean write(long entry, int most, ByteWriter to) {
     value.clear();
-    boolean stages = keyspace.hasTimesOfTheirOwn(entry);
+    boolean stages = keyspace.wholeValues().hasTimesOfTheirOwn(entry);
     boolean fits =
         stages
             ? staged.read(entry, StagedValues.Position.FIRST, most, value) == null
-            : keyspace.writeWhole(entry, most, value);
+            : keyspace.wholeValues().writeWhole(entry, most, value);
     if (fits) {
       to.putByte(stages ? STAGED : WHOLE);
       to.putVarint(keyspace.dueAt(entry) + 1);
@@ -57,7 +57,7 @@ public final class MovedValues {
       staged.append(slot, id, bytes, 0);
       staged.attach(id, key);
     } else {
-      keyspace.takeWhole(key, 0, key.length, bytes, 0, dueAt, random.getAsLong());
+      keyspace.wholeValues().takeWhole(key, 0, key.length, bytes, 0, dueAt, random.getAsLong());
     }
   }
 

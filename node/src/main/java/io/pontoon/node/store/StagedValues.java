@@ -97,7 +97,10 @@ public final class StagedValues {
     FieldExpiry expiry = keyspace.hashes().expiry();
     return switch (series) {
       case PAGES -> Pages.isPaged(keyspace, entry) ? Pages.bound(keyspace, entry) : 0;
-      case TIMES -> keyspace.hasTimesOfTheirOwn(entry) ? expiry.pageBound(expiry.times(entry)) : 0;
+      case TIMES ->
+          keyspace.wholeValues().hasTimesOfTheirOwn(entry)
+              ? expiry.pageBound(expiry.times(entry))
+              : 0;
       case ENTRY -> 1;
       default -> throw new IllegalArgumentException("no series " + series);
     };
@@ -145,12 +148,12 @@ public final class StagedValues {
     keyspace.removeEntry(last);
     ValueType type = ValueType.of(about.get());
     long value = pages().find(slot, id + ENTRY, 0);
-    long entry = keyspace.putCopy(value, type, slot, key, 0, key.length, about.getLong());
+    long entry = keyspace.copies().putCopy(value, type, slot, key, 0, key.length, about.getLong());
     if (Pages.isPaged(keyspace, entry)) {
       NativeMemory.putLong(keyspace.valueAddress(entry) + Pages.ID, id + PAGES);
       pages().attach(slot, id + PAGES);
     }
-    if (keyspace.hasTimesOfTheirOwn(entry)) {
+    if (keyspace.wholeValues().hasTimesOfTheirOwn(entry)) {
       keyspace.hashes().expiry().takeTimes(entry, id + TIMES);
       pages().attach(slot, id + TIMES);
     }

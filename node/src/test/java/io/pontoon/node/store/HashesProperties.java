@@ -211,7 +211,7 @@ class HashesProperties {
     Map<String, String> model = all(keyspace, KEY);
     byte[] other = bytes(random.nextBoolean() ? "{key}other" : "other");
     put(other, "was", "here", 3);
-    keyspace.copy(find(keyspace, KEY), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
+    keyspace.copies().copy(find(keyspace, KEY), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     assertEquals(model, all(keyspace, other));
     model.forEach(
         (field, value) -> {
@@ -221,7 +221,7 @@ class HashesProperties {
         });
     put(other, "more", "", 4);
     assertEquals(model, all(keyspace, KEY), "the copy is one of its own");
-    keyspace.rename(find(keyspace, KEY), other, 0, other.length, seed + 1);
+    keyspace.copies().rename(find(keyspace, KEY), other, 0, other.length, seed + 1);
     assertEquals(model, all(keyspace, other));
     assertEquals(Keyspace.ABSENT, find(keyspace, KEY));
     assertEquals(1, keyspace.size());

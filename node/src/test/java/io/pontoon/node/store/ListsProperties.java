@@ -200,12 +200,12 @@ class ListsProperties {
       insert(0, "only", 1);
     }
     byte[] other = bytes(random.nextBoolean() ? "{key}other" : "other");
-    keyspace.copy(find(keyspace, KEY), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
+    keyspace.copies().copy(find(keyspace, KEY), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     assertEquals(model, all(keyspace, other));
     List<String> then = List.copyOf(model);
     change(random, 0, true);
     assertEquals(then, all(keyspace, other), "the copy is one of its own");
-    keyspace.rename(find(keyspace, KEY), other, 0, other.length, seed + 1);
+    keyspace.copies().rename(find(keyspace, KEY), other, 0, other.length, seed + 1);
     assertEquals(model, all(keyspace, other));
     assertEquals(Keyspace.ABSENT, find(keyspace, KEY));
     keyspace.remove(other, 0, other.length);

@@ -198,10 +198,10 @@ class SortedSetsProperties {
       put(score(random, 5, i), member(random, names), random.nextLong());
     }
     byte[] other = bytes(random.nextBoolean() ? "{key}other" : "other");
-    keyspace.copy(find(keyspace), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
+    keyspace.copies().copy(find(keyspace), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     keyspace.remove(KEY, 0, KEY.length);
     keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    keyspace.rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
+    keyspace.copies().rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
     assertEquals(new ArrayList<>(order), all(keyspace));
     look(random, names, 5);
     Set<Scored> seen = new HashSet<>();

@@ -255,10 +255,10 @@ class StreamsProperties {
     }
     byte[] other = bytes(random.nextBoolean() ? "{key}other" : "other");
     long entry = keyspace.find(KEY, 0, KEY.length, 0);
-    keyspace.copy(entry, other, 0, other.length, Keyspace.NO_EXPIRY, seed);
+    keyspace.copies().copy(entry, other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     keyspace.remove(KEY, 0, KEY.length);
     keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    keyspace.rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
+    keyspace.copies().rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
     assertSame(keyspace);
     for (int i = 0; i < 200; i++) {
       change(random);

@@ -121,10 +121,13 @@ public final class TransactionScenarios extends Scenario {
     expect("EXISTS <a>", ":0");
   }
 
-  /** A client reads what it has written, though the write had to wait. */
+  /**
+   * A client reads what it has written, though the write had to wait. With per-group order, only
+   * the lock's queue keeps the read behind it.
+   */
   private void writeBehindSharedLock() {
     holdUp("MULTI; EXISTS <a>; SET <b> new; EXEC", "[:0, +OK]");
-    expect("SET <a> new; GET <a>", "$new");
+    expect("CLIENT ORDER GROUP; SET <a> new; GET <a>", "$new");
   }
 
   /** The first group only holds its keys, the second has granted its part. */

@@ -73,7 +73,7 @@ final class ClusterVariants {
               .under("kill,restart,hand-over", 10),
           Variant.of(
                   "sessions are lost on a snapshot",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/KeyspaceState.java",
                   "sessions.read(loader.sessions());",
                   "loader.sessions();",
                   30,
@@ -81,8 +81,8 @@ final class ClusterVariants {
               .under("snapshot,kill", 10),
           Variant.of(
                   "the state's time is lost on a snapshot",
-                  NODE + "replica/KeyspaceStateMachine.java",
-                  "      stamp = loader.stamp();\n",
+                  NODE + "replica/KeyspaceState.java",
+                  "    stamp = loader.stamp();\n",
                   "",
                   300,
                   "^states differ:")

@@ -16,7 +16,7 @@ final class RunVariants {
       List.of(
           Variant.of(
                   "a run goes on behind a refusal",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/BatchExecutor.java",
                   "stopped = spec.isWrite() && ScriptRefusal",
                   "stopped = false && ScriptRefusal",
                   20,
@@ -24,7 +24,7 @@ final class RunVariants {
               .under("none", 3),
           Variant.of(
                   "a run goes on behind a command that waits for a lock",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/BatchExecutor.java",
                   "        replies.add(reply);\n        continue;",
                   "        replies.add(reply);\n        stopped = false;\n        continue;",
                   20,

@@ -46,7 +46,7 @@ final class ScriptVariants {
               .under("none", 3),
           Variant.of(
                   "the sources of scripts are lost on a snapshot",
-                  "node/src/main/java/io/pontoon/node/replica/KeyspaceStateMachine.java",
+                  "node/src/main/java/io/pontoon/node/replica/KeyspaceState.java",
                   "scripts.read(",
                   "new ScriptSources().read(",
                   30,

@@ -32,7 +32,7 @@ final class SlotVariants {
               .under("slots", 8),
           Variant.of(
                   "commands are carried out wherever their slot is",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/BatchExecutor.java",
                   ": (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)",
                   ": redirected && isRedirected(spec, flags)",
                   50,
@@ -40,7 +40,7 @@ final class SlotVariants {
               .under("slots", 8),
           Variant.of(
                   "which slots are here is lost on a snapshot",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/KeyspaceState.java",
                   "slots.table().read(ByteBuffer.wrap(loader.part(0)));",
                   "loader.part(0);",
                   30,

@@ -33,7 +33,7 @@ final class TransactionVariants {
               "^a lost update:"),
           Variant.of(
                   "watched keys are lost on a snapshot",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/KeyspaceState.java",
                   "watches.read(loader.part(1));",
                   "loader.part(1);",
                   60,
@@ -53,7 +53,7 @@ final class TransactionVariants {
       List.of(
           Variant.of(
                   "strong reads ignore locks",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/BatchExecutor.java",
                   "now, readSeed, false, waits);",
                   "now, readSeed, false, false);",
                   90,
@@ -117,7 +117,7 @@ final class TransactionVariants {
               .under("router-kill", 3),
           Variant.of(
                   "locks are left out of the snapshot",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/KeyspaceState.java",
                   "transactions.read(parts);",
                   "transactions.clear();",
                   50,
@@ -299,7 +299,7 @@ final class TransactionVariants {
               .under("killed-long-script", 0),
           Variant.of(
                   "a weak read sees a long script's uncommitted write",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/BatchExecutor.java",
                   "locks || transactions.open() != null",
                   "locks",
                   10,

@@ -41,7 +41,7 @@ public final class GatherCommands {
     for (int i = 0; i < x.args.count(); i++) {
       long entry = x.use(i);
       whole.clear();
-      if (entry != ABSENT && !x.keyspace.writeWhole(entry, left, whole)) {
+      if (entry != ABSENT && !x.keyspace.wholeValues().writeWhole(entry, left, whole)) {
         x.result.fail(GatheredCommand.TOO_LARGE);
         return;
       }
@@ -69,13 +69,15 @@ public final class GatherCommands {
       for (keys.reset(spec, on.args); keys.next(); value++) {
         int key = keys.index();
         if (args.length(value) > 0) {
-          values.putWhole(
-              on.args.array(),
-              on.args.offset(key),
-              on.args.length(key),
-              args.array(),
-              args.offset(value),
-              args.length(value));
+          values
+              .wholeValues()
+              .putWhole(
+                  on.args.array(),
+                  on.args.offset(key),
+                  on.args.length(key),
+                  args.array(),
+                  args.offset(value),
+                  args.length(value));
         }
       }
       on.begin(spec, x.now, x.seed);

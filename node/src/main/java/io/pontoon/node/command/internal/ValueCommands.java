@@ -81,11 +81,11 @@ public final class ValueCommands {
     }
     int at = to.extend(HEAD);
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.dueAt(entry));
-    if (x.keyspace.hasTimesOfTheirOwn(entry)) {
+    if (x.keyspace.wholeValues().hasTimesOfTheirOwn(entry)) {
       x.result.fail(GatheredCommand.FIELDS_EXPIRE);
       return false;
     }
-    if (!x.keyspace.writeWhole(entry, most, to)) {
+    if (!x.keyspace.wholeValues().writeWhole(entry, most, to)) {
       x.result.fail(GatheredCommand.TOO_LARGE);
       return false;
     }
@@ -112,7 +112,7 @@ public final class ValueCommands {
   private static void put(Execution x, byte[] key, int offset, int length, Args from, int value) {
     byte[] own = from.bytes(value);
     long dueAt = ByteBuffer.wrap(own).getLong(Integer.BYTES);
-    x.keyspace.takeWhole(key, offset, length, own, HEAD, dueAt, x.seed);
+    x.keyspace.wholeValues().takeWhole(key, offset, length, own, HEAD, dueAt, x.seed);
   }
 
   private static void assign(Execution x) {
@@ -217,7 +217,7 @@ public final class ValueCommands {
     byte[] before = args.bytes(key + 1);
     ByteWriter after = new ByteWriter(256);
     return before.length == 0
-        || !on.keyspace.writeWhole(entry, GatheredCommand.BYTES_MAX, after)
+        || !on.keyspace.wholeValues().writeWhole(entry, GatheredCommand.BYTES_MAX, after)
         || !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
   }
 

@@ -245,6 +245,6 @@ public final class DatabaseCommands {
   }
 
   private static void rename(Execution x, byte[] name, byte[] to) {
-    x.keyspace.rename(find(x, name), to, 0, to.length, x.seed);
+    x.keyspace.copies().rename(find(x, name), to, 0, to.length, x.seed);
   }
 }

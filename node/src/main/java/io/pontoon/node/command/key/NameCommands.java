@@ -39,7 +39,7 @@ public final class NameCommands {
     if (!same) {
       Args args = x.args;
       x.announcePass(x.keyspace.roughBytes(entry));
-      x.keyspace.rename(entry, args.array(), args.offset(1), args.length(1), x.seed);
+      x.keyspace.copies().rename(entry, args.array(), args.offset(1), args.length(1), x.seed);
       x.changes.changed(0);
       x.changes.changed(1);
     }
@@ -78,9 +78,9 @@ public final class NameCommands {
     }
     x.announcePass(x.keyspace.roughBytes(entry));
     if (x.parser.isStandIn(0)) {
-      x.keyspace.rename(entry, to, 0, to.length, x.seed); // it is a copy already
+      x.keyspace.copies().rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {
-      x.keyspace.copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
+      x.keyspace.copies().copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
     }
     x.changes.changed(to);
     x.reply.integer(1);
@@ -100,7 +100,7 @@ public final class NameCommands {
       x.reply.integer(0);
       return;
     }
-    x.keyspace.rename(entry, to, 0, to.length, x.seed);
+    x.keyspace.copies().rename(entry, to, 0, to.length, x.seed);
     x.changes.changed(0);
     x.changes.changed(to);
     x.reply.integer(1);

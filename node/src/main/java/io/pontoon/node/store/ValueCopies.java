@@ -1,0 +1,73 @@
+package io.pontoon.node.store;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Copies and renames values within a keyspace. */
+@NullMarked
+public final class ValueCopies {
+  private final Keyspace keyspace;
+
+  ValueCopies(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /**
+   * Gives another key a copy of a value. Handles all pages of a large one in one go.
+   *
+   * @param chance from the log's entry, alike on all replicas: for the name of pages
+   */
+  public void copy(long entry, byte[] key, int offset, int length, long expireAt, long chance) {
+    Pages pages = keyspace.writer().pages();
+    int from = keyspace.writer().slotOf(entry);
+    int to = keyspace.rules().slot(key, offset, length);
+    ValueType type = keyspace.type(entry);
+    long due = type == ValueType.HASH ? keyspace.dueAt(entry) : expireAt;
+    long copy = putCopy(entry, type, to, key, offset, length, due);
+    if (Pages.isPaged(keyspace, copy)) {
+      long id = NativeMemory.getLong(keyspace.valueAddress(copy) + Pages.ID);
+      long copied = pages.freeId(to, chance);
+      NativeMemory.putLong(keyspace.valueAddress(copy) + Pages.ID, copied);
+      pages.copy(from, id, to, copied, Pages.bound(keyspace, copy));
+      if (type == ValueType.HASH) {
+        keyspace.hashes().expiry().copy(copy, from, chance);
+      }
+    }
+    if (keyspace.expireAt(copy) != expireAt) {
+      keyspace.setExpireAt(copy, expireAt);
+    }
+  }
+
+  /**
+   * Gives a value another key, whatever that held. Quick, unless the value is large and the other
+   * key is of another slot.
+   *
+   * @param chance as for {@link #copy}
+   */
+  public void rename(long entry, byte[] key, int offset, int length, long chance) {
+    int slot = keyspace.rules().slot(key, offset, length);
+    if (Pages.isPaged(keyspace, entry) && keyspace.writer().slotOf(entry) != slot) {
+      copy(entry, key, offset, length, keyspace.expireAt(entry), chance);
+      keyspace.remove(entry);
+      return;
+    }
+    putCopy(entry, keyspace.type(entry), slot, key, offset, length, keyspace.dueAt(entry));
+    keyspace.writer().remove(entry);
+  }
+
+  /** Gives the bytes of an entry to another key. A long string does not pass through the heap. */
+  long putCopy(long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
+    int size = keyspace.valueLength(entry);
+    byte[] value =
+        type == ValueType.STRING && size > Keyspace.HEAP_COPY_MAX ? null : new byte[size];
+    if (value != null) {
+      keyspace.readValue(entry, 0, value, 0, size);
+    }
+    keyspace.remove(key, offset, length);
+    long copy = keyspace.put(type, slot, key, offset, length, value, 0, size, due);
+    if (value == null) {
+      keyspace.writer().traffic().touch(size);
+      NativeMemory.copy(keyspace.valueAddress(entry), keyspace.valueAddress(copy), size);
+    }
+    return copy;
+  }
+}

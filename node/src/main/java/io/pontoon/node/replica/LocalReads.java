@@ -117,7 +117,7 @@ final class LocalReads implements BatchOrigin.Position {
     Status refusal = refusal(terms, kind, batch.length());
     if (refusal == Status.OK
         && !queues[kind.ordinal()].add(
-            batchOrigin, terms.atLeast(), batch.count(), batch.length(), body, replica.machine())) {
+            batchOrigin, terms, batch.count(), batch.length(), body, replica.machine())) {
       refusal = Status.BUSY;
     }
     if (refusal != Status.OK) {
@@ -239,7 +239,7 @@ final class LocalReads implements BatchOrigin.Position {
     }
     host.meters().reads().served(kind, replica.leads(), set.commands());
     // Who asks for no more than some state of the group may see one from before a transaction.
-    boolean locks = kind.mode() != null || set.isBound();
+    boolean locks = kind != ReadKind.LOCAL || set.isBound();
     if (hold) {
       // This replica may have applied more meanwhile than every voter is known to have, and the
       // replies show it: they wait until all voters have that too. No reply waits for more than it

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class ReadQueue {
     private long epoch;
 
     private long atLeast;
+    private boolean limitsLag;
     private int commands;
     private byte[] bytes = new byte[4096];
     private int length;
@@ -55,14 +57,15 @@ final class ReadQueue {
       return commands;
     }
 
-    /** Whether any of its reads must see the log up to some index. */
+    /** Whether any of its reads must see the log up to some index, or has a limit on lag. */
     boolean isBound() {
-      return atLeast > 0;
+      return atLeast > 0 || limitsLag;
     }
 
     private void clear() {
       epoch = 0;
       atLeast = 0;
+      limitsLag = false;
       commands = 0;
       length = 0;
       batches = 0;
@@ -87,7 +90,7 @@ final class ReadQueue {
    */
   boolean add(
       BatchOrigin batchOrigin,
-      long atLeast,
+      ReadTerms terms,
       int count,
       int bytes,
       ByteBuf commands,
@@ -113,7 +116,8 @@ final class ReadQueue {
     set.origins.add(batchOrigin);
     set.commands += count;
     set.epoch = Math.max(set.epoch, batchOrigin.epoch());
-    set.atLeast = Math.max(set.atLeast, atLeast);
+    set.atLeast = Math.max(set.atLeast, terms.atLeast());
+    set.limitsLag |= terms.maxLagMillis() != ReadTerms.NO_BOUND;
     waitingBytes += bytes;
     return true;
   }

@@ -31,6 +31,7 @@ public final class TransactionScenarios extends Scenario {
       Map.ofEntries(
           Map.entry("late-refusal", TransactionScenarios::lateRefusal),
           Map.entry("write-behind-shared-lock", TransactionScenarios::writeBehindSharedLock),
+          Map.entry("weak-read-meets-lock", TransactionScenarios::weakReadMeetsLock),
           Map.entry("router-dies-between-grants", TransactionScenarios::routerDiesBetweenGrants),
           Map.entry("unheard-grant", TransactionScenarios::unheardGrant),
           Map.entry("late-question", TransactionScenarios::lateQuestion),
@@ -128,6 +129,15 @@ public final class TransactionScenarios extends Scenario {
   private void writeBehindSharedLock() {
     holdUp("MULTI; EXISTS <a>; SET <b> new; EXEC", "[:0, +OK]");
     expect("CLIENT ORDER GROUP; SET <a> new; GET <a>", "$new");
+  }
+
+  /** Only a read that accepts any committed state gets the value from before a transaction. */
+  private void weakReadMeetsLock() {
+    expect("SET <a> old", "+OK");
+    expect("CONSISTENCY ANY GET <a>", "$old");
+    holdUp("MSET <a> new <b> new", "+OK");
+    expect("CONSISTENCY ANY GET <a>", "$old");
+    expect("CONSISTENCY ANY MAXLAG 1 GET <a>", "$new");
   }
 
   /** The first group only holds its keys, the second has granted its part. */
@@ -306,6 +316,8 @@ public final class TransactionScenarios extends Scenario {
   /** Nothing of a script that runs in slices reaches a reader or a snapshot before its commit. */
   private void killedLongScript() {
     expect("SET <a> 0", "+OK");
+    send(1, "CONSISTENCY ANY GET <a>", "$0"); // a replica confirms its first read with the leader
+    judge();
     String endless = "while true do for j = 1, 1e4 do end redis.call('incr', KEYS[1]) end";
     send(2, "EVAL " + endless.replace(' ', '\t') + " 1 <a>", null);
     KeyspaceStateMachine machine =

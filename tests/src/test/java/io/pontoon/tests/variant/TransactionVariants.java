@@ -153,6 +153,14 @@ final class TransactionVariants {
                   "GET .* was: <.null>")
               .under("write-behind-shared-lock", 0),
           Variant.of(
+                  "a read at ANY waits for a lock",
+                  NODE + "replica/LocalReads.java",
+                  "kind != ReadKind.LOCAL || set.isBound()",
+                  "true",
+                  10,
+                  "ANY GET .* was: <.new>")
+              .under("weak-read-meets-lock", 0),
+          Variant.of(
                   "a resolver leaves out its own group",
                   NODE + "replica/TransactionResolver.java",
                   "if (!part.isGranted()) {",

@@ -23,6 +23,12 @@ final class EntryWriter {
   private long placedEntry;
   private int placedSlot;
   private long placedHash;
+
+  // The same for the last key: work on a large value alternates between it and its pages.
+  private long keyEntry;
+  private int keySlot;
+  private long keyHash;
+
   private byte[] keyScratch = new byte[64];
 
   private SnapshotCursor snapshot;
@@ -64,6 +70,11 @@ final class EntryWriter {
     placedEntry = entry;
     placedSlot = slot;
     placedHash = hash;
+    if (slot < Slots.COUNT) {
+      keyEntry = entry;
+      keySlot = slot;
+      keyHash = hash;
+    }
   }
 
   /** From now on changes are told; null: nobody listens. */
@@ -314,6 +325,10 @@ final class EntryWriter {
     if (placedEntry == entry) {
       return;
     }
+    if (keyEntry == entry) {
+      place(entry, keySlot, keyHash);
+      return;
+    }
     int length = Cell.keyLength(cell);
     if (length > keyScratch.length) {
       keyScratch = new byte[length];
@@ -364,6 +379,9 @@ final class EntryWriter {
   }
 
   private void dispose(long entry, int slot, long hash) {
+    if (keyEntry == entry) {
+      keyEntry = Keyspace.ABSENT;
+    }
     if (isInSnapshot(entry, slot, hash)) {
       snapshot.keep(entry);
     } else {

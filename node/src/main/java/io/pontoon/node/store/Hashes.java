@@ -352,6 +352,25 @@ public final class Hashes {
     return put(hash, name, offset, count, value, 0, value.length, expireAt, chance);
   }
 
+  /**
+   * As {@link #put} for a sorted set in pages, when the last call was {@link #find} for the name.
+   */
+  long putInPageAfterFind(
+      long hash, byte[] name, int offset, int count, byte[] value, int from, int length) {
+    countFindAgain();
+    buffer.clear();
+    if (!held) {
+      buffer.add(name, offset, count);
+    }
+    buffer.add(value, from, length);
+    return putInPage(hash);
+  }
+
+  /** Adds the last {@link #find} in pages to {@link Traffic} again: old log entries repeated it. */
+  void countFindAgain() {
+    keyspace.traffic().touch(keyspace.valueLength(holder));
+  }
+
   /** As {@link #put} for a field that is a name alone. */
   long add(long hash, byte[] name, int offset, int count, long chance) {
     if (find(hash, name, offset, count)) {
@@ -469,6 +488,48 @@ public final class Hashes {
     NativeMemory.putLong(value + SEED, id);
     NativeMemory.putInt(value + PAGES, 1);
     return paged;
+  }
+
+  /**
+   * Gives {@link #emptyPages} so many distinct fields, none of which expires. Returns the hash's
+   * handle, which may be a new one.
+   */
+  long fill(long empty, PackedBuffer fields, int count) {
+    long hash = keyspace.writer().writable(empty);
+    long value = keyspace.valueAddress(hash);
+    byte[] packed = fields.array();
+    int[] starts = new int[count + 1];
+    long load = 0;
+    for (int i = 0; i < count; i++) {
+      starts[i + 1] = PackedBuffer.end(packed, PackedBuffer.end(packed, starts[i]));
+      load += load(starts[i + 1] - starts[i]);
+    }
+    int pages = (int) (load / PAGE_BYTES) + 1;
+    NativeMemory.putLong(value + PAGED_FIELDS, count);
+    NativeMemory.putInt(value + PAGES, pages);
+    NativeMemory.putLong(value + LOAD, load);
+    // The fields of each page as a linked list; 0 ends it, so a field is its index plus one.
+    int[] first = new int[pages];
+    int[] next = new int[count + 1];
+    long seed = NativeMemory.getLong(value + SEED);
+    for (int i = count - 1; i >= 0; i--) {
+      int length = PackedBuffer.lengthAt(packed, starts[i]);
+      int name = starts[i] + PackedBuffer.prefix(length);
+      int page = pageOf(KeyHash.of(packed, name, length, seed), pages);
+      next[i + 1] = first[page];
+      first[page] = i + 1;
+    }
+    int slot = keyspace.writer().slotOf(hash);
+    long id = NativeMemory.getLong(value + ID);
+    for (int page = 0; page < pages; page++) {
+      buffer.clear();
+      for (int field = first[page]; field != 0; field = next[field]) {
+        buffer.addRaw(packed, starts[field - 1], starts[field] - starts[field - 1]);
+      }
+      keyspace.writer().pages().put(slot, id, number(page), buffer.array(), buffer.length());
+    }
+    buffer.clear();
+    return hash;
   }
 
   /** Removes all pages; the value still names them. */

@@ -1,6 +1,8 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.MemberScores.Member;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -35,6 +37,9 @@ final class ScoreTree {
 
   /** A longer page is split, unless it has one member. */
   private static final int PAGE_BYTES = 1024;
+
+  /** The most that a score and the length of a member take. */
+  private static final int MEMBER_OVERHEAD = Scores.BYTES_MAX + 5;
 
   /** Enough for more members than memory holds. */
   private static final int HEIGHT_MAX = 24;
@@ -453,6 +458,40 @@ final class ScoreTree {
     descend(nodes[0], 0);
     splitLongPage();
     return nodes[0];
+  }
+
+  /** As {@link #create(long, byte[], long)} for any number of members, in their order. */
+  long create(long set, List<Member> sorted) {
+    int done = pack(sorted, 0);
+    long made = create(set, Arrays.copyOf(buffer.array(), buffer.length()), done);
+    while (done < sorted.size()) {
+      descend(made, done);
+      members.skip(keyspace.valueAddress(page), endOf(page), pageMembers);
+      Member first = sorted.get(done);
+      boundAfterRead(first.score(), first.name(), 0, first.name().length);
+      int count = pack(sorted, done);
+      int number = newPage(buffer.array(), buffer.length());
+      count(count);
+      addMembers(height - 1, -count);
+      addEntry(height - 1, number, count);
+      made = nodes[0];
+      done += count;
+    }
+    buffer.clear();
+    return made;
+  }
+
+  /** Fills the buffer with the members from an index on that fit a page; returns how many. */
+  private int pack(List<Member> sorted, int from) {
+    buffer.clear();
+    int next = from;
+    do {
+      Member member = sorted.get(next++);
+      buffer.addScore(member.score());
+      buffer.add(member.name(), 0, member.name().length);
+    } while (next < sorted.size()
+        && buffer.length() + MEMBER_OVERHEAD + sorted.get(next).name().length <= PAGE_BYTES);
+    return next - from;
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.MemberScores.Member;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -149,14 +151,28 @@ public final class SortedSets {
    * @param chance from the log's entry, alike on all replicas: for the name of pages
    */
   public long put(long set, double score, byte[] member, int offset, int count, long chance) {
-    if (find(set, member, offset, count) && members.score == score) {
+    find(set, member, offset, count);
+    return putFound(set, score, member, offset, count, chance);
+  }
+
+  /** As {@link #put}, when the last call on any sorted set was {@link #find} for this member. */
+  public long putAfterFind(
+      long set, double score, byte[] member, int offset, int count, long chance) {
+    if (form(set) == PAGED) {
+      scores.countFindAgain();
+    }
+    return putFound(set, score, member, offset, count, chance);
+  }
+
+  private long putFound(long set, double score, byte[] member, int offset, int count, long chance) {
+    if (found && members.score == score) {
       return set;
     }
     boolean there = found;
     if (form(set) == PAGED) {
       double before = members.score;
       int bytes = Scores.write(score, scoreBytes, 0);
-      long put = scores.put(set, member, offset, count, scoreBytes, 1, bytes - 1, chance);
+      long put = scores.putInPageAfterFind(set, member, offset, count, scoreBytes, 1, bytes - 1);
       put = tree.insert(put, score, member, offset, count);
       put = there ? tree.remove(put, before, member, offset, count) : put;
       found = there;
@@ -171,6 +187,37 @@ public final class SortedSets {
     }
     boolean tooLong = keyspace.valueLength(put) > CELL_BYTES;
     return tooLong && !isListpack(put) ? toPages(put, chance) : put;
+  }
+
+  /** Gives a set that has no members yet all of these; returns its handle, which may be new. */
+  public long fill(long empty, MemberScores all, long chance) {
+    int longest = 0;
+    long bytes = HEAD;
+    for (Member member : all.added()) {
+      int length = member.name().length;
+      longest = Math.max(longest, length);
+      bytes += Scores.write(member.score(), scoreBytes, 0) + PackedBuffer.prefix(length) + length;
+    }
+    int count = all.added().size();
+    if (bytes > CELL_BYTES
+        && !keyspace.encodings().sortedSet().holds(count, longest, Math.toIntExact(bytes))) {
+      return fillPages(empty, all.sorted(), chance);
+    }
+    long set = empty;
+    for (Member member : all.added()) {
+      set = put(set, member.score(), member.name(), 0, member.name().length, chance);
+    }
+    return set;
+  }
+
+  private long fillPages(long empty, List<Member> sorted, long chance) {
+    PackedBuffer fields = new PackedBuffer();
+    for (Member member : sorted) {
+      fields.add(member.name(), 0, member.name().length);
+      fields.addScore(member.score());
+    }
+    return tree.create(
+        scores.fill(scores.emptyPages(empty, chance), fields, sorted.size()), sorted);
   }
 
   private long insertInCell(long set, double score, byte[] member, int offset, int count) {

@@ -3,10 +3,12 @@ package io.pontoon.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What Redis 7.2 does and 7.0 does not; all else is compared with 7.0 by {@code ConformanceTest}.
@@ -42,6 +44,34 @@ class SortedSetCommandsTest {
     assertEquals("$" + printed.length() + " " + printed, store.run("zscore", "k", "m"));
     store.resp3 = true;
     assertEquals("," + printed, store.run("zscore", "k", "m"));
+  }
+
+  /** With the smaller heap limits, some or all members are inserted one by one. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 50_000, 1 << 20})
+  void aStoredResultDoesNotDependOnHowItIsBuilt(int transientMax) {
+    try (Store limited = new Store(new Limits(1 << 20, transientMax, 4 << 20))) {
+      store.atClusterVersion5();
+      for (Store each : List.of(store, limited)) {
+        for (int i = 0; i < 2_000; i++) {
+          each.run("zadd", "a", String.valueOf(i % 7), "member" + i);
+          each.run("zadd", "b", String.valueOf(-i / 3.0), "member" + 2 * i);
+        }
+      }
+      for (String line :
+          List.of(
+              "zunionstore to 2 a b weights 2 1",
+              "zunionstore to 3 a b a aggregate min",
+              "zinterstore to 2 a b",
+              "zdiffstore to 2 a b",
+              "zrangestore to b 5 1500 rev",
+              "zrangestore to b 5 100",
+              "zdiffstore to 2 a a")) {
+        for (String step : List.of(line, "zrange to 0 -1 withscores", "object encoding to")) {
+          assertEquals(store.run(step.split(" ")), limited.run(step.split(" ")), line);
+        }
+      }
+    }
   }
 
   @Test

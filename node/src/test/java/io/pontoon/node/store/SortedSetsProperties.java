@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -137,6 +138,47 @@ class SortedSetsProperties {
     keyspace.remove(KEY, 0, KEY.length);
     keyspace.freePages(Integer.MAX_VALUE, slot -> true);
     assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+  }
+
+  @Property(tries = 100)
+  void aSetThatIsFilledAtOnceWorksLikeAnyOther(@ForAll long seed) {
+    clear();
+    Random random = new Random(seed);
+    int names = 1 << random.nextInt(15);
+    int kind = random.nextInt(6);
+    MemberScores collected = new MemberScores(Math::max);
+    for (int i = 0; i < names; i++) {
+      String member = member(random, names);
+      double score = score(random, kind, i) + 0.0;
+      collected.add(score, bytes(member), 0, member.length());
+      scores.merge(member, score, Math::max);
+    }
+    scores.forEach((member, score) -> order.add(new Scored(score, member)));
+    long filled = sets.fill(sets.create(KEY, 0, KEY.length), collected, random.nextLong());
+    assertEquals(find(keyspace), filled);
+    assertEquals(new ArrayList<>(order), all(keyspace));
+    look(random, names, kind);
+    for (int i = 0; i < names / 4; i++) {
+      put(score(random, kind, i) + 0.0, member(random, names), random.nextLong());
+      remove(member(random, names));
+    }
+    assertEquals(new ArrayList<>(order), all(keyspace));
+    while (!order.isEmpty()) {
+      removeRange(random);
+    }
+    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+  }
+
+  /** Scripts in old log entries were stopped by this count; it is that of release 364e894f. */
+  @Example
+  void addingMembersCountsTheSameTrafficInEveryVersion() {
+    long set = sets.create(KEY, 0, KEY.length);
+    for (int i = 0; i < 3_000; i++) {
+      byte[] name = bytes("member:" + i % 2_000);
+      sets.find(set, name, 0, name.length);
+      set = sets.putAfterFind(set, i % 2_500 % 2_000 + i / 2_500, name, 0, name.length, i);
+    }
+    assertEquals(8407635, keyspace.traffic().touched());
   }
 
   private void look(Random random, int names, int kind) {

@@ -172,7 +172,10 @@ final class AddCommand {
     }
     added += there ? 0 : 1;
     updated += there ? 1 : 0;
-    long changed = set == ABSENT ? sets.create(args.array(), args.offset(0), args.length(0)) : set;
-    return sets.put(changed, score, args.array(), offset, length, x.seed + member);
+    if (set != ABSENT) {
+      return sets.putAfterFind(set, score, args.array(), offset, length, x.seed + member);
+    }
+    long created = sets.create(args.array(), args.offset(0), args.length(0));
+    return sets.put(created, score, args.array(), offset, length, x.seed + member);
   }
 }

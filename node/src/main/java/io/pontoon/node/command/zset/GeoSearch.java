@@ -360,22 +360,11 @@ final class GeoSearch {
   }
 
   private void store(List<Place> places) {
-    Args args = x.args;
-    if (places.isEmpty()) {
-      x.changes.remove(storeKey);
-      x.reply.integer(0);
-      return;
-    }
-    SortedSets sets = x.keyspace.sortedSets();
-    int offset = args.offset(storeKey);
-    int length = args.length(storeKey);
-    long draft = sets.draft(args.array(), offset, length, x.seed);
+    StoredSortedSet result = new StoredSortedSet(x, storeKey);
     for (Place place : places) {
       double score = storesDistance ? place.distance / unit : place.score;
-      draft = sets.put(draft, score, place.member, 0, place.member.length, x.seed);
+      result.add(score, place.member, place.member.length);
     }
-    x.keyspace.give(draft, SORTED_SET, args.array(), offset, length);
-    x.changes.changed(storeKey);
-    x.reply.integer(places.size());
+    result.store();
   }
 }

@@ -10,11 +10,11 @@ import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Exclusion;
+import io.pontoon.node.store.MemberScores;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.ValueType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -44,17 +44,8 @@ public final class SortedSetAlgebra {
     boolean visit(double score, byte[] member, int length);
   }
 
-  /** What a member that waits for its place takes on the heap beside its bytes. */
-  private static final int OVERHEAD = 112;
-
   /** To add up so many scores is as much work as to look for a member. */
   private static final int AS_ONE = 32;
-
-  private record Scored(double score, byte[] member) {}
-
-  private static final Comparator<Scored> ORDER =
-      Comparator.comparingDouble((Scored one) -> one.score + 0.0) // -0 is no less than 0
-          .thenComparing((one, other) -> Arrays.compareUnsigned(one.member, other.member));
 
   /** One of the sets, {@link io.pontoon.node.store.Keyspace#ABSENT} when it is not there. */
   private final class Source {
@@ -348,43 +339,34 @@ public final class SortedSetAlgebra {
     if (!algebra.read(0, options)) {
       return;
     }
-    TreeMap<byte[], Double> scores = new TreeMap<>(Arrays::compareUnsigned);
-    long[] bytes = {0};
+    MemberScores scores = new MemberScores(algebra::aggregate);
     boolean isWhole =
         algebra.visit(
             (score, member, length) -> {
-              byte[] name = Arrays.copyOf(member, length);
-              Double before = scores.putIfAbsent(name, score);
-              if (before != null) {
-                scores.put(name, algebra.aggregate(before, score));
-                return true;
-              }
-              bytes[0] += OVERHEAD + length;
-              return bytes[0] <= x.limits.transientMax();
+              scores.add(score, member, 0, length);
+              return scores.heapBytes() <= x.limits.transientMax();
             });
     if (!isWhole) {
       return;
     }
-    if (bytes[0] > x.limits.transientMax()) {
+    if (scores.heapBytes() > x.limits.transientMax()) {
       x.reply.error(
           "ERR the result is too large to be put in order, use '" + x.spec().name() + "store'");
       return;
     }
-    List<Scored> result = new ArrayList<>(scores.size());
-    scores.forEach((member, score) -> result.add(new Scored(score, member)));
-    result.sort(ORDER);
+    List<MemberScores.Member> result = scores.sorted();
     boolean pairs = algebra.withScores && x.reply.resp3();
     x.reply.array(algebra.withScores && !pairs ? 2 * result.size() : result.size());
-    for (Scored each : result) {
-      if (!x.result.fits(each.member.length)) {
+    for (MemberScores.Member each : result) {
+      if (!x.result.fits(each.name().length)) {
         return;
       }
       if (pairs) {
         x.reply.array(2);
       }
-      x.reply.bulk(each.member);
+      x.reply.bulk(each.name());
       if (algebra.withScores) {
-        x.result.number(each.score);
+        x.result.number(each.score());
       }
     }
   }
@@ -395,36 +377,18 @@ public final class SortedSetAlgebra {
     if (!algebra.read(1, options)) {
       return;
     }
-    Args args = x.args;
-    SortedSets sets = x.keyspace.sortedSets();
-    long[] draft = {ABSENT};
+    StoredSortedSet result = new StoredSortedSet(x, 0, algebra::aggregate);
     boolean isWhole =
         algebra.visit(
             (score, member, length) -> {
-              if (draft[0] == ABSENT) {
-                draft[0] = sets.draft(args.array(), args.offset(0), args.length(0), x.seed);
-              }
-              x.work().addInsertion();
-              boolean again = sets.find(draft[0], member, 0, length);
-              double combined = again ? algebra.aggregate(sets.score(), score) : score;
-              draft[0] = sets.put(draft[0], combined, member, 0, length, x.seed);
+              result.add(score, member, length);
               return true;
             });
-    if (!isWhole) {
-      if (draft[0] != ABSENT) {
-        x.keyspace.discard(draft[0], SORTED_SET);
-      }
-      return;
+    if (isWhole) {
+      result.store();
+    } else {
+      result.discard();
     }
-    if (draft[0] == ABSENT) {
-      x.changes.remove(0);
-      x.reply.integer(0);
-      return;
-    }
-    long size = sets.size(draft[0]);
-    x.keyspace.give(draft[0], SORTED_SET, args.array(), args.offset(0), args.length(0));
-    x.changes.changed(0);
-    x.reply.integer(size);
   }
 
   private static void interCard(Execution x) {

@@ -8,7 +8,6 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.zset.ScoreRange.Kind;
-import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.SortedSets.MemberVisitor;
 
 /** ZRANGE, its older forms, and what counts, keeps or removes ranges of sorted sets. */
@@ -164,14 +163,11 @@ public final class SortedSetRanges {
   }
 
   private void store(long set, long from, long count, boolean back) {
+    StoredSortedSet result = new StoredSortedSet(x, 0);
     if (count == 0) {
-      x.changes.remove(0);
-      x.reply.integer(0);
+      result.store();
       return;
     }
-    Args args = x.args;
-    SortedSets sets = x.keyspace.sortedSets();
-    long[] draft = {sets.draft(args.array(), args.offset(0), args.length(0), x.seed)};
     visit(
         set,
         from,
@@ -181,11 +177,9 @@ public final class SortedSetRanges {
           int length = member.length();
           byte[] name = x.scratch.bytes(length);
           member.read(name, 0);
-          draft[0] = sets.put(draft[0], member.score(), name, 0, length, x.seed);
+          result.add(member.score(), name, length);
           return true;
         });
-    x.keyspace.give(draft[0], SORTED_SET, args.array(), args.offset(0), args.length(0));
-    x.changes.changed(0);
-    x.reply.integer(count);
+    result.store();
   }
 }

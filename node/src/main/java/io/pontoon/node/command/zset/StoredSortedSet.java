@@ -1,0 +1,96 @@
+package io.pontoon.node.command.zset;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.ValueType.SORTED_SET;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.MemberScores;
+import io.pontoon.node.store.SortedSets;
+import java.util.function.DoubleBinaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a command that stores a sorted set. Its members are collected on the heap and
+ * written page by page, which is several times as fast as inserting each. Those beyond the heap
+ * limit are inserted, and so are all before cluster version 6, whose replicas must have the same
+ * pages.
+ */
+@NullMarked
+final class StoredSortedSet {
+  private final Execution x;
+  private final SortedSets sets;
+  private final int key;
+  private final DoubleBinaryOperator merge;
+
+  /** Null once members are inserted one by one. */
+  private @Nullable MemberScores collected;
+
+  private long draft = ABSENT;
+
+  /** For distinct members; {@code key}: the index of the destination among the arguments. */
+  StoredSortedSet(Execution x, int key) {
+    this(x, key, (earlier, later) -> later);
+  }
+
+  /** {@code merge}: as for {@link MemberScores}. */
+  StoredSortedSet(Execution x, int key, DoubleBinaryOperator merge) {
+    this.x = x;
+    this.sets = x.keyspace.sortedSets();
+    this.key = key;
+    this.merge = merge;
+    this.collected = x.acceptsNewOptions() ? new MemberScores(merge) : null;
+  }
+
+  void add(double score, byte[] member, int length) {
+    if (collected != null) {
+      collected.add(score, member, 0, length);
+      if (collected.heapBytes() > x.limits.transientMax()) {
+        writeCollected();
+      }
+      return;
+    }
+    x.work().addInsertion();
+    beginDraft();
+    boolean isRepeated = sets.find(draft, member, 0, length);
+    double merged = isRepeated ? merge.applyAsDouble(sets.score(), score) : score;
+    draft = sets.putAfterFind(draft, merged, member, 0, length, x.seed);
+  }
+
+  private void beginDraft() {
+    if (draft == ABSENT) {
+      draft = sets.draft(x.args.array(), x.args.offset(key), x.args.length(key), x.seed);
+    }
+  }
+
+  private void writeCollected() {
+    if (collected != null && collected.heapBytes() > 0) {
+      beginDraft();
+      draft = sets.fill(draft, collected, x.seed);
+    }
+    collected = null;
+  }
+
+  /** Replaces the destination's value, or removes it if there is no member, and replies. */
+  void store() {
+    writeCollected();
+    if (draft == ABSENT) {
+      x.changes.remove(key);
+      x.reply.integer(0);
+      return;
+    }
+    Args args = x.args;
+    long size = sets.size(draft);
+    x.keyspace.give(draft, SORTED_SET, args.array(), args.offset(key), args.length(key));
+    x.changes.changed(key);
+    x.reply.integer(size);
+  }
+
+  /** Leaves the keyspace as it was. */
+  void discard() {
+    if (draft != ABSENT) {
+      x.keyspace.discard(draft, SORTED_SET);
+    }
+  }
+}

@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -148,6 +149,30 @@ final class LongScriptsTest extends LongScriptScenario {
     long roundTrips = 100 * simulatedNanos(wipe, ":2500") / chain;
     assertTrue(roundTrips < 1000, "8,000 calls took as long as " + roundTrips + " round trips");
     check("DBSIZE", ":2500");
+  }
+
+  /** Each script's result is that of Redis for the keys k1 to k3. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "n = n + c('del', k) + c('unlink', k) | 3",
+        "c('rename', k, 'moved') n = n + c('del', k) | 0",
+        "c('select', 1) n = n + c('del', k) c('select', 0) | 0",
+        "c('pexpire', k, -1) n = n + c('del', k) | 0",
+        "n = n + c('del', k, k) + c('del', k .. 'x') | 3",
+        "n = n + c('del', k) c('flushdb') | 1"
+      })
+  void aKeyThatScanHasListedIsDeletedOnce(String body, int deleted) {
+    begin(1, 2);
+    check("MSET k1 a k2 b k3 c", "+OK");
+    String script =
+        "local c, cursor, n = redis.call, '0', 0 repeat"
+            + " local page = c('scan', cursor, 'match', 'k*') cursor = page[1]"
+            + " for _, k in ipairs(page[2]) do "
+            + body
+            + " end until cursor == '0' return n";
+    check(eval(script, "0"), ":" + deleted);
   }
 
   @Test

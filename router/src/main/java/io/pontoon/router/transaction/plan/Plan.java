@@ -52,6 +52,9 @@ final class Plan {
 
   private static final int TRIAL_REPEATS = 128;
 
+  /** So many calls are sent as a chunk before a trial that would repeat them all. */
+  private static final int CALLS_BEFORE_ALL_KEYS = 1024;
+
   /** The most keys that are remembered of earlier chunks. */
   private static final int EARLIER_KEYS_MAX = 1024;
 
@@ -71,6 +74,9 @@ final class Plan {
 
     /** Of one of the {@link Predictions}; null if it is not known. */
     byte[] reply;
+
+    /** Whether its reply is from {@link ListedKeys}, and the groups have yet to confirm it. */
+    boolean isInferred;
 
     private int position;
 
@@ -129,6 +135,7 @@ final class Plan {
   private final EventOrder eventOrder = new EventOrder();
   private final Set<ByteBuffer> earlierKeys = new LinkedHashSet<>();
   private final OwnWrites ownWrites;
+  private final ListedKeys listed;
 
   /** Whether groups take the {@link Conditions#literal} of a reply. */
   private final boolean hasLiterals;
@@ -145,12 +152,14 @@ final class Plan {
   private long bytes;
   private long repeats;
   private int lastRepeats;
+  private boolean endsChunk;
   private boolean writes;
 
   /** Whether a write concerns all keys, so that every value depends on it. */
   private boolean writesAllKeys;
 
-  Plan(OwnWrites ownWrites, boolean hasLiterals, boolean isLocked) {
+  Plan(OwnWrites ownWrites, ListedKeys listed, boolean hasLiterals, boolean isLocked) {
+    this.listed = listed;
     this.ownWrites = ownWrites;
     this.hasLiterals = hasLiterals;
     this.isLocked = isLocked;
@@ -214,6 +223,9 @@ final class Plan {
     call.position = calls++;
     bytes += CALL_OVERHEAD + CommandCodec.sizeBound(call.args);
     boolean isWrite = call.spec.isWrite();
+    if (isWrite) {
+      listed.written(call);
+    }
     // MSET and DEL treat each key by itself; RENAME makes one depend on the other.
     boolean joins =
         isWrite && call.keys.size() > 1 && call.spec.route() != CommandSpec.Route.SPLIT_KEYS;
@@ -240,7 +252,8 @@ final class Plan {
   /** Whether the groups should execute its calls now. A flush of all keys waits for the commit. */
   boolean isChunkFull() {
     return !writesAllKeys
-        && (calls >= CHUNK_CALLS
+        && (endsChunk
+            || calls >= CHUNK_CALLS
             || bytes >= CHUNK_BYTES
             || repeats >= CHUNK_REPEATS && lastRepeats >= TRIAL_REPEATS);
   }
@@ -254,6 +267,7 @@ final class Plan {
     keys.clear();
     groups.values().forEach(group -> group.calls.clear());
     eventOrder.clear();
+    endsChunk = false;
     calls = 0;
     bytes = 0;
     repeats = 0;
@@ -285,6 +299,30 @@ final class Plan {
       key(call.keys.getFirst()).reads.put(call.encoded(), reply);
       bytes += CALL_OVERHEAD + reply.length;
     }
+  }
+
+  /** Takes the reply to a command on all keys. */
+  void repliedForAllKeys(CommandSpec spec, int flags, byte[] reply) {
+    if (hasLiterals) {
+      listed.replied(spec, flags, reply);
+    }
+  }
+
+  /** Adds a call and returns its reply, if that follows from a SCAN; else returns null. */
+  byte[] addInferred(Call call) {
+    byte[] reply = listed.reply(call);
+    if (reply != null) {
+      predict(call);
+      call.isInferred = true;
+      call.expected = Conditions.literal(reply, 0, reply.length);
+      add(call);
+    }
+    return reply;
+  }
+
+  /** A trial of a command on all keys follows, which would repeat all writes of this chunk. */
+  void beforeTrialOfAllKeys() {
+    endsChunk = calls >= CALLS_BEFORE_ALL_KEYS;
   }
 
   /** The reply to a read, if the same read or the last write to its key tells it; else null. */

@@ -95,7 +95,12 @@ final class PlannedAttempt implements PrepareRound.Owner {
     this.first = batch.first();
     this.routes = context.routes();
     this.began = context.loop.now();
-    this.plan = new Plan(history.ownWrites(), mayStream(), history.locksAll());
+    this.plan =
+        new Plan(
+            history.ownWrites(),
+            new ListedKeys(context.rows.table()),
+            mayStream(),
+            history.locksAll());
     this.planner = new Planner(context, this, plan, routes);
     this.round = new PrepareRound(coordinator.endings(), this);
     this.watched = KeySplit.byGroup(first.watched, routes);
@@ -503,7 +508,9 @@ final class PlannedAttempt implements PrepareRound.Owner {
   /** The group's call with this index does not have the reply that the plan expects. */
   private void stale(int group, int index) {
     Call call = index == Conditions.EXPIRED ? null : plan.calls(group).get(index);
-    if (call != null && call.expected == Conditions.NO_ERROR && history.mayAssume(call.spec)) {
+    if (call != null
+        && (call.expected == Conditions.NO_ERROR || call.isInferred)
+        && history.mayAssume(call.spec)) {
       giveUp(() -> history.distrust(call.spec));
     } else {
       conflict();

@@ -82,12 +82,25 @@ public final class Planner {
    */
   public void call(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
+    if (spec.isOfAllKeys() && !spec.isWrite()) {
+      plan.beforeTrialOfAllKeys();
+    }
     if (spec.isOfAllKeys() && !attempt.locksAll()) {
       attempt.lockAll();
     } else if (attempt.isChunkDue()) {
       attempt.sendChunk(() -> call(spec, flags, args, isReplyUsed, then));
     } else if (inOneGroup(spec, flags, args) instanceof Call call) {
       callInOneGroup(call, isReplyUsed, then);
+    } else if (spec.isOfAllKeys()) {
+      callInParts(
+          spec,
+          flags,
+          args,
+          isReplyUsed,
+          reply -> {
+            plan.repliedForAllKeys(spec, flags, reply);
+            then.accept(reply);
+          });
     } else {
       callInParts(spec, flags, args, isReplyUsed, then);
     }
@@ -135,6 +148,10 @@ public final class Planner {
 
   /** The reply to a call that needs no trial of its own; else null, and it is not yet planned. */
   private byte[] knownReply(Call call) {
+    byte[] inferred = attempt.mayAssume(call.spec) ? plan.addInferred(call) : null;
+    if (inferred != null) {
+      return inferred;
+    }
     Call expected = plan.predict(call);
     byte[] cached = plan.cachedReply(call);
     if (cached != null || expected == null || expected.reply == null) {

@@ -1,0 +1,69 @@
+package io.pontoon.router.transaction.plan;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.transaction.plan.Plan.Call;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a plan's last SCAN page that it has not written since. All keys are locked, so these
+ * exist, and deleting one needs no trial.
+ */
+@NullMarked
+final class ListedKeys {
+  private static final byte[] ONE = ":1\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  /** A larger page is not worth its heap. */
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
+  private final CommandTable table;
+  private Set<ByteBuffer> keys = Set.of();
+  private List<Integer> deletions = List.of();
+  private int database;
+
+  ListedKeys(CommandTable table) {
+    this.table = table;
+  }
+
+  /** Takes the reply to a command on all keys; {@code flags}: of {@link CommandCodec}. */
+  void replied(CommandSpec spec, int flags, byte[] reply) {
+    if (spec.across() == Across.SCAN
+        && !ReplyScan.isError(reply, 0)
+        && reply.length <= PAGE_BYTES_MAX) {
+      int page = ReplyScan.after(reply, ReplyScan.afterLine(reply, 0));
+      keys = new HashSet<>(TransactionParts.strings(reply, page));
+      deletions = List.of(table.find("del").id(), table.find("unlink").id());
+      database = flags >>> CommandCodec.DATABASE_SHIFT;
+    }
+  }
+
+  /** The reply to a call that deletes one listed key; else null. */
+  byte @Nullable [] reply(Call call) {
+    return !keys.isEmpty()
+            && call.keys.size() == 1
+            && deletions.contains(call.spec.id())
+            && call.flags >>> CommandCodec.DATABASE_SHIFT == database
+            && keys.contains(call.keys.getFirst())
+        ? ONE
+        : null;
+  }
+
+  /** Must be told every write of the plan. */
+  void written(Call call) {
+    if (call.spec.isOfAllKeys()) {
+      keys = Set.of();
+    } else if (!keys.isEmpty()) {
+      call.keys.forEach(keys::remove);
+    }
+  }
+}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ApplyBudget {
   /** Some tens of milliseconds. */
-  private static final long ENTRY_STEPS = 4_000_000;
+  private static final long ENTRY_STEPS = 2_000_000;
 
   private static final long READS_NANOS = 10_000_000;
 

@@ -41,6 +41,12 @@ final class Pipeline implements CommandQueue {
   /** The round of its run in flight, if that is a reserved one. */
   ReservedRuns.@Nullable Sent round;
 
+  /** The round of its run in flight, if that was deferred before. */
+  DeferredRuns.@Nullable Round retry;
+
+  /** The group that has deferred its run in flight; 0 for none. */
+  private int deferredBy;
+
   /** False when the next run must not try a reservation, since one has failed. */
   boolean mayReserve = true;
 
@@ -170,6 +176,17 @@ final class Pipeline implements CommandQueue {
     landed();
   }
 
+  /** A group has left the first step for a later log entry. */
+  void deferred(Step step) {
+    deferredBy = step.group;
+    client.admission().deferred();
+    notTried(step);
+  }
+
+  boolean isRunning() {
+    return run > 0;
+  }
+
   /** A step of the run is not sent with it, but by {@link Step#finish}. */
   void followsRun(Step step) {
     step.finishes = true;
@@ -199,6 +216,10 @@ final class Pipeline implements CommandQueue {
     linger.landed(run, steps.size());
     remove(run);
     run = 0;
+    if (retry != null || deferredBy > 0) {
+      pipelines.deferred.landed(this, deferredBy);
+      deferredBy = 0;
+    }
     if (!steps.isEmpty()) {
       pipelines.schedule(this);
     }

@@ -38,6 +38,8 @@ public final class Pipelines {
   /** Pipelines that wait for the next round of reservations. */
   private final ArrayDeque<Pipeline> unreserved = new ArrayDeque<>();
 
+  final DeferredRuns deferred;
+
   /** Of the steps of all pipelines. */
   long bytes;
 
@@ -47,6 +49,7 @@ public final class Pipelines {
     this.fanOut = fanOut;
     this.coordinator = coordinator;
     this.reserved = new ReservedRuns(loop);
+    this.deferred = new DeferredRuns(loop, this::start);
   }
 
   /** Queues a step behind the earlier commands of its client. There must be a cluster map. */
@@ -80,15 +83,20 @@ public final class Pipelines {
       }
     }
     for (Pipeline next = scheduled.poll(); next != null; next = scheduled.poll()) {
-      next.scheduled = false;
-      if (next.isReady()
-          && !next.linger.waits(next.steps.size())
-          && !next.failOverdue(cluster, now)) {
-        coordinator.endings().sendCommits();
-        begin(next, now);
-      }
+      start(next);
     }
+    deferred.flush(now);
     reserved.reserve(now);
+  }
+
+  private void start(Pipeline pipeline) {
+    pipeline.scheduled = false;
+    if (pipeline.isReady()
+        && !pipeline.linger.waits(pipeline.steps.size())
+        && !pipeline.failOverdue(cluster, loop.now())) {
+      coordinator.endings().sendCommits();
+      begin(pipeline, loop.now());
+    }
   }
 
   private void begin(Pipeline pipeline, long now) {

@@ -46,6 +46,9 @@ public abstract class Step implements ReplySink {
 
   private boolean isWrite;
 
+  /** Whether it was last sent as {@link CommandCodec#DEFERRABLE}. */
+  private boolean mayBeDeferred;
+
   protected Step(Request request) {
     this.request = request.keep();
   }
@@ -157,6 +160,7 @@ public abstract class Step implements ReplySink {
   /** Sends it as the only step of a run: a read need not go through the log then. */
   final void send(int flags) {
     Request command = command(false);
+    mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
     sent(command, request.session().submit(group, command.spec(), command.args(), this, flags));
   }
 
@@ -168,6 +172,7 @@ public abstract class Step implements ReplySink {
   /** Adds it to a link's ordered batch. {@code flags}: of {@link CommandCodec}. */
   final void send(GroupLink link, int flags, boolean reserved) {
     Request command = command(reserved);
+    mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
     sent(command, request.session().submitInRun(link, command.spec(), command.args(), this, flags));
   }
 
@@ -197,7 +202,11 @@ public abstract class Step implements ReplySink {
   public final void onReply(byte[] from, int offset, int length) {
     settle();
     if (RunReply.isNotTried(from, offset, length)) {
-      pipeline().notTried(this);
+      if (mayBeDeferred) {
+        pipeline().deferred(this);
+      } else {
+        pipeline().notTried(this);
+      }
       return;
     }
     Result result = take(from, offset, length);

@@ -31,6 +31,9 @@ public final class ClientAdmission {
   /** The last wait that was ended for its time: its group may take a while to confirm that. */
   private BlockedClient.Waiting ended;
 
+  /** The number of its newest command when a group last deferred one. */
+  private long deferredUpTo;
+
   /** {@code quota} has counted the connection for its address. */
   ClientAdmission(RouterLoop loop, ClientContext client, ClientQuota quota) {
     this.loop = loop;
@@ -118,8 +121,22 @@ public final class ClientAdmission {
     }
     if (tellsOfDelay(command)) {
       share.answered(command.writes >= 0, took, client.replies().size(), loop.now());
-      shedder.answered(took, command.next == null);
+      if (!isDeferred(command)) {
+        shedder.answered(took, command.next == null);
+      }
     }
+  }
+
+  /**
+   * A group has put off its slow command in favour of others. That command and those behind it
+   * delay nobody, so they are no sign of an overload and take no place during one.
+   */
+  public void deferred() {
+    deferredUpTo = client.state().commands;
+  }
+
+  private boolean isDeferred(PendingReply command) {
+    return command.number <= deferredUpTo;
   }
 
   /** A command has an error for its reply, {@code took} nanoseconds after it. */
@@ -143,8 +160,8 @@ public final class ClientAdmission {
 
   /** During an overload: counts it for its flow if a group has yet to answer it. */
   void countIfWaiting(Map<LoadShedder.Flow, Integer> waiting) {
-    boolean waits =
-        client.replies().firstUnanswered() != null && client.blocked().waiting() == null;
+    PendingReply first = client.replies().firstUnanswered();
+    boolean waits = first != null && !isDeferred(first) && client.blocked().waiting() == null;
     placedIn = waits ? flow() : null;
     if (waits) {
       waiting.merge(placedIn, 1, Integer::sum);

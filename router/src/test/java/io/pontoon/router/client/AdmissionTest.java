@@ -209,6 +209,27 @@ class AdmissionTest {
   }
 
   @Test
+  void aFloodOfDeferredCommandsIsResentInTurnAndShedsNobody() throws StartupException {
+    FrontClient light = clientWith("limit.queue-delay", "1s");
+    world.slowCommandsPerBatch(4);
+    world.answering(false);
+    List<FrontClient> flood = new ArrayList<>();
+    for (int i = 0; i < 400; i++) {
+      flood.add(world.client().send("SUNIONSTORE n n\r\n"));
+    }
+    for (int round = 0; round < 200; round++) {
+      light.send("SET k v\r\n");
+      world.passMillis(50);
+      world.answerOnce();
+    }
+    assertEquals("+OK|".repeat(200), light.replies());
+    assertEquals(400, flood.stream().map(FrontClient::replies).distinct().count());
+    world.answering(true);
+    assertEquals(":401|", light.send("INCR n\r\n").replies());
+    assertTrue(world.carriedOut() < 200 + 3 * 400, world.carriedOut() + " commands were sent");
+  }
+
+  @Test
   void whenHundredsRunIntoTheirDeadlineThatIsOverloadToo() throws StartupException {
     clientWith("limit.queue-delay", "1s");
     world.answering(false);

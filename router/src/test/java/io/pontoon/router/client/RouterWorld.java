@@ -9,6 +9,7 @@ import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.RunReply;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
@@ -107,6 +108,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   private PeerHandler router;
   private boolean answering = true;
   private int carriedOut;
+  private int slowMax = Integer.MAX_VALUE;
   private int turns;
   private boolean sizesAreInternal;
   private long index = 1;
@@ -167,6 +169,19 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   /** What the groups answer to DBSIZE is up to {@link Internal}, too. */
   void sizesAreInternal() {
     sizesAreInternal = true;
+  }
+
+  /** Groups execute so many slow commands of a batch, and defer the others. */
+  void slowCommandsPerBatch(int most) {
+    slowMax = most;
+  }
+
+  /** The node answers what it has got so far, and keeps what comes next. */
+  void answerOnce() {
+    for (int frames = unanswered.size(); frames > 0; frames--) {
+      carryOut(unanswered.remove());
+    }
+    run();
   }
 
   /** A client connects. */
@@ -402,13 +417,18 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
     Args args = new Args();
     byte[] head = new byte[5];
     int at = 0;
+    int slow = 0;
     for (int i = 0; i < count; i++) {
       CommandSpec spec = CommandTable.standard().byId(CommandCodec.id(commands, at));
+      boolean deferred =
+          (CommandCodec.runFlags(commands, at) & CommandCodec.DEFERRABLE) != 0 && ++slow > slowMax;
       at = CommandCodec.readArgs(commands, at, commands.length, args);
       byte[] reply =
-          spec.isInternal() || sizesAreInternal && spec.name().equals("dbsize")
-              ? internal.reply(group, spec.name(), args)
-              : reply(spec.name(), args).getBytes(StandardCharsets.ISO_8859_1);
+          deferred
+              ? RunReply.notTried()
+              : spec.isInternal() || sizesAreInternal && spec.name().equals("dbsize")
+                  ? internal.reply(group, spec.name(), args)
+                  : reply(spec.name(), args).getBytes(StandardCharsets.ISO_8859_1);
       if (reply == null) {
         return null;
       }
@@ -426,7 +446,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
         keys.put(key, args.text(1));
         return "+OK\r\n";
       }
-      case "incr" -> {
+      case "incr", "sunionstore" -> {
         String value = String.valueOf(Long.parseLong(keys.getOrDefault(key, "0")) + 1);
         keys.put(key, value);
         return ":" + value + "\r\n";

@@ -1,0 +1,114 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Pipelines whose first command a group has deferred because its log entry was full of slow
+ * commands. They are sent again in rounds, oldest first, about as many as the group has last
+ * executed at once. So a flood has one slow entry in flight, and other commands wait for that
+ * alone. Used on one loop.
+ */
+@NullMarked
+final class DeferredRuns {
+  private static final int WINDOW_MIN = 2;
+  private static final int WINDOW_MAX = 1 << 16;
+
+  /** A round that takes longer waits for a lock or a leader, and no longer holds up the next. */
+  private static final long ROUND_NANOS = 500_000_000;
+
+  private final RouterLoop loop;
+  private final Consumer<Pipeline> start;
+  private final Map<Integer, Line> lines = new TreeMap<>();
+  private boolean timerArmed;
+
+  /** The pipelines of one group. */
+  private static final class Line {
+    final ArrayDeque<Pipeline> waiting = new ArrayDeque<>();
+    Round round = new Round(0, 0);
+  }
+
+  /** Pipelines that were sent again together. */
+  static final class Round {
+    private final long at;
+    private final int size;
+    private final List<Pipeline> deferredAgain = new ArrayList<>();
+    private int running;
+    private boolean isOver;
+
+    private Round(long at, int size) {
+      this.at = at;
+      this.size = size;
+    }
+  }
+
+  /** {@code start} begins a pipeline's next run, if it can. */
+  DeferredRuns(RouterLoop loop, Consumer<Pipeline> start) {
+    this.loop = loop;
+    this.start = start;
+  }
+
+  /** A pipeline's run has ended. {@code group}: the one that has deferred it, or 0. */
+  void landed(Pipeline pipeline, int group) {
+    Round round = pipeline.retry;
+    pipeline.retry = null;
+    if (round != null) {
+      round.running--;
+    }
+    // One that is scheduled already is sent at once, and comes here again if need be.
+    if (group > 0 && !pipeline.scheduled) {
+      pipeline.scheduled = true;
+      if (round != null && !round.isOver) {
+        round.deferredAgain.add(pipeline);
+      } else {
+        lines.computeIfAbsent(group, none -> new Line()).waiting.add(pipeline);
+      }
+    }
+    loop.wake();
+  }
+
+  /** Begins the next round of each group whose last one has ended. */
+  void flush(long now) {
+    if (lines.isEmpty()) {
+      return;
+    }
+    for (Line line : List.copyOf(lines.values())) {
+      if ((line.round.running == 0 || now - line.round.at >= ROUND_NANOS) && !next(line, now)) {
+        lines.values().remove(line);
+      }
+    }
+    if (!lines.isEmpty() && !timerArmed) {
+      timerArmed = true;
+      loop.later(ROUND_NANOS / 2, () -> timerArmed = false);
+    }
+  }
+
+  /** Returns false if no pipeline waits. */
+  private boolean next(Line line, long now) {
+    Round last = line.round;
+    last.isOver = true;
+    last.deferredAgain.reversed().forEach(line.waiting::addFirst);
+    int window =
+        last.deferredAgain.isEmpty() ? 2 * last.size : last.size - last.deferredAgain.size() + 1;
+    int size = Math.min(line.waiting.size(), Math.clamp(window, WINDOW_MIN, WINDOW_MAX));
+    line.round = new Round(now, size);
+    for (int i = 0; i < size; i++) {
+      Pipeline pipeline = line.waiting.remove();
+      start.accept(pipeline);
+      if (pipeline.isRunning()) {
+        pipeline.retry = line.round;
+        line.round.running++;
+      }
+    }
+    if (size > 0 && line.round.running == 0) {
+      loop.wake(); // their clients have left
+    }
+    return size > 0;
+  }
+}

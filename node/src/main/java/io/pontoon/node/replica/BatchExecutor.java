@@ -129,7 +129,7 @@ final class BatchExecutor {
   private long seq;
 
   /**
-   * Chance for the current batch of plain reads, which has no entry to bring it. Not replicated.
+   * The random seed of the current plain reads, which have no entry to bring one. Not replicated.
    */
   private long readSeed;
 
@@ -257,7 +257,7 @@ final class BatchExecutor {
     goOn(state.stamp, seed);
   }
 
-  /** Carries out what has waited for keys that have changed. */
+  /** Executes blocked commands whose keys have changed. */
   void wake(long seed) {
     if (blocked.hasChanged()) {
       execution.at(state.stamp, seed);
@@ -396,8 +396,8 @@ final class BatchExecutor {
           isDeferred(runFlags, mustWait)
               || ((runFlags & CommandCodec.NO_WAIT) != 0
                   ? isNotTried(spec, flags, runFlags, stopped, now)
-                  : (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)
-                      || locks && (waits(spec, flags, now, i) || isHidden(spec, flags)));
+                  : isElsewhere(spec, flags, redirected || looks)
+                      || (locks && (waits(spec, flags, now, i) || isHidden(spec, flags))));
       if (stopped) {
         events.endCommand();
         replies.add(reply);
@@ -428,11 +428,10 @@ final class BatchExecutor {
     CommandSpec spec = large.begin(execution, flags);
     boolean stopped =
         spec == null
-            || (slots.table().mustCheck(epoch) || isRoutedEarlier(spec))
-                && isRedirected(spec, flags | CommandCodec.ORDERED_READ)
+            || isElsewhere(spec, flags | CommandCodec.ORDERED_READ, slots.table().mustCheck(epoch))
             || waits(spec, flags, now, place);
     epoch = ofBatch;
-    if (stopped) {
+    if (spec == null || stopped) {
       events.endCommand();
       replies.add(reply);
     } else {
@@ -526,8 +525,13 @@ final class BatchExecutor {
    * parts of a transaction are made at its beginning, and some are sent rounds later.
    */
   private boolean isRoutedEarlier(CommandSpec spec) {
-    return compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args())
-        || spec == compound.trial();
+    return (compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args()))
+        || spec.id() == compound.trial().id();
+  }
+
+  /** As {@link #isRedirected}, but only if the batch or the command may be of an older map. */
+  private boolean isElsewhere(CommandSpec spec, int flags, boolean mayBeStale) {
+    return (mayBeStale || isRoutedEarlier(spec)) && isRedirected(spec, flags);
   }
 
   /** Whether the current command is left for a later batch; its reply then says so. */
@@ -601,7 +605,7 @@ final class BatchExecutor {
     return lockedKeys.waits(execution, spec, flags, session, id, now);
   }
 
-  /** Carries out what has waited for a transaction that has just ended. */
+  /** Executes the commands that waited for a transaction that has just ended. */
   private void goOn(long now, long seed) {
     while (!transactions.locks().isIdle()
         && lockedKeys.resume(execution, commands, this::movedNow, now, mix(seed))) {

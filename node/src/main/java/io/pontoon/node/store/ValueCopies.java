@@ -14,9 +14,9 @@ public final class ValueCopies {
   /**
    * Gives another key a copy of a value. Handles all pages of a large one in one go.
    *
-   * @param chance from the log's entry, alike on all replicas: for the name of pages
+   * @param random from the log's entry, alike on all replicas: for the name of pages
    */
-  public void copy(long entry, byte[] key, int offset, int length, long expireAt, long chance) {
+  public void copy(long entry, byte[] key, int offset, int length, long expireAt, long random) {
     Pages pages = keyspace.writer().pages();
     int from = keyspace.writer().slotOf(entry);
     int to = keyspace.rules().slot(key, offset, length);
@@ -25,11 +25,11 @@ public final class ValueCopies {
     long copy = putCopy(entry, type, to, key, offset, length, due);
     if (Pages.isPaged(keyspace, copy)) {
       long id = NativeMemory.getLong(keyspace.valueAddress(copy) + Pages.ID);
-      long copied = pages.freeId(to, chance);
+      long copied = pages.freeId(to, random);
       NativeMemory.putLong(keyspace.valueAddress(copy) + Pages.ID, copied);
       pages.copy(from, id, to, copied, Pages.bound(keyspace, copy));
       if (type == ValueType.HASH) {
-        keyspace.hashes().expiry().copy(copy, from, chance);
+        keyspace.hashes().expiry().copy(copy, from, random);
       }
     }
     if (keyspace.expireAt(copy) != expireAt) {
@@ -41,12 +41,12 @@ public final class ValueCopies {
    * Gives a value another key, whatever that held. Quick, unless the value is large and the other
    * key is of another slot.
    *
-   * @param chance as for {@link #copy}
+   * @param random as for {@link #copy}
    */
-  public void rename(long entry, byte[] key, int offset, int length, long chance) {
+  public void rename(long entry, byte[] key, int offset, int length, long random) {
     int slot = keyspace.rules().slot(key, offset, length);
     if (Pages.isPaged(keyspace, entry) && keyspace.writer().slotOf(entry) != slot) {
-      copy(entry, key, offset, length, keyspace.expireAt(entry), chance);
+      copy(entry, key, offset, length, keyspace.expireAt(entry), random);
       keyspace.remove(entry);
       return;
     }

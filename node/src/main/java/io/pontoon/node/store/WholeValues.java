@@ -60,10 +60,10 @@ public final class WholeValues {
    *
    * @param whole is changed, and begins at {@code from}
    * @param dueAt see {@link Keyspace#dueAt}
-   * @param chance for the name of a value's pages, which another value may have brought already
+   * @param random for the name of a value's pages, which another value may have brought already
    */
   public void takeWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int from, long dueAt, long chance) {
+      byte[] key, int keyOffset, int keyLength, byte[] whole, int from, long dueAt, long random) {
     keyspace.remove(key, keyOffset, keyLength);
     ByteReader value = new ByteReader(whole, from, whole.length);
     ValueType type = ValueType.of(value.nextByte());
@@ -71,7 +71,7 @@ public final class WholeValues {
     int at = value.skip(length);
     if (type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED) {
       int slot = keyspace.rules().slot(key, keyOffset, keyLength);
-      long id = keyspace.writer().pages().freeId(slot, chance);
+      long id = keyspace.writer().pages().freeId(slot, random);
       ByteBuffer.wrap(whole).order(ByteOrder.nativeOrder()).putLong(at + Pages.ID, id);
     }
     putWhole(key, keyOffset, keyLength, whole, from, whole.length - from, dueAt);

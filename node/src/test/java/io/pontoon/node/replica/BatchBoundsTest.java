@@ -43,8 +43,8 @@ final class BatchBoundsTest {
     batch.add(flagged("INCR other", 0));
     batch.add(flagged("COPY other undeferrable", 0));
 
-    List<String> expected = new ArrayList<>(nCopies(5, ":1"));
-    expected.addAll(nCopies(16, TwoReplicas.NOT_TRIED));
+    List<String> expected = new ArrayList<>(nCopies(3, ":1"));
+    expected.addAll(nCopies(18, TwoReplicas.NOT_TRIED));
     expected.addAll(nCopies(2, ":1"));
     assertEquals(expected, group.writeAll(batch));
     assertEquals(":1", group.writeAll(batch).getFirst(), "the next entry has its own budget");

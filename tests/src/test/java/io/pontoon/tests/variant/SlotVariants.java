@@ -33,8 +33,8 @@ final class SlotVariants {
           Variant.of(
                   "commands are carried out wherever their slot is",
                   NODE + "replica/BatchExecutor.java",
-                  ": (redirected || looks || isRoutedEarlier(spec)) && isRedirected(spec, flags)",
-                  ": redirected && isRedirected(spec, flags)",
+                  ": isElsewhere(spec, flags, redirected || looks)",
+                  ": (redirected && isRedirected(spec, flags))",
                   50,
                   SEEN)
               .under("slots", 8),

@@ -28,6 +28,7 @@ import io.pontoon.node.command.ReplyBuilder;
 import io.pontoon.node.command.internal.LockedKeys;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.NativeBytes;
 import io.pontoon.node.transaction.Transactions;
@@ -74,6 +75,11 @@ final class BatchExecutor {
    * heartbeats do not wait while a lane copies much data at a time.
    */
   private static final int READ_REPLIES_ENOUGH = 1 << 20;
+
+  /** Prefetching does not pay for fewer commands, or longer keys. */
+  private static final int PREFETCHED_MIN = 4;
+
+  private static final int PREFETCHED_KEY_MAX = 128;
 
   private static final String TOO_MUCH =
       "BUSY the replies to this pipeline exceed 32 MiB at once; not executed";
@@ -371,6 +377,9 @@ final class BatchExecutor {
     int at = batch.from();
     boolean stopped = true; // nothing follows a command of another batch
     for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
+      if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
+        prefetch(batch, at);
+      }
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
@@ -410,6 +419,20 @@ final class BatchExecutor {
       afterCommand(now, seed + i);
     }
     endLarge();
+  }
+
+  /** Prefetches the first arguments of the next commands, which are mostly their keys. */
+  private void prefetch(EncodedCommands batch, int from) {
+    byte[] bytes = batch.bytes();
+    Args args = execution.args();
+    int at = from;
+    for (int i = 0; i < KeyPrefetch.KEYS_MAX && at < batch.to(); i++) {
+      at = CommandCodec.readArgs(bytes, at, batch.to(), args);
+      if (args.count() > 0 && args.length(0) <= PREFETCHED_KEY_MAX) {
+        keyspace.prefetch().add(bytes, args.offset(0), args.length(0));
+      }
+    }
+    keyspace.loadPrefetched();
   }
 
   private void afterCommand(long now, long seed) {

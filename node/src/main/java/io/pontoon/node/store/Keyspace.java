@@ -94,6 +94,7 @@ public final class Keyspace implements AutoCloseable {
   private final Streams streams = new Streams(this);
   private final WholeValues wholeValues = new WholeValues(this);
   private final ValueCopies copies = new ValueCopies(this);
+  private final KeyPrefetch prefetch = new KeyPrefetch(this);
   private final KeyWalk walk = new KeyWalk(this);
   private ExpiryScan expiryScan;
   private ExpiryScan evictionScan;
@@ -277,6 +278,15 @@ public final class Keyspace implements AutoCloseable {
 
   public WholeValues wholeValues() {
     return wholeValues;
+  }
+
+  /** Collects the keys for {@link #loadPrefetched}. */
+  public KeyPrefetch prefetch() {
+    return prefetch;
+  }
+
+  public void loadPrefetched() {
+    prefetch.load(index, arena);
   }
 
   public ValueCopies copies() {

@@ -31,10 +31,12 @@ public final class Authorization {
 
   /**
    * For who comes before the users are known: what tells nothing of them, the cluster or keys. If
-   * MULTI were refused, the commands behind it could be executed one by one once the map has come.
+   * MULTI were refused, the commands behind it could be executed one by one once the map has come;
+   * if DISCARD were, they would be queued.
    */
   private static final Permissions HARMLESS =
-      User.stored("", List.of("+@connection", "-@admin", "+info", "+time", "+multi")).permissions();
+      User.stored("", List.of("+@connection", "-@admin", "+info", "+time", "+multi", "+discard"))
+          .permissions();
 
   private final RouterLoop loop;
   private final AccessControl access;

@@ -74,6 +74,23 @@ class SortedSetCommandsTest {
     }
   }
 
+  /** This count stops scripts in old log entries, so it must stay that of release 364e894f. */
+  @ParameterizedTest
+  @CsvSource({
+    "zrangestore to a 0 -1, 2006680",
+    "geosearchstore to a fromlonlat 10 50 byradius 900 km asc, 2020586",
+    "zunionstore to 2 a a, 6569921"
+  })
+  void atClusterVersion5AStoredResultCountsTheSameTraffic(String line, long touched) {
+    store.atClusterVersion5();
+    for (int i = 0; i < 1_000; i++) {
+      store.run("geoadd", "a", String.valueOf(10 + i / 1000.0), "50", "member" + i);
+    }
+    long before = store.keyspace.traffic().touched();
+    assertEquals(":1000", store.run(line.split(" ")));
+    assertEquals(touched, store.keyspace.traffic().touched() - before);
+  }
+
   @Test
   void ranksFarOutsideOfTheSetHoldNothing() {
     store.run("zadd", "k", "1", "a", "2", "b");

@@ -22,7 +22,9 @@ final class StoredSortedSet {
   private final Execution x;
   private final SortedSets sets;
   private final int key;
-  private final DoubleBinaryOperator merge;
+
+  /** Null if all members are distinct. */
+  private final @Nullable DoubleBinaryOperator merge;
 
   /** Null once members are inserted one by one. */
   private @Nullable MemberScores collected;
@@ -31,16 +33,19 @@ final class StoredSortedSet {
 
   /** For distinct members; {@code key}: the index of the destination among the arguments. */
   StoredSortedSet(Execution x, int key) {
-    this(x, key, (earlier, later) -> later);
+    this(x, key, null);
   }
 
   /** {@code merge}: as for {@link MemberScores}. */
-  StoredSortedSet(Execution x, int key, DoubleBinaryOperator merge) {
+  StoredSortedSet(Execution x, int key, @Nullable DoubleBinaryOperator merge) {
     this.x = x;
     this.sets = x.keyspace.sortedSets();
     this.key = key;
     this.merge = merge;
-    this.collected = x.acceptsNewOptions() ? new MemberScores(merge) : null;
+    this.collected =
+        x.acceptsNewOptions()
+            ? new MemberScores(merge == null ? (earlier, later) -> later : merge)
+            : null;
   }
 
   void add(double score, byte[] member, int length) {
@@ -53,6 +58,10 @@ final class StoredSortedSet {
     }
     x.work().addInsertion();
     beginDraft();
+    if (merge == null) { // a further lookup would change the traffic of old log entries
+      draft = sets.put(draft, score, member, 0, length, x.seed);
+      return;
+    }
     boolean isRepeated = sets.find(draft, member, 0, length);
     double merged = isRepeated ? merge.applyAsDouble(sets.score(), score) : score;
     draft = sets.putAfterFind(draft, merged, member, 0, length, x.seed);

@@ -157,11 +157,11 @@ public final class SortedSets {
 
   /** As {@link #put}, when the last call on any sorted set was {@link #find} for this member. */
   public long putAfterFind(
-      long set, double score, byte[] member, int offset, int count, long chance) {
+      long set, double score, byte[] member, int offset, int count, long seed) {
     if (form(set) == PAGED) {
       scores.countFindAgain();
     }
-    return putFound(set, score, member, offset, count, chance);
+    return putFound(set, score, member, offset, count, seed);
   }
 
   private long putFound(long set, double score, byte[] member, int offset, int count, long chance) {
@@ -190,7 +190,7 @@ public final class SortedSets {
   }
 
   /** Gives a set that has no members yet all of these; returns its handle, which may be new. */
-  public long fill(long empty, MemberScores all, long chance) {
+  public long fill(long empty, MemberScores all, long seed) {
     int longest = 0;
     long bytes = HEAD;
     for (Member member : all.added()) {
@@ -201,23 +201,22 @@ public final class SortedSets {
     int count = all.added().size();
     if (bytes > CELL_BYTES
         && !keyspace.encodings().sortedSet().holds(count, longest, Math.toIntExact(bytes))) {
-      return fillPages(empty, all.sorted(), chance);
+      return fillPages(empty, all.sorted(), seed);
     }
     long set = empty;
     for (Member member : all.added()) {
-      set = put(set, member.score(), member.name(), 0, member.name().length, chance);
+      set = put(set, member.score(), member.name(), 0, member.name().length, seed);
     }
     return set;
   }
 
-  private long fillPages(long empty, List<Member> sorted, long chance) {
+  private long fillPages(long empty, List<Member> sorted, long seed) {
     PackedBuffer fields = new PackedBuffer();
     for (Member member : sorted) {
       fields.add(member.name(), 0, member.name().length);
       fields.addScore(member.score());
     }
-    return tree.create(
-        scores.fill(scores.emptyPages(empty, chance), fields, sorted.size()), sorted);
+    return tree.create(scores.fill(scores.emptyPages(empty, seed), fields, sorted.size()), sorted);
   }
 
   private long insertInCell(long set, double score, byte[] member, int offset, int count) {

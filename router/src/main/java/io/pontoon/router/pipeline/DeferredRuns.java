@@ -25,11 +25,11 @@ final class DeferredRuns {
 
   private final RouterLoop loop;
   private final Consumer<Pipeline> start;
-  private final Map<Integer, Line> lines = new TreeMap<>();
+  private final Map<Integer, Backlog> backlogs = new TreeMap<>();
   private boolean timerArmed;
 
   /** The pipelines of one group. */
-  private static final class Line {
+  private static final class Backlog {
     final ArrayDeque<Pipeline> waiting = new ArrayDeque<>();
     Round round = new Round(0, 0);
   }
@@ -67,7 +67,7 @@ final class DeferredRuns {
       if (round != null && !round.isOver) {
         round.deferredAgain.add(pipeline);
       } else {
-        lines.computeIfAbsent(group, none -> new Line()).waiting.add(pipeline);
+        backlogs.computeIfAbsent(group, none -> new Backlog()).waiting.add(pipeline);
       }
     }
     loop.wake();
@@ -75,38 +75,39 @@ final class DeferredRuns {
 
   /** Begins the next round of each group whose last one has ended. */
   void flush(long now) {
-    if (lines.isEmpty()) {
+    if (backlogs.isEmpty()) {
       return;
     }
-    for (Line line : List.copyOf(lines.values())) {
-      if ((line.round.running == 0 || now - line.round.at >= ROUND_NANOS) && !next(line, now)) {
-        lines.values().remove(line);
+    for (Backlog backlog : List.copyOf(backlogs.values())) {
+      if ((backlog.round.running == 0 || now - backlog.round.at >= ROUND_NANOS)
+          && !next(backlog, now)) {
+        backlogs.values().remove(backlog);
       }
     }
-    if (!lines.isEmpty() && !timerArmed) {
+    if (!backlogs.isEmpty() && !timerArmed) {
       timerArmed = true;
       loop.later(ROUND_NANOS / 2, () -> timerArmed = false);
     }
   }
 
   /** Returns false if no pipeline waits. */
-  private boolean next(Line line, long now) {
-    Round last = line.round;
+  private boolean next(Backlog backlog, long now) {
+    Round last = backlog.round;
     last.isOver = true;
-    last.deferredAgain.reversed().forEach(line.waiting::addFirst);
+    last.deferredAgain.reversed().forEach(backlog.waiting::addFirst);
     int window =
         last.deferredAgain.isEmpty() ? 2 * last.size : last.size - last.deferredAgain.size() + 1;
-    int size = Math.min(line.waiting.size(), Math.clamp(window, WINDOW_MIN, WINDOW_MAX));
-    line.round = new Round(now, size);
+    int size = Math.min(backlog.waiting.size(), Math.clamp(window, WINDOW_MIN, WINDOW_MAX));
+    backlog.round = new Round(now, size);
     for (int i = 0; i < size; i++) {
-      Pipeline pipeline = line.waiting.remove();
+      Pipeline pipeline = backlog.waiting.remove();
       start.accept(pipeline);
       if (pipeline.isRunning()) {
-        pipeline.retry = line.round;
-        line.round.running++;
+        pipeline.retry = backlog.round;
+        backlog.round.running++;
       }
     }
-    if (size > 0 && line.round.running == 0) {
+    if (size > 0 && backlog.round.running == 0) {
       loop.wake(); // their clients have left
     }
     return size > 0;

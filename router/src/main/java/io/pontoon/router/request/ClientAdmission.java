@@ -128,8 +128,8 @@ public final class ClientAdmission {
   }
 
   /**
-   * A group has put off its slow command in favour of others. That command and those behind it
-   * delay nobody, so they are no sign of an overload and take no place during one.
+   * A group has deferred its slow command. That command and those behind it do not delay other
+   * clients, so load shedding ignores them.
    */
   public void deferred() {
     deferredUpTo = client.state().commands;

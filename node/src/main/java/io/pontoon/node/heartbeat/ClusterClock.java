@@ -68,8 +68,9 @@ public final class ClusterClock {
     private double error;
     private long at;
 
+    /** Another lane may have stamped the heartbeat after the caller read {@code now}. */
     double error(long now) {
-      return error + (now - at) / MILLI * AGING;
+      return error + Math.max(0, now - at) / MILLI * AGING;
     }
   }
 

@@ -195,4 +195,15 @@ final class ClusterClockTest {
     clock.adjust(2 * SECOND, BEGAN + HOUR, 0);
     assertEquals(BEGAN + 2_001, clock.time().millis(2 * SECOND));
   }
+
+  @Test
+  void acceptsAHeartbeatThatAnotherLaneStampedAfterTheTickBegan() {
+    ClusterClock clock = new ClusterClock(0, BEGAN);
+    clock.onHeartbeat(2, BEGAN, BEGAN, 0, MILLI / 5);
+    clock.adjust(0, BEGAN, 1);
+    clock.onHeartbeat(2, BEGAN + 200, BEGAN + 200, 200 * MILLI, MILLI / 5);
+
+    assertEquals(0, clock.adjust(150 * MILLI, BEGAN + 200, 1));
+    assertEquals(BEGAN + 150, clock.time().millis(150 * MILLI));
+  }
 }

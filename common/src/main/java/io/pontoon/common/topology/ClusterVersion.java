@@ -16,6 +16,7 @@ package io.pontoon.common.topology;
  * 5  scripts, messages, settings of the whole cluster, users
  * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
  *    has microseconds, pins, prefix rules
+ * 7  nodes report their capacity and fitness
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -25,7 +26,7 @@ public final class ClusterVersion {
   public static final int FIRST = 1;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 6;
+  public static final int CURRENT = 7;
 
   /** From here on keys of databases beside number 0 are understood. */
   public static final int DATABASES = 3;

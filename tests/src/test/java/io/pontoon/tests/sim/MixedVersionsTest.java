@@ -21,7 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * left who would not understand the others.
  */
 @ParameterizedClass
-@ValueSource(ints = {MixedVersionsTest.SCRIPTS_SINCE - 1, ClusterVersion.CURRENT - 1})
+@ValueSource(
+    ints = {
+      MixedVersionsTest.SCRIPTS_SINCE - 1,
+      MixedVersionsTest.SCRIPTS_SINCE,
+      ClusterVersion.CURRENT - 1
+    })
 @Tag("integration")
 final class MixedVersionsTest {
   private static final long SECOND = 1_000_000_000;
@@ -128,7 +133,9 @@ final class MixedVersionsTest {
     }
     boolean timeStandsStill = Boolean.parseBoolean(reply.text());
     if (world.nodes().stream().anyMatch(node -> node.knows() == before)) {
-      assertTrue(timeStandsStill, "old replicas would compute another TIME");
+      assertTrue(
+          timeStandsStill || before >= ClusterVersion.TIMED_SCRIPTS,
+          "old replicas would compute another TIME");
       executedBefore = true;
     }
     tried |= finished && !timeStandsStill;

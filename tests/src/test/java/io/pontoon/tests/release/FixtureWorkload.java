@@ -22,6 +22,9 @@ final class FixtureWorkload implements AutoCloseable {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final int LARGE = 150;
 
+  /** A command with a value of this length enters the log in pieces. */
+  private static final int PIECED_BYTES = 17 << 20;
+
   private final int port;
   private final RespConnection client;
   private final List<RespConnection> blocked = new ArrayList<>();
@@ -38,11 +41,13 @@ final class FixtureWorkload implements AutoCloseable {
     run("CONFIG SET list-max-listpack-size 16 slowlog-max-len 77 hz 20");
     run("ACL SETUSER alice on >secret ~app:* &news.* +@read +set (%W~log:* +rpush)");
     phase("old");
+    call("SET", "old:string:pieced", "o".repeat(PIECED_BYTES));
     run("BACKUP BEGIN"); // makes every data group take a snapshot
   }
 
   /** Writes the log tail; call it when the snapshots are on disk. */
   void runAfterSnapshots() {
+    run("DEL old:string:pieced"); // so that the checksum after each later entry need not read it
     run("CONFIG SET zset-max-listpack-entries 32 maxmemory-samples 7 tcp-keepalive 120");
     run("ACL SETUSER bob off nopass allkeys +@all -flushall");
     finishWaits("old");
@@ -51,6 +56,8 @@ final class FixtureWorkload implements AutoCloseable {
     run("DEL old:string:doomed");
     run("HSET old:hash:large later 1");
     run("SWAPDB 3 4");
+    run("LOCALITY REMOVE rq:");
+    call("SET", "new:string:pieced", "0123456789abcdef".repeat(PIECED_BYTES / 16));
   }
 
   private void phase(String p) {
@@ -60,6 +67,9 @@ final class FixtureWorkload implements AutoCloseable {
     databases(p);
     scripts(p);
     transactions(p);
+    newerCommands(p);
+    longScripts(p);
+    locality(p);
     startWaits(p);
   }
 
@@ -159,6 +169,62 @@ final class FixtureWorkload implements AutoCloseable {
       run("SUNIONSTORE {%s}%s:union %s:set:ints %s:set:small", tag, p, p, p);
       run("COPY %s:zset:small {%s}%s:copy", p, tag, p);
     }
+  }
+
+  /** The commands of Redis 8 and Valkey 9, and an expiry time that the cluster adds. */
+  private void newerCommands(String p) {
+    run("SET %s:newer:string one", p);
+    run("SET %s:newer:string two IFEQ one", p);
+    run("SET %s:newer:string three IFEQ one", p);
+    run("MSETEX 3 {a}%s:msetex 1 {b}%s:msetex 2 {c}%s:msetex 3 PXAT %s", p, p, p, hours(5));
+    run("DELEX {a}%s:msetex IFEQ 1", p);
+    run("DELIFEQ {b}%s:msetex other", p);
+    run("INCREX %s:newer:counter BYINT 7", p);
+    run("BITOP DIFF %s:newer:bits %s:bits %s:string:short", p, p, p);
+    run("HSETEX %s:newer:hash NX PXAT %s FIELDS 1 a 1", p, hours(6));
+    run("ZUNIONSTORE %s:newer:zset 2 %s:zset:small %s:set:small AGGREGATE COUNT", p, p, p);
+    for (int i = 1; i <= 4; i++) {
+      run("XADD %s:newer:stream %s-1 n %s", p, i, i);
+    }
+    run("XGROUP CREATE %s:newer:stream g 0", p);
+    run("XREADGROUP GROUP g first STREAMS %s:newer:stream >", p);
+    run("XACKDEL %s:newer:stream g DELREF IDS 1 1-1", p);
+    run("XDELEX %s:newer:stream KEEPREF IDS 1 2-1", p);
+    run("XNACK %s:newer:stream g FAIL IDS 1 3-1", p);
+    run("XADD %s:newer:stream IDMP producer first * n 5", p);
+    run("XADD %s:newer:stream IDMP producer first * n 6", p);
+  }
+
+  /** The first script runs in slices in one group, and the second in chunks over both groups. */
+  private void longScripts(String p) {
+    String sliced = "for i = 1, 30000 do redis.call('HINCRBY', KEYS[1], i % 10, i) end";
+    call("EVAL", sliced, "1", p + ":long:sliced");
+    String chunked = "for i = 1, 20000 do redis.call('INCRBY', KEYS[i % 4 + 1], i) end";
+    String key = p + ":long:chunked";
+    call("EVAL", chunked, "4", "{a}" + key, "{b}" + key, "{c}" + key, "{d}" + key);
+  }
+
+  /** A pin and a new prefix rule, each of which moves existing keys between the groups. */
+  private void locality(String p) {
+    run("RPUSH bull:%s:wait 1 2", p);
+    run("HSET rq:job:%s status queued", p);
+    for (int i = 0; i < 6; i++) {
+      run("SET %s-jobs:mail:%s x PXAT %s", p, i, hours(7));
+      run("SET %s:pinned:%s %s", p, i, i);
+    }
+    run("LOCALITY ADD %s-jobs:*:", p);
+    many("LOCALITY", "PIN", 6, i -> p + ":pinned:" + i);
+    Await.until(
+        "the pinned slots are in one group",
+        Await.PATIENCE,
+        () ->
+            IntStream.range(0, 6).mapToLong(i -> groupOf(p + ":pinned:" + i)).distinct().count()
+                == 1);
+  }
+
+  private long groupOf(String key) {
+    List<Reply> route = call("ROUTE", key).parts();
+    return route.get(route.stream().map(Reply::text).toList().indexOf("group") + 1).number();
   }
 
   private void startWaits(String p) {

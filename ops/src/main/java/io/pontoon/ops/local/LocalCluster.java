@@ -149,7 +149,8 @@ public final class LocalCluster {
   private static String at(ProcessLocation processLocation, Path home, String... settings) {
     String host = processLocation.host(home.getFileName().toString());
     // Other addresses are those of network namespaces, which only this machine reaches.
-    String unprotected = processLocation == ProcessLocation.LOOPBACK ? "" : "\nprotected-mode: off";
+    boolean loopback = host.equals(ProcessLocation.LOOPBACK.host(home.getFileName().toString()));
+    String unprotected = loopback ? "" : "\nprotected-mode: off";
     return Stream.of(settings)
         .map(setting -> "\n" + setting + ": " + host)
         .collect(Collectors.joining("", unprotected, ""));

@@ -1,5 +1,6 @@
 package io.pontoon.tests.verify;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.tests.together.Spread;
@@ -90,6 +91,8 @@ public record Plan(
     if (kinds.contains(Fault.Kind.MEMBER)) {
       all.putAll(HASTY);
     }
+    // A node with several lanes also runs all the code of a node with one.
+    all.put(NodeConfig.LANES.name(), "2");
     // Pins leave few transactions that span groups, so they are tried with the other slot moves.
     all.put("placement.pins", kinds.contains(Fault.Kind.MEMBER) ? "auto" : "manual");
     all.putAll(settings);
@@ -100,6 +103,11 @@ public record Plan(
   int answerMillis() throws StartupException {
     int deadline = RouterConfig.DEADLINE.parse(settings.get("router.deadline"), "--set");
     return Math.addExact(deadline, ANSWER_MILLIS - DEADLINE_MILLIS);
+  }
+
+  /** The lanes of each node; 0 leaves the number to the node. */
+  int lanes() throws StartupException {
+    return NodeConfig.LANES.parse(settings.get(NodeConfig.LANES.name()), "--set");
   }
 
   /** Whether nodes come and go: then one more than asked for joins at the beginning. */

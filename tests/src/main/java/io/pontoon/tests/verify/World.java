@@ -69,7 +69,8 @@ final class World implements AutoCloseable {
       }
       FaultFiles files = new FaultFiles(dir);
       Net net = namespaces == null ? new SwitchedNet(files) : namespaces;
-      LocalCluster cluster = LocalCluster.create(dir, wanted(plan), net.place());
+      LocalCluster cluster =
+          LocalCluster.create(dir, wanted(plan), new NodeProcessors(net.place(), plan.lanes()));
       for (LocalProcess node : cluster.nodes()) {
         breakable(node);
       }

@@ -30,8 +30,14 @@ final class Leash implements AutoCloseable {
   private final Map<String, String> environment;
 
   Leash(Path dir) {
+    this(dir, TestLanes.ofCallingTest());
+  }
+
+  /** Nodes that are started with {@link #environment} have this many lanes by default. */
+  Leash(Path dir, int lanes) {
     ports = PortRange.take();
-    environment = Map.of(VARIABLE, dir.toString(), "PONTOON_JAVA_OPTS", ports.javaOptions());
+    String options = ports.javaOptions() + " " + TestLanes.javaOption(lanes);
+    environment = Map.of(VARIABLE, dir.toString(), "PONTOON_JAVA_OPTS", options);
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", SCRIPT, "leash", VARIABLE + "=" + dir);
     builder.environment().remove(VARIABLE);
     builder

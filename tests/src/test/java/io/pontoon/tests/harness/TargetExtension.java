@@ -62,6 +62,8 @@ public final class TargetExtension
     return CONTROL
         ? new RedisServer()
         : TestCluster.start(
+            Places.launcher(),
+            TestLanes.ofSharedCluster(groups),
             groups == 1 ? 1 : 3,
             groups,
             "--set",

@@ -33,10 +33,10 @@ public final class TestCluster implements Target {
   private final Leash leash;
   private Path program = Places.launcher();
 
-  private TestCluster(Path dir, int port, int nodeCount) {
+  private TestCluster(Path dir, int port, int nodeCount, int lanes) {
     this.dir = dir;
     this.port = port;
-    this.leash = new Leash(dir);
+    this.leash = new Leash(dir, lanes);
     for (int i = 1; i <= nodeCount; i++) {
       nodes.add("node" + i);
     }
@@ -49,7 +49,12 @@ public final class TestCluster implements Target {
 
   /** The same by the launcher of another checkout, until {@link #by} names one. */
   public static TestCluster startBy(Path program, int nodes, int shards, String... more) {
-    TestCluster cluster = new TestCluster(Places.newDirectory("cluster"), Places.freePort(), nodes);
+    return start(program, TestLanes.ofCallingTest(), nodes, shards, more);
+  }
+
+  static TestCluster start(Path program, int lanes, int nodes, int shards, String... more) {
+    TestCluster cluster =
+        new TestCluster(Places.newDirectory("cluster"), Places.freePort(), nodes, lanes);
     cluster.by(program);
     try {
       Processes.Ended started = cluster.startAll(nodes, shards, more);

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** All processes die under load while slots move, and only some of the disks are found again. */
 @Tag("integration")
-@Tag("long")
 class RecoverTest {
   private static final int CLIENTS = 4;
   private static final int COUNTERS = 6;

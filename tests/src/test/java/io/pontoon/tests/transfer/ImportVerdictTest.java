@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The command's exit code and its "safe to switch" tell the truth, and it cleans up after itself.
  */
 @Tag("integration")
-@Tag("long")
 class ImportVerdictTest {
   private static final String SAFE = "safe to switch";
 
@@ -98,6 +97,7 @@ class ImportVerdictTest {
     return call(pontoon, "CONFIG", "GET", "expiry-paused-until").texts().getLast();
   }
 
+  @Tag("long")
   @Test
   void aSignalLeavesTheRightTtlsAndExpiryRunning() throws InterruptedException {
     call(redis, "PEXPIREAT", "a", "4102444800000");
@@ -110,6 +110,7 @@ class ImportVerdictTest {
     Contents.assertEqual(List.of(redis.port()), pontoon);
   }
 
+  @Tag("long")
   @Test
   void afterAKillKeysExpireAgainByThemselves() {
     Process process = launcher.start(output, arguments(redis.port()));
@@ -120,6 +121,7 @@ class ImportVerdictTest {
     RedisCluster.await(pontoon, "0", "EXISTS", "short");
   }
 
+  @Tag("long")
   @Test
   void aSignalWhileWritesAreMissingIsAFailure() throws InterruptedException {
     try (CuttingProxy proxy = new CuttingProxy(redis.port())) {
@@ -136,6 +138,7 @@ class ImportVerdictTest {
     }
   }
 
+  @Tag("long")
   @Test
   void aSignalWhileWritersRunIsAFailure() {
     try (RandomWriter writer = new RandomWriter(1, List.of(redis.port()));
@@ -157,6 +160,7 @@ class ImportVerdictTest {
     assertEquals(1, stop(process));
   }
 
+  @Tag("long")
   @Test
   void keysThatOnlyPontoonHasAreNeverPassedOver() {
     assertEnds(0, "taken: 2 keys", redis.port(), "--until-caught-up");
@@ -183,6 +187,7 @@ class ImportVerdictTest {
     assertEnds(1, "1 keys with another TTL", redis.port(), "--compare-only");
   }
 
+  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"--connections=1", "--scan"})
   void unsupportedDataIsRefusedBeforeTheFirstKey(String how) {
@@ -218,6 +223,7 @@ class ImportVerdictTest {
     assertEquals(List.of("a"), call(pontoon, "KEYS", "*").texts());
   }
 
+  @Tag("long")
   @Test
   void aKeyThatLeavesASkippedDatabaseIsNotPassedOver() throws InterruptedException {
     redis.close();
@@ -233,6 +239,7 @@ class ImportVerdictTest {
     awaitOutput("NOT TAKEN: 1 MOVE commands");
   }
 
+  @Tag("long")
   @Test
   void theClusterIsRefusedAsItsOwnSource() {
     call(pontoon, "SET", "own", "1");
@@ -247,6 +254,7 @@ class ImportVerdictTest {
         .formatted(name, name, result);
   }
 
+  @Tag("long")
   @Test
   void functionLibrariesAreFollowedAndCompared() {
     call(redis, "FUNCTION", "LOAD", library("kept", 1));
@@ -267,6 +275,7 @@ class ImportVerdictTest {
     assertEnds(1, "DIFFERENT: 1 function libraries", dump, "--compare-only");
   }
 
+  @Tag("long")
   @Test
   void librariesThatCannotBeListedAreRefusedBeforeTheFirstKey() {
     call(redis, "FUNCTION", "LOAD", library("hidden", 1));
@@ -277,6 +286,7 @@ class ImportVerdictTest {
         0, "cannot be copied", redis.port(), "--scan", "--until-caught-up", "--skip-unsupported");
   }
 
+  @Tag("long")
   @Test
   void theDocumentedReplicaUserIsEnough() {
     call(redis, "ACL", "SETUSER", "replica", "on", ">secret", "+psync", "+replconf", "+ping");
@@ -289,6 +299,7 @@ class ImportVerdictTest {
     }
   }
 
+  @Tag("long")
   @Test
   void aLinkThatSilentlyStallsIsReplaced() {
     try (CuttingProxy proxy = new CuttingProxy(redis.port());
@@ -301,6 +312,7 @@ class ImportVerdictTest {
     }
   }
 
+  @Tag("long")
   @Test
   void aBrokenConnectionToPontoonLosesNothing() {
     try (CuttingProxy proxy = new CuttingProxy(pontoon.port());
@@ -315,6 +327,7 @@ class ImportVerdictTest {
     }
   }
 
+  @Tag("long")
   @Test
   void aSourceThatRestartsEmptyDoesNotEmptyPontoon() throws InterruptedException {
     Process process = launcher.start(output, arguments(redis.port()));
@@ -326,6 +339,7 @@ class ImportVerdictTest {
     assertEquals(2, call(pontoon, "DBSIZE").number());
   }
 
+  @Tag("long")
   @Test
   void valuesLargerThanDumpAllowsAreTakenAndCompared() {
     call(redis, "SETRANGE", "large", "" + (20 << 20), "end");
@@ -341,6 +355,7 @@ class ImportVerdictTest {
     assertEnds(1, "1 keys with another value (for example list)", redis.port(), "--compare-only");
   }
 
+  @Tag("long")
   @Test
   void anAofIsTakenWholeOrNotAtAll() throws IOException {
     Path aof = launcher.dir().resolve("appendonly.aof");

@@ -72,6 +72,7 @@
     <tests.left.out>long</tests.left.out>
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
+    <lint.skip>false</lint.skip>
     <variants.turns>24</variants.turns>
     <!-- The share of their tries that the classes named *Properties run, and the numbers of simulated clusters and Raft groups. Each build draws new ones. -->
     <properties.percent>10</properties.percent>

@@ -39,6 +39,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
+              <skip>${lint.skip}</skip>
               <artifactItems>
                 <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version><classifier>with-dependencies</classifier></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>${dataflow-errorprone.version}</version></artifactItem>
@@ -72,6 +73,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${lint.skip}</skip>
               <executable>${maven.multiModuleProjectDirectory}/ops/lint</executable>
               <classpathScope>test</classpathScope>
               <arguments><classpath/></arguments>

@@ -10,22 +10,30 @@ import io.pontoon.tests.harness.Bookkeepers;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.TestCluster;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * From an earlier version to this one while clients work, half-way, back, and forward again. {@code
  * -Dpontoon.before=DIR} names a checkout of the earlier one, in which {@code mvn package} has run.
+ * Several checkouts are separated by commas.
  */
 @Tag("integration")
 @Tag("long")
 class UpgradeTest {
-  @Test
-  void nodesOfTwoVersionsAreOneCluster() {
-    String before = System.getProperty("pontoon.before");
-    assumeTrue(before != null, "-Dpontoon.before=DIR is to name an earlier version, built");
+  static Stream<String> earlierBuilds() {
+    return Stream.of(System.getProperty("pontoon.before", "").split(",", -1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("earlierBuilds")
+  void nodesOfTwoVersionsAreOneCluster(String before) {
+    assumeTrue(!before.isEmpty(), "needs an earlier build: run ops/long-tests upgrade");
     Path old = Path.of(before).toAbsolutePath().resolve("ops").resolve("pontoon");
-    try (TestCluster cluster = TestCluster.startBy(old, 3, 3);
+    // The releases up to 350ef013 can crash when one of several lanes is delayed.
+    try (TestCluster cluster = TestCluster.startBy(old, 3, 3, "--set", "lanes=1");
         Bookkeepers books = new Bookkeepers(cluster, 5)) {
       books.start(4).awaitProgress(500, Await.PATIENCE);
       restart(cluster, books, Places.launcher(), "node1", "node2");

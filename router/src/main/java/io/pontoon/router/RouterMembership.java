@@ -112,8 +112,8 @@ final class RouterMembership {
     return Member.self(Hello.Role.ROUTER, id, about, 0, ports.clock().monotonicNanos());
   }
 
-  /** A loop has got this map. */
-  void mapChanged(ClusterMap changed) {
+  /** A loop has got this map; another loop may have had a newer one. */
+  synchronized void mapChanged(ClusterMap changed) {
     ClusterMap before = map;
     if (before == null || changed.epoch() > before.epoch()) {
       map = changed;
@@ -123,7 +123,7 @@ final class RouterMembership {
     }
   }
 
-  private void follow() {
+  private synchronized void follow() {
     Membership joined = membership;
     ClusterMap known = map;
     if (joined != null && known != null) {

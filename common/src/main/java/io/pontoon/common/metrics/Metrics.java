@@ -110,8 +110,7 @@ public final class Metrics {
    */
   public void gauge(MetricName name, String label, LongSupplier value) {
     String key = declare(name, label, Kind.GAUGE);
-    registry.remove(key);
-    registry.register(key, (Gauge<Long>) value::getAsLong);
+    replace(key, (Gauge<Long>) value::getAsLong);
   }
 
   /**
@@ -120,8 +119,7 @@ public final class Metrics {
    */
   public void reading(MetricName name, String label, DoubleSupplier value) {
     String key = declare(name, label, name.kind() == Kind.COUNT ? Kind.COUNT : Kind.GAUGE);
-    registry.remove(key);
-    registry.register(key, (Gauge<Double>) value::getAsDouble);
+    replace(key, (Gauge<Double>) value::getAsDouble);
   }
 
   /** How often something happened, and how many seconds it took in all. */
@@ -130,11 +128,16 @@ public final class Metrics {
   /** Durations of which something else keeps the number and the sum, in seconds. */
   public void summary(MetricName name, String label, LongSupplier count, DoubleSupplier seconds) {
     String key = declare(name, label, Kind.SUMMARY);
-    registry.remove(key);
-    registry.register(
+    replace(
         key,
         (Gauge<CountAndSeconds>)
             () -> new CountAndSeconds(count.getAsLong(), seconds.getAsDouble()));
+  }
+
+  /** Threads may set the same gauge at once, and the registry refuses a second one. */
+  private synchronized void replace(String key, Gauge<?> gauge) {
+    registry.remove(key);
+    registry.register(key, gauge);
   }
 
   /** From now on these gauges are shown too. */

@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
@@ -144,5 +145,12 @@ class MetricsTest {
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
           HttpResponse.BodyHandlers.ofString());
     }
+  }
+
+  @Test
+  void threadsMaySetOneGaugeAtOnce() {
+    Metrics metrics = new Metrics(MetricName.Of.NODE, "1");
+    IntStream.range(0, 20_000).parallel().forEach(i -> metrics.gauge(MetricName.KEYS, () -> 7));
+    assertEquals(7L, metrics.registry().getGauges().get(MetricName.KEYS.text()).getValue());
   }
 }

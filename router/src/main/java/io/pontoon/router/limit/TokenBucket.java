@@ -21,6 +21,11 @@ final class TokenBucket {
   private final AtomicLong fullAt;
 
   /**
+   * The latest time at which tokens were taken. A loop that has stalled comes with an older one.
+   */
+  private final AtomicLong takenAt;
+
+  /**
    * A full bucket.
    *
    * @param rate tokens a second, at least 1
@@ -31,15 +36,17 @@ final class TokenBucket {
     this.capacity = Math.max(1, rate * burstMillis / 1_000);
     this.capacityNanos = nanosOf(capacity);
     this.fullAt = new AtomicLong(now);
+    this.takenAt = new AtomicLong(now);
   }
 
   /** Nanoseconds until it has a token; 0 when it has one. */
   long nanosUntilToken(long now) {
-    return Math.max(0, fullAt.get() - now + nanosOf(1) - capacityNanos);
+    return Math.max(0, fullAt.get() - latest(now) + nanosOf(1) - capacityNanos);
   }
 
   /** Takes tokens, whether they are there or not. */
-  void take(long tokens, long now) {
+  void take(long tokens, long loopNow) {
+    long now = takenAt.accumulateAndGet(loopNow, TokenBucket::later);
     long cost = Math.min(nanosOf(tokens), capacityNanos + DEBT_MAX_NANOS);
     long before;
     long missing;
@@ -49,13 +56,21 @@ final class TokenBucket {
     } while (!fullAt.compareAndSet(before, now + missing));
   }
 
+  private long latest(long now) {
+    return later(takenAt.get(), now);
+  }
+
+  private static long later(long one, long other) {
+    return one - other >= 0 ? one : other;
+  }
+
   long capacity() {
     return capacity;
   }
 
   /** Tokens that it has; negative when it is overdrawn. */
   long tokens(long now) {
-    return capacity - Math.round(Math.max(0, fullAt.get() - now) / nanosOfToken);
+    return capacity - Math.round(Math.max(0, fullAt.get() - latest(now)) / nanosOfToken);
   }
 
   /** Rounded down, so that a full bucket gives all its tokens one by one. */

@@ -51,11 +51,8 @@ public final class Clients {
 
   /** Counts one more, unless there are as many as there may be. */
   public boolean enter() {
-    if (count.incrementAndGet() <= max) {
-      return true;
-    }
-    count.decrementAndGet();
-    return false;
+    int limit = max;
+    return count.getAndUpdate(now -> now < limit ? now + 1 : now) < limit;
   }
 
   public MessageMeters messageMeters() {

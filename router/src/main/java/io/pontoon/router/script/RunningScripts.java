@@ -57,7 +57,9 @@ public final class RunningScripts {
 
     /** Counts it among the long ones; returns false when there are too many. */
     boolean becomeLong() {
-      return longRuns.size() < LONG_MAX && longRuns.add(this);
+      synchronized (longRuns) {
+        return longRuns.size() < LONG_MAX && longRuns.add(this);
+      }
     }
 
     /** Counts it among the large ones; returns false when there are too many. */

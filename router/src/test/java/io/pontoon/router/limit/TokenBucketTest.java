@@ -52,4 +52,11 @@ class TokenBucketTest {
     IntStream.range(0, 200_000).parallel().forEach(i -> bucket.take(1, 0));
     assertEquals(800_000, bucket.tokens(0));
   }
+
+  @Test
+  void aLoopThatHasStalledGetsTheTokensThatAreThere() {
+    TokenBucket bucket = new TokenBucket(1_000, 100, 0);
+    bucket.take(1, 5 * SECOND);
+    assertEquals(99, drain(bucket, SECOND));
+  }
 }

@@ -56,14 +56,17 @@ public final class FailureDetector {
     }
   }
 
-  /** A heartbeat has come. Returns whether the node was silent before. */
+  /**
+   * A heartbeat has come. Returns whether the node was silent before. Lanes stamp heartbeats on
+   * arrival, so {@code now} may be from before a stall that {@link #tick} has already excused.
+   */
   public boolean onHeartbeat(int node, long now) {
     if (!isExpected(node)) {
       return false;
     }
     boolean back = states[node] == State.SILENT;
     states[node] = State.HEARD;
-    since[node] = now;
+    since[node] += Math.max(0, now - since[node]);
     return back;
   }
 
@@ -77,7 +80,8 @@ public final class FailureDetector {
     if (ticked && now - tickedAt > tickMax) {
       long heldUp = now - tickedAt - tickMax;
       for (int node = 0; node < since.length; node++) {
-        since[node] += heldUp;
+        // A heartbeat that another lane stamped during the stall must not move into the future.
+        since[node] += Math.clamp(now - since[node], 0, heldUp);
       }
     }
     ticked = true;

@@ -51,7 +51,8 @@ final class LaneMemory {
     boolean evicts = limit.policy().evicts() && clusterVersion >= ClusterVersion.EVICTION;
     double excess = evicts ? limit.excess() : 0;
     eviction = excess > 0 ? limit.eviction(excess) : Eviction.NONE;
-    limit.canEvict(excess > 0 && canEvict(), this);
+    // Reported below the bound too: another lane may be the first to see the node exceed it.
+    limit.canEvict(evicts && limit.max() > 0 && canEvict(), this);
     full = evicts ? excess > 0 && !limit.canEvict() : limit.isOver(0);
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
     hopeless = evicts && limit.isOver(HELD_MAX) && !eviction.isBehind();

@@ -24,6 +24,7 @@ public final class MemoryLimit {
   private final int node;
   private final SizeLimits sizeLimits;
   private volatile Terms terms;
+  private long configuredEpoch;
   private final Map<Object, Long> used = new ConcurrentHashMap<>();
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
@@ -45,7 +46,11 @@ public final class MemoryLimit {
    * Follows {@code CONFIG SET}. It can only lower the node's own bound, which is what fits the
    * machine.
    */
-  void configure(ClusterMap map) {
+  synchronized void configure(ClusterMap map) {
+    if (map.epoch() < configuredEpoch) {
+      return; // from a lane that is behind the others
+    }
+    configuredEpoch = map.epoch();
     ClusterSettings settings = map.settings();
     long max = share(settings.number("maxmemory"), map);
     terms =

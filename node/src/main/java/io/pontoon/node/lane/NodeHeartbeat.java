@@ -52,6 +52,9 @@ public final class NodeHeartbeat {
   /** A wall clock that differs from the cluster's time by more than this is logged, ms. */
   private static final long FAR = 1_000;
 
+  /** A reading of both clocks that takes longer was interrupted, and is not used. */
+  private static final long READING_NANOS = 2_000_000;
+
   /**
    * Body of {@link Frame#HEARTBEAT}.
    *
@@ -259,7 +262,12 @@ public final class NodeHeartbeat {
   }
 
   private void tellTime(long now) {
-    long wall = clock.wallMillis();
+    // The lane may have stalled since it read now, so the wall clock's reading is dated back.
+    long before = clock.monotonicNanos();
+    long wall = clock.wallMillis() - (before - now) / 1_000_000;
+    if (clock.monotonicNanos() - before > READING_NANOS) {
+      return;
+    }
     time.onLogged(logged.get());
     double set = time.adjust(now, wall, peers.size());
     shown = time.time();

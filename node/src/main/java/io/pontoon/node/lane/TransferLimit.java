@@ -33,10 +33,6 @@ public final class TransferLimit {
   }
 
   private boolean take(AtomicInteger turns) {
-    if (turns.incrementAndGet() > max) {
-      turns.decrementAndGet();
-      return false;
-    }
-    return true;
+    return turns.getAndUpdate(taken -> taken < max ? taken + 1 : taken) < max;
   }
 }

@@ -53,6 +53,7 @@ final class CurrentMap {
   private final AtomicReference<ClusterMap> offered = new AtomicReference<>();
   private boolean saveArmed;
   private volatile Kept kept;
+  private volatile boolean started;
 
   /**
    * @param thread where files are written and changes are told
@@ -75,13 +76,24 @@ final class CurrentMap {
     changed = listener;
   }
 
+  /**
+   * Begins to take maps. Those offered earlier, by the replay of the meta group or by a peer, have
+   * waited until now: the listener uses parts of the node that another thread was still creating.
+   */
+  void start() {
+    started = true;
+    if (offered.get() != null) {
+      thread.execute(this::take);
+    }
+  }
+
   /** A map that was agreed on; by the meta group here, or another node has told it. Any thread. */
   void offer(ClusterMap next) {
     if (!kept.isBehind(next)) {
       return;
     }
     ClusterMap waiting = offered.getAndUpdate(known -> newer(known, next));
-    if (waiting == null) {
+    if (waiting == null && started) {
       thread.execute(this::take); // else somebody is on his way to take this one too
     }
   }
@@ -130,7 +142,7 @@ final class CurrentMap {
 
   private void take() {
     ClusterMap next = offered.getAndSet(null);
-    if (!kept.isBehind(next)) {
+    if (next == null || !kept.isBehind(next)) {
       return;
     }
     Kept before = kept;

@@ -158,6 +158,7 @@ public final class NodeCore {
   public void start() {
     InetSocketAddress address =
         new InetSocketAddress(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT));
+    nodeIdentity.attach(lanes, controllerEndpoint, standing, () -> membership.moved(maps.map()));
     listener = membership.network().listen(address, hello(), lanes::connection);
     ports.log().start(wal, laneWrites(), this::fail);
     for (Lane lane : lanes.all()) {
@@ -166,8 +167,9 @@ public final class NodeCore {
       new TickSchedule(ports.clock(), lane, tick, NodeSettings.heartbeatMillis(config)).start();
     }
     walMaintenance.start();
-    nodeIdentity.start(lanes, controllerEndpoint, standing, () -> membership.moved(maps.map()));
     membership.join(maps);
+    maps.start();
+    nodeIdentity.start();
     controllerEndpoint.start();
     clusterJoin.start(ports.loops().getFirst());
     standing.start();
@@ -203,10 +205,8 @@ public final class NodeCore {
         lanes.tell(map, Frame.MAP_PATCH, MessageCodec.encode(patch));
       }
     }
-    if (clusterJoin != null) { // the last that a node gets while it is made
-      controllerEndpoint.onMap(map);
-      stopIfRemoved(map);
-    }
+    controllerEndpoint.onMap(map);
+    stopIfRemoved(map);
   }
 
   /**

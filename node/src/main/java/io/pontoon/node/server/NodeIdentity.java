@@ -66,6 +66,7 @@ final class NodeIdentity implements NodeMessageHandler {
   private ClusterMap announced;
   private long lost = NodeInfo.UNKNOWN;
   private boolean toldInUse;
+  private boolean started;
   private volatile boolean member;
   private volatile boolean stopped;
 
@@ -157,8 +158,11 @@ final class NodeIdentity implements NodeMessageHandler {
     return standing;
   }
 
-  /** Begins to speak to the others. {@code moved}: nodes that are not where the map has them. */
-  void start(
+  /**
+   * Sets the receivers of frames, before the first connection. {@code moved}: nodes that are not
+   * where the map has them.
+   */
+  void attach(
       Lanes all,
       ControllerEndpoint endpoint,
       GroupStanding groups,
@@ -167,13 +171,22 @@ final class NodeIdentity implements NodeMessageHandler {
     standing = groups;
     controllerEndpoint = endpoint;
     relocations = new Relocations(moved, all);
+  }
+
+  /** Begins to speak to the others, once the lanes have their first map. */
+  void start() {
+    thread.execute(this::begin);
+  }
+
+  private void begin() {
+    started = true;
     if (!member) {
       log.info(
           "node {} has a new data directory: waiting until {} other nodes have registered it",
           self,
           identityVotes.missing());
     }
-    thread.execute(this::tick);
+    tick();
   }
 
   void stop() {
@@ -346,8 +359,8 @@ final class NodeIdentity implements NodeMessageHandler {
   }
 
   void onNoted(int peer, long theirs, boolean inUse) {
-    if (member) {
-      return;
+    if (member || !started) {
+      return; // the next announcement is answered again
     }
     if (theirs == store) {
       identityVotes.noted(peer);

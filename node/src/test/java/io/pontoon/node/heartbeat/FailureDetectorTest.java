@@ -77,4 +77,24 @@ class FailureDetectorTest {
     assertFalse(failureDetector.expired(2, now));
     assertTrue(expiresWithin(2, 300), "but it does not wait for ever");
   }
+
+  @Test
+  void aHeartbeatFromBeforeAnOwnStallDoesNotMakeItsSenderSilent() {
+    failureDetector.expect(2, now);
+    assertFalse(expiresWithin(2, 50));
+    long arrived = now + 10;
+    now += 10 * SILENCE;
+    failureDetector.tick(now);
+    failureDetector.onHeartbeat(2, arrived);
+    assertFalse(failureDetector.expired(2, now));
+  }
+
+  @Test
+  void aHeartbeatStampedDuringAnOwnStallDoesNotHideALaterSilence() {
+    failureDetector.expect(2, now);
+    failureDetector.tick(now);
+    now += 10 * SILENCE;
+    failureDetector.onHeartbeat(2, now);
+    assertTrue(expiresWithin(2, SILENCE + 50));
+  }
 }

@@ -34,6 +34,12 @@ class CurrentMapTest {
   private final CurrentMap keeper = open();
 
   private CurrentMap open() {
+    CurrentMap opened = unstarted();
+    opened.start();
+    return opened;
+  }
+
+  private CurrentMap unstarted() {
     try {
       return new CurrentMap(
           files,
@@ -175,5 +181,17 @@ class CurrentMapTest {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Test
+  void aMapThatIsOfferedWhileTheNodeIsBeingCreatedWaitsForItsStart() {
+    CurrentMap early = unstarted();
+    early.onChange((before, map) -> told.add(map));
+    early.offer(FIRST);
+    run();
+    assertEquals(List.of(), told);
+    early.start();
+    run();
+    assertEquals(List.of(FIRST), told);
   }
 }

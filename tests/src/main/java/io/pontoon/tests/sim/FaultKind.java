@@ -93,7 +93,9 @@ public enum FaultKind {
   /** All nodes, or a majority, pause for longer than the routers' deadline. */
   STALL,
   /** A prefix rule is added or removed, and keys in use move with it. */
-  RULES;
+  RULES,
+  /** One lane or router loop stands still, also in the middle of a tick; the others go on. */
+  LANE_STALL;
 
   /** All that Pontoon promises to bear; the others are asked for by name. */
   public static Set<FaultKind> borne() {

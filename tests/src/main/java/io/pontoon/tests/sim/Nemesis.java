@@ -25,6 +25,7 @@ final class Nemesis {
   private final SimNetwork network;
   private final DiskFaults disks;
   private final MemberFaults members;
+  private final LaneStalls laneStalls;
   private boolean mostWallsWrong;
   private boolean struckDown;
   private int struck;
@@ -36,6 +37,7 @@ final class Nemesis {
     this.network = world.network();
     this.disks = new DiskFaults(world);
     this.members = new MemberFaults(world, this);
+    this.laneStalls = new LaneStalls(world);
   }
 
   /** The lowest rate that any clock may have while these faults may happen; 1 is true. */
@@ -124,6 +126,8 @@ final class Nemesis {
       case SLOW_NODE -> slow(any(chance), fault, (int) chance.magnitude(10, 1_000));
       case PAUSE -> pause(fault, chance);
       case STALL -> stall(fault, chance);
+      case LANE_STALL ->
+          laneStalls.strike(fault, chance.chance(0.8) ? target(chance) : any(chance), chance);
       case CLOCK_JUMP -> jump(chance);
       case CLOCK_DRIFT -> any(chance).rate(DRIFT_SLOW + 0.1 * chance.unit());
       case CLOCK_BEYOND -> any(chance).rate(chance.chance(0.5) ? BEYOND_SLOW : BEYOND_FAST);

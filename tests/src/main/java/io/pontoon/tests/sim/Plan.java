@@ -130,6 +130,37 @@ record Plan(
     return List.copyOf(faults);
   }
 
+  /** A world whose lanes stall has several: two, or sometimes four. */
+  private static int lanes(int drawn, List<Fault> faults) {
+    boolean stalls = faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LANE_STALL);
+    return stalls ? 2 * drawn : drawn;
+  }
+
+  private static NodeConfig node(
+      List<NodeAddress> addresses, int groups, int replicas, SimRandom chance) {
+    long segment = chance.magnitude(8 << 10, 64 << 10);
+    int tick = (int) chance.between(10, 25);
+    int heartbeat = tick * (int) chance.between(1, 3);
+    return NodeConfig.defaults()
+        .with(NodeConfig.CLUSTER_NODES, addresses)
+        .with(NodeConfig.CLUSTER_SHARDS, groups - 1)
+        .with(NodeConfig.CLUSTER_REPLICAS, replicas)
+        .with(NodeConfig.RING_VIRTUAL_NODES, 20)
+        .with(NodeConfig.WAL_SEGMENT_BYTES, segment)
+        .with(NodeConfig.WAL_MAX_RECORD_BYTES, 256L << 10)
+        .with(NodeConfig.WAL_BYTES_MAX, segment * chance.between(2, 16))
+        .with(NodeConfig.RAFT_TICK, tick)
+        .with(NodeConfig.RAFT_BATCH_INTERVAL, tick % 4 * 5)
+        .with(NodeConfig.RAFT_HEARTBEAT, heartbeat)
+        .with(NodeConfig.RAFT_ELECTION_TIMEOUT, heartbeat * (int) chance.between(4, 8))
+        .with(NodeConfig.RAFT_APPEND_BYTES_MAX, chance.magnitude(1 << 10, 64 << 10))
+        .with(NodeConfig.RAFT_INFLIGHT_MAX, (int) chance.magnitude(1, 64))
+        .with(NodeConfig.RAFT_LOG_BYTES_MAX, chance.magnitude(16 << 10, 256 << 10))
+        .with(NodeConfig.SNAPSHOT_AFTER_BYTES, chance.magnitude(4 << 10, 128 << 10))
+        .with(NodeConfig.SESSION_MAX, (int) chance.magnitude(16, 1_000))
+        .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
+  }
+
   static Plan draw(long seed, Settings settings) {
     SimRandom chance = new SimRandom(seed).stream("plan");
     int nodes = settings.nodes();
@@ -141,29 +172,15 @@ record Plan(
     }
     long safety = safety(settings, chance);
     int replicas = nodes >= 5 && chance.chance(0.3) ? 5 : Math.min(3, nodes);
-    long segment = chance.magnitude(8 << 10, 64 << 10);
-    int tick = (int) chance.between(10, 25);
-    int heartbeat = tick * (int) chance.between(1, 3);
-    NodeConfig node =
-        NodeConfig.defaults()
-            .with(NodeConfig.CLUSTER_NODES, addresses)
-            .with(NodeConfig.CLUSTER_SHARDS, settings.groups() - 1)
-            .with(NodeConfig.CLUSTER_REPLICAS, replicas)
-            .with(NodeConfig.RING_VIRTUAL_NODES, 20)
-            .with(NodeConfig.WAL_SEGMENT_BYTES, segment)
-            .with(NodeConfig.WAL_MAX_RECORD_BYTES, 256L << 10)
-            .with(NodeConfig.WAL_BYTES_MAX, segment * chance.between(2, 16))
-            .with(NodeConfig.RAFT_TICK, tick)
-            .with(NodeConfig.RAFT_BATCH_INTERVAL, tick % 4 * 5)
-            .with(NodeConfig.RAFT_HEARTBEAT, heartbeat)
-            .with(NodeConfig.RAFT_ELECTION_TIMEOUT, heartbeat * (int) chance.between(4, 8))
-            .with(NodeConfig.RAFT_APPEND_BYTES_MAX, chance.magnitude(1 << 10, 64 << 10))
-            .with(NodeConfig.RAFT_INFLIGHT_MAX, (int) chance.magnitude(1, 64))
-            .with(NodeConfig.RAFT_LOG_BYTES_MAX, chance.magnitude(16 << 10, 256 << 10))
-            .with(NodeConfig.SNAPSHOT_AFTER_BYTES, chance.magnitude(4 << 10, 128 << 10))
-            .with(NodeConfig.SESSION_MAX, (int) chance.magnitude(16, 1_000))
-            .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
+    NodeConfig node = node(addresses, settings.groups(), replicas, chance);
     RouterConfig router = router(addresses, chance, settings);
+    int lanes = chance.chance(0.8) ? 1 : 2;
+    int routerLoops = chance.chance(0.8) ? 1 : 2;
+    long latency = chance.magnitude(50_000, 5 * MILLI);
+    long syncNanos = chance.magnitude(100_000, 5 * MILLI);
+    long thinkNanos = chance.magnitude(10 * MILLI, 200 * MILLI);
+    boolean lostAreWiped = chance.chance(0.7);
+    List<Fault> faults = faults(settings, chance.stream("faults"), safety);
     return new Plan(
         seed,
         nodes,
@@ -171,17 +188,17 @@ record Plan(
         settings.clients(),
         settings.groups(),
         replicas,
-        chance.chance(0.8) ? 1 : 2,
-        chance.chance(0.8) ? 1 : 2,
+        lanes(lanes, faults),
+        routerLoops,
         safety,
-        chance.magnitude(50_000, 5 * MILLI),
-        chance.magnitude(100_000, 5 * MILLI),
-        chance.magnitude(10 * MILLI, 200 * MILLI),
+        latency,
+        syncNanos,
+        thinkNanos,
         withPlacement(node, places),
         router,
-        chance.chance(0.7),
+        lostAreWiped,
         zones,
-        faults(settings, chance.stream("faults"), safety),
+        faults,
         settings.levels(),
         LevelWork.Lookers.NONE,
         settings.nodesServe(),

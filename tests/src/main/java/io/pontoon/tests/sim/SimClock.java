@@ -31,12 +31,17 @@ final class SimClock implements Clock {
 
   @Override
   public long monotonicNanos() {
-    return monotonic + elapsed();
+    return afterRead(monotonic + elapsed());
   }
 
   @Override
   public long wallMillis() {
-    return Math.floorDiv(wallNanos + elapsed(), 1_000_000);
+    return afterRead(Math.floorDiv(wallNanos + elapsed(), 1_000_000));
+  }
+
+  private long afterRead(long reading) {
+    world.clockRead();
+    return reading;
   }
 
   private long elapsed() {

@@ -6,6 +6,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.server.NodeCore;
@@ -40,6 +41,7 @@ final class SimNode extends SimProcess {
   private final DiskTiming timing;
   private NodeCore core;
   private Log log;
+  private SimThread main;
   private List<SimThread> lanes = List.of();
   private final NodeClients clients = new NodeClients(this);
   private boolean stopping;
@@ -233,7 +235,8 @@ final class SimNode extends SimProcess {
     stopping = false;
     lanes = new ArrayList<>();
     List<Scheduler> loops = new ArrayList<>();
-    for (int i = 0; i < world.plan().lanes(); i++) {
+    int configured = config.get(NodeConfig.LANES);
+    for (int i = 0; i < (configured > 0 ? configured : world.plan().lanes()); i++) {
       lanes.add(processRun.thread("lane" + i));
       loops.add(lanes.get(i));
     }
@@ -251,7 +254,7 @@ final class SimNode extends SimProcess {
             StartupWorkers.ALONE,
             setup -> join(setup, processRun));
     // As a process's main thread does, while its lanes wait.
-    SimThread main = processRun.thread("main");
+    main = processRun.thread("main");
     main.execute(() -> open(ports));
   }
 
@@ -272,6 +275,21 @@ final class SimNode extends SimProcess {
     } catch (IOException | UncheckedIOException refused) {
       refused(refused);
     }
+  }
+
+  @Override
+  List<SimThread> loops() {
+    return lanes;
+  }
+
+  /** The thread that opens and starts the node. */
+  SimThread main() {
+    return main;
+  }
+
+  /** Whether the lane of this group stands still in the middle of its work. */
+  boolean isStalled(int group) {
+    return world.isStalled(lanes.get(ClientPorts.lane(group, lanes.size())));
   }
 
   @Override
@@ -394,6 +412,10 @@ final class SimNode extends SimProcess {
   }
 
   private void close(ProcessRun processRun, NodeCore stopped) {
+    if (lanes.stream().anyMatch(world::isStalled)) {
+      lanes.getFirst().schedule(() -> close(processRun, stopped), MILLI);
+      return;
+    }
     world.watch().ended(this);
     stopped.lanes().all().forEach(Lane::close);
     core = null;

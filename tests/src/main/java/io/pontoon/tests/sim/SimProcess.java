@@ -3,6 +3,7 @@ package io.pontoon.tests.sim;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.topology.ClusterVersion;
+import java.util.List;
 
 /** A node or a router: a machine that may be down, and the one life that it may have now. */
 abstract class SimProcess {
@@ -142,6 +143,9 @@ abstract class SimProcess {
   protected abstract void buried(ProcessRun ended, End how);
 
   abstract void start();
+
+  /** The event loops of its latest run: a node's lanes, or a router's loops. */
+  abstract List<SimThread> loops();
 
   /** A client connects; null when nobody listens. */
   abstract ClientSockets.Socket connect(SimClient client);

@@ -54,6 +54,11 @@ final class SimRouter extends SimProcess {
   }
 
   @Override
+  List<SimThread> loops() {
+    return loops;
+  }
+
+  @Override
   protected void buried(ProcessRun ended, End how) {
     core = null;
     clients.lost();

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.Scheduler;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 
 /**
  * One thread of one life of a process. What it is given runs in order, one thing at a time, while
@@ -24,6 +25,9 @@ final class SimThread implements Scheduler {
   private final ArrayDeque<Runnable> last = new ArrayDeque<>();
   private boolean planned;
   private long busyUntil;
+  private int readsUntilStall;
+  private BooleanSupplier stallsAlways = () -> false;
+  private long stallNanos;
 
   /** Nanoseconds that the work in hand has taken so far. */
   long spent;
@@ -59,6 +63,24 @@ final class SimThread implements Scheduler {
       last.add(work);
       plan(world.now());
     }
+  }
+
+  /** Makes the thread stand still for so long after its {@code reads}th clock read from now. */
+  void stallAtClockRead(int reads, long nanos) {
+    readsUntilStall = reads;
+    stallNanos = nanos;
+  }
+
+  /** Makes the thread stand still for so long after each clock read while a condition holds. */
+  void stallAtClockReads(BooleanSupplier condition, long nanos) {
+    stallsAlways = condition;
+    stallNanos = nanos;
+  }
+
+  /** Counts a clock read; returns for how many nanoseconds the thread stalls after it. */
+  long clockRead() {
+    boolean due = readsUntilStall > 0 && --readsUntilStall == 0;
+    return due || stallsAlways.getAsBoolean() ? stallNanos : 0;
   }
 
   boolean isIdle() {

@@ -57,6 +57,13 @@ final class SimWorld {
   private long time;
   private long turned;
   private SimThread current;
+
+  /** The thread that stands still in the middle of its work; null when none does. */
+  private SimThread stalled;
+
+  /** The end of the innermost {@link #until}. */
+  private long horizon;
+
   private boolean over;
 
   SimWorld(Plan plan, Trace trace) {
@@ -311,9 +318,48 @@ final class SimWorld {
     try {
       work.run();
       return true;
-    } catch (PowerCut cut) {
+    } catch (PowerCut | EndedWhileStalled cut) {
       return false;
     }
+  }
+
+  /** Unwinds the work of a thread whose process has ended while it stood still. */
+  private static final class EndedWhileStalled extends Error {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /** The work in hand has read a clock. If its thread is to stall here, the world goes on. */
+  void clockRead() {
+    SimThread thread = current;
+    long nanos = thread == null ? 0 : thread.clockRead();
+    if (nanos == 0 || nemesis.isHealed()) {
+      return;
+    }
+    if (stalled != null) {
+      spend(nanos); // stalls cannot nest: this thread's work ends now, and it is idle afterwards
+      return;
+    }
+    say(() -> thread + " stalls for " + nanos / 1_000 + " us");
+    long before = now();
+    long outer = horizon;
+    stalled = thread;
+    current = null;
+    try {
+      until(Math.min(before + nanos, outer));
+    } finally {
+      horizon = outer;
+      stalled = null;
+      current = thread;
+    }
+    thread.spent = Math.max(0, before - time);
+    if (thread.processRun().isOver() || thread.processRun().isDark()) {
+      throw new EndedWhileStalled();
+    }
+  }
+
+  /** Whether this thread stands still in the middle of its work. */
+  boolean isStalled(SimThread thread) {
+    return thread == stalled;
   }
 
   private void dieOf(ProcessRun processRun) {
@@ -325,6 +371,7 @@ final class SimWorld {
 
   /** Goes on until then. */
   void until(long when) {
+    horizon = when;
     while (!events.isEmpty() && events.firstTime() <= when) {
       time = events.firstTime();
       turned++;

@@ -96,7 +96,9 @@ final class Watch {
     if (watched != null) {
       follow(node, watched);
       for (int i = 0; i < watched.size(); i++) {
-        watched.get(i).look();
+        if (!node.isStalled(watched.get(i).shard().group())) {
+          watched.get(i).look();
+        }
       }
     }
   }

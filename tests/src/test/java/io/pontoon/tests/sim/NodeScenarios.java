@@ -3,6 +3,7 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.GroupInfo;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,9 @@ public final class NodeScenarios extends Scenario {
           "transfer-while-hibernating", NodeScenarios::transferWhileHibernating,
           "quick-rejoin", NodeScenarios::quickRejoin,
           "removed-while-wiped", NodeScenarios::removedWhileWiped,
-          "log-of-former-replica", NodeScenarios::logOfFormerReplica);
+          "log-of-former-replica", NodeScenarios::logOfFormerReplica,
+          "stalled-start", NodeScenarios::stalledStart,
+          "eviction-by-another-lane", NodeScenarios::evictionByAnotherLane);
 
   private static final int GROUP = 1;
   private static final String MAP_FILE = "cluster-map";
@@ -195,6 +199,51 @@ public final class NodeScenarios extends Scenario {
     check("INCR " + key, ":4");
     pass(SECOND);
     world.watch().checkEqual();
+  }
+
+  /** Peers send a newer map and their status while the thread that starts the node stalls. */
+  private void stalledStart() {
+    start(seed, config -> config.with(NodeConfig.LANES, 2));
+    SimNode node = follower();
+    stayDown(node);
+    pass(SECOND);
+    world.nemesis().request(new MapChange.Weigh(GROUP, 2));
+    pass(SECOND);
+    node.start();
+    node.main().stallAtClockReads(() -> node.core() != null, 500 * MILLI);
+    pass(5 * SECOND);
+    assertEquals(world.watch().map().epoch(), node.core().map().epoch());
+    check("SET " + key(GROUP) + " 1", "+OK");
+  }
+
+  /** A write crosses the memory limit on one lane, and only another lane has keys to evict. */
+  private void evictionByAnotherLane() {
+    start(
+        seed,
+        config ->
+            config
+                .with(NodeConfig.LANES, 2)
+                .with(NodeConfig.CLUSTER_REPLICAS, 1)
+                .with(NodeConfig.CLUSTER_SHARDS, 6)
+                .with(NodeConfig.MEMORY_MAX, 4L << 20)
+                .with(NodeConfig.MEMORY_POLICY, EvictionPolicy.VOLATILE_LRU));
+    SimNode node = leader(GROUP);
+    int otherGroup = GROUP + world.nodes().size();
+    assertEquals(node, leader(otherGroup));
+    for (int i = 0; i < 8; i++) {
+      String key = key(GROUP);
+      check("SETRANGE " + key + " 399999 x", ":400000");
+      check("EXPIRE " + key + " 3600", ":1");
+    }
+    pass(SECOND);
+    node.loops().get(GROUP).stallAtClockRead(1, 4 * SECOND);
+    List<String> lasting = Stream.generate(() -> key(otherGroup)).limit(4).toList();
+    for (int i = 0; i < lasting.size(); i++) {
+      String command = "SETRANGE " + lasting.get(i) + " 299999 x";
+      world.after((i + 1) * 400 * MILLI, () -> ask(command, ":300000"));
+    }
+    pass(5 * SECOND);
+    judge();
   }
 
   /** The meta group ignores the request unless only {@code from} has a replica. */

@@ -224,6 +224,14 @@ final class ClusterVariants {
                   SAFETY + "|overwrites a committed entry")
               .under("kill,partition", 10),
           Variant.of(
+                  "a heartbeat that another lane stamped later has a negative age",
+                  NODE + "heartbeat/ClusterClock.java",
+                  "Math.max(0, now - at)",
+                  "(now - at)",
+                  40,
+                  "^stops by itself: .*a lane has failed: .*IllegalArgumentException")
+              .under("lane-stall", 4),
+          Variant.of(
                   "a wiped node comes back under its old names",
                   NODE + "server/NodeIdentity.java",
                   "this.store = identity.store();",

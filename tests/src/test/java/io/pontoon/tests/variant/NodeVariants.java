@@ -45,7 +45,7 @@ final class NodeVariants {
           Variant.of(
                   "a wiped node that was removed keeps waiting",
                   NODE + "server/NodeCore.java",
-                  "      stopIfRemoved(map);\n",
+                  "    stopIfRemoved(map);\n",
                   "",
                   10,
                   "lacks the removed node's stop")
@@ -57,7 +57,24 @@ final class NodeVariants {
                   "group",
                   20,
                   " after 0")
-              .under("log-of-former-replica", 0));
+              .under("log-of-former-replica", 0),
+          Variant.of(
+                  "a node takes frames before their receivers are set",
+                  NODE + "server/NodeCore.java",
+                  "    nodeIdentity.attach(",
+                  "    Runnable attach = () -> nodeIdentity.attach(",
+                  10,
+                  "NullPointerException")
+              .and("    maps.start();", "    attach.run();\n    maps.start();")
+              .under("stalled-start", 0),
+          Variant.of(
+                  "a lane reports evictable keys only above the memory limit",
+                  NODE + "lane/LaneMemory.java",
+                  "evicts && limit.max() > 0 && canEvict()",
+                  "excess > 0 && canEvict()",
+                  20,
+                  "OOM")
+              .under("eviction-by-another-lane", 0));
 
   private NodeVariants() {}
 }

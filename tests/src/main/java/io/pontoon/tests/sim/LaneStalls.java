@@ -1,0 +1,43 @@
+package io.pontoon.tests.sim;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Stalls one lane of a node, or one loop of a router, while the process's other threads go on. An
+ * operating system can deschedule a thread anywhere; here that happens right after a clock read,
+ * where the thread is left with a time that other threads have long passed.
+ */
+@NullMarked
+final class LaneStalls {
+  private static final long SHORTEST_NANOS = 2_000_000;
+
+  /** A stall begins at one of the next so many clock reads: a tick has about that many. */
+  private static final int READS_MAX = 8;
+
+  private final SimWorld world;
+
+  LaneStalls(SimWorld world) {
+    this.world = world;
+  }
+
+  void strike(Fault fault, SimProcess process, SimRandom random) {
+    List<SimThread> loops = process.loops();
+    // A single lane writes the WAL under a lock, which one simulating thread cannot hold for it.
+    if (process.isUp() && loops.size() > 1) {
+      // The first lane runs the node's heartbeat, and so shares the most with the others.
+      SimThread loop = random.chance(0.5) ? loops.getFirst() : random.pick(loops);
+      stallUntil(loop, world.time() + fault.lasts(), random);
+    }
+  }
+
+  /** Stalls the thread again and again, each time at another place and for another time. */
+  private void stallUntil(SimThread thread, long end, SimRandom random) {
+    long left = end - world.time();
+    if (left > SHORTEST_NANOS && !thread.processRun().isOver()) {
+      long nanos = random.magnitude(SHORTEST_NANOS, left);
+      thread.stallAtClockRead(1 + random.below(READS_MAX), nanos);
+      world.after(nanos + random.around(20_000_000), () -> stallUntil(thread, end, random));
+    }
+  }
+}

@@ -14,6 +14,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +30,7 @@ final class RouterMembership {
   private final long id;
   private final GossipNetwork network;
   private volatile Membership membership;
-  private volatile ClusterMap map;
+  private final AtomicReference<ClusterMap> map = new AtomicReference<>();
 
   /** {@code id}: under which it greets. */
   RouterMembership(RouterConfig config, RouterPorts ports, Metrics metrics, long id) {
@@ -89,7 +90,7 @@ final class RouterMembership {
   }
 
   private boolean knowsMore(Member member) {
-    ClusterMap known = map;
+    ClusterMap known = map.get();
     return member.role() == Hello.Role.NODE && known != null && member.mapEpoch() > known.epoch();
   }
 
@@ -113,22 +114,24 @@ final class RouterMembership {
   }
 
   /** A loop has got this map; another loop may have had a newer one. */
-  synchronized void mapChanged(ClusterMap changed) {
-    ClusterMap before = map;
-    if (before == null || changed.epoch() > before.epoch()) {
-      map = changed;
-      if (before == null || !changed.hasSamePlaces(before)) { // gossip is not for each slot
-        follow();
-      }
+  void mapChanged(ClusterMap changed) {
+    ClusterMap before =
+        map.getAndUpdate(
+            known -> known == null || changed.epoch() > known.epoch() ? changed : known);
+    // Gossip is not for each slot.
+    if (before == null || (changed.epoch() > before.epoch() && !changed.hasSamePlaces(before))) {
+      follow();
     }
   }
 
-  private synchronized void follow() {
+  /** Repeats if the map has changed meanwhile, so that the newest one is gossiped last. */
+  private void follow() {
     Membership joined = membership;
-    ClusterMap known = map;
-    if (joined != null && known != null) {
-      joined.nodes(known.nodes().stream().map(NodeInfo::id).toList());
-      joined.mapEpoch(known.epoch());
+    ClusterMap told = null;
+    while (joined != null && told != map.get()) {
+      told = map.get();
+      joined.nodes(told.nodes().stream().map(NodeInfo::id).toList());
+      joined.mapEpoch(told.epoch());
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The scripts that the loops of one router run themselves. It bounds their number and so their
@@ -22,6 +23,7 @@ public final class RunningScripts {
   private final Semaphore small;
   private final Semaphore large = new Semaphore(LARGE_MAX);
   private final Set<Run> longRuns = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger longCount = new AtomicInteger();
 
   /** Small scripts get a quarter of the heap together, and large ones an eighth. */
   public RunningScripts(long heapBytes) {
@@ -57,9 +59,9 @@ public final class RunningScripts {
 
     /** Counts it among the long ones; returns false when there are too many. */
     boolean becomeLong() {
-      synchronized (longRuns) {
-        return longRuns.size() < LONG_MAX && longRuns.add(this);
-      }
+      return !longRuns.contains(this)
+          && longCount.getAndUpdate(count -> count < LONG_MAX ? count + 1 : count) < LONG_MAX
+          && longRuns.add(this);
     }
 
     /** Counts it among the large ones; returns false when there are too many. */
@@ -76,7 +78,9 @@ public final class RunningScripts {
     }
 
     void close() {
-      longRuns.remove(this);
+      if (longRuns.remove(this)) {
+        longCount.decrementAndGet();
+      }
       if (permit != null) {
         permit.release();
       }
@@ -86,6 +90,7 @@ public final class RunningScripts {
   /** A long script that its group runs. It takes no memory here, and can be killed. */
   Run inGroup(Invocation invocation, long now) {
     Run run = new Run(invocation, now, null);
+    longCount.incrementAndGet();
     longRuns.add(run);
     return run;
   }

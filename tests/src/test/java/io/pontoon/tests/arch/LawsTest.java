@@ -15,7 +15,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -364,6 +366,37 @@ class LawsTest {
           .orShould()
           .accessField(System.class, "err")
           .because("screens belong to the command line, which has a writer; the rest has logs");
+
+  /** New state that threads share must come with its owner or guard, and its test. */
+  @ArchTest
+  static void stateThatThreadsShareIsListed(JavaClasses all) {
+    String page = Sources.read(Sources.root().resolve("ops/docs/threads.md"));
+    List<String> unlisted =
+        all.stream()
+            .filter(each -> !each.getPackageName().startsWith("io.pontoon.ops"))
+            .filter(LawsTest::hasSharedState)
+            .map(each -> each.getName().replaceAll(".*\\.|\\$.*", ""))
+            .filter(name -> !page.contains("`" + name + "`"))
+            .distinct()
+            .sorted()
+            .toList();
+    assertEquals(List.of(), unlisted, "add these classes to ops/docs/threads.md");
+  }
+
+  private static boolean hasSharedState(JavaClass each) {
+    Pattern guards =
+        Pattern.compile(
+            "java\\.util\\.concurrent\\.(atomic\\.|locks\\.Reentrant|Concurrent|CopyOnWrite|Semaphore"
+                + "|\\w*BlockingQueue).*|java\\.lang\\.ThreadLocal|.*\\.caffeine\\.cache\\.Cache");
+    return each.getMembers().stream()
+            .flatMap(member -> member.getModifiers().stream())
+            .anyMatch(is -> is == JavaModifier.VOLATILE || is == JavaModifier.SYNCHRONIZED)
+        || each.getFields().stream()
+            .anyMatch(field -> guards.matcher(field.getRawType().getName()).matches())
+        || each.getConstructorCallsFromSelf().stream()
+            .filter(call -> !call.getOrigin().isMethod())
+            .anyMatch(call -> guards.matcher(call.getTargetOwner().getName()).matches());
+  }
 
   private static void eachPure(JavaClasses all, Function<GivenClassesConjunction, ArchRule> rule) {
     for (String room : PURE) {

@@ -163,9 +163,7 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      defaultValue = "${sys:java.io.tmpdir}",
-      description =
-          "Where the source's snapshot and writes are buffered (default: ${DEFAULT-VALUE}).")
+      description = "Where the source's snapshot and writes are buffered" + TempDirectory.DEFAULT)
   private Path tempDirectory;
 
   @Mixin private AccessOptions access;
@@ -211,7 +209,7 @@ final class ImportCommand implements Callable<Integer> {
                 flags.add(flag);
               }
             });
-    return new ImportOptions(flags, tempDirectory, retrySeconds * 1000L);
+    return new ImportOptions(flags, TempDirectory.choose(tempDirectory), retrySeconds * 1000L);
   }
 
   private PrintWriter out() {

@@ -8,6 +8,7 @@ import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
+import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.TransferReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,6 +59,12 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Number of parallel connections (default: ${DEFAULT-VALUE}).")
   private int connections;
 
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = "Where a large stream's entries are buffered" + TempDirectory.DEFAULT)
+  private Path tempDirectory;
+
   @Mixin private AccessOptions access;
 
   private volatile Supplier<String> progress = () -> "verifying the file";
@@ -84,7 +91,9 @@ final class RestoreCommand implements Callable<Integer> {
       out.flush();
       FileImport reading = new FileImport(file, report);
       progress = reading::progress;
-      reading.run(new Destination(router, connections), false);
+      ImportOptions options =
+          ImportOptions.of().withTempDirectory(TempDirectory.choose(tempDirectory));
+      reading.run(new Destination(router, connections), options, line -> {});
     } catch (IllegalStateException | ServerException refused) {
       if (report.keys() > 0) {
         report.print(out); // what is there already

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.source.DataFiles;
+import io.pontoon.ops.source.SpoolFile;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -70,6 +71,9 @@ public final class FileImport {
                   + refusal
                   + "; use a user who may run CONFIG SET, or run BGREWRITEAOF first");
         }
+      }
+      if (survey.hasLargeStream()) {
+        new SpoolFile(options.tempDirectory()).close(); // fails before the first key is written
       }
       prepare(content, target, options, state, aof);
       load(content, target, options, state, pause);

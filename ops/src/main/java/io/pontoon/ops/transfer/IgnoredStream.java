@@ -4,8 +4,8 @@ import io.pontoon.common.rdb.StreamVisitor;
 import java.util.List;
 
 /** For a stream that nobody wants. */
-enum IgnoredStream implements StreamVisitor {
-  INSTANCE;
+class IgnoredStream implements StreamVisitor {
+  static final IgnoredStream INSTANCE = new IgnoredStream();
 
   @Override
   public void entry(long millis, long sequence, List<byte[]> content) {}

@@ -30,6 +30,10 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
     return new ImportOptions(Set.of(flags), temp, RETRY_SECONDS * 1000L);
   }
 
+  public ImportOptions withTempDirectory(Path directory) {
+    return new ImportOptions(flags, directory, retryMillis);
+  }
+
   boolean has(Flag flag) {
     return flags.contains(flag);
   }

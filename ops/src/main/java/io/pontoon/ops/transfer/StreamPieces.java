@@ -85,10 +85,15 @@ final class StreamPieces implements StreamVisitor {
   @Override
   public void entry(long millis, long sequence, List<byte[]> content) {
     entries.add(new Entry(new Id(millis, sequence), content));
-    bytes += content.stream().mapToLong(string -> string.length + 8).sum();
+    bytes += entryBytes(content);
     if (bytes > ValuePieces.PIECE) {
       spool();
     }
+  }
+
+  /** A stream needs a temporary file when its entries together exceed {@link ValuePieces#PIECE}. */
+  static long entryBytes(List<byte[]> content) {
+    return content.stream().mapToLong(string -> string.length + 8).sum();
   }
 
   private SpoolFile spool() {

@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.source.KeyReader;
@@ -31,11 +32,25 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   private final List<Key> unchecked = new ArrayList<>();
   private long keys;
   private boolean hasDeadlines;
+  private boolean hasLargeStream;
   private final ValueVisitor fieldDeadlines =
       new IgnoredValue() {
         @Override
         public void field(byte[] name, byte[] value, long expireAt) {
           hasDeadlines = true;
+        }
+
+        @Override
+        public StreamVisitor stream() {
+          return new IgnoredStream() {
+            private long bytes;
+
+            @Override
+            public void entry(long millis, long sequence, List<byte[]> content) {
+              bytes += StreamPieces.entryBytes(content);
+              hasLargeStream |= bytes > ValuePieces.PIECE;
+            }
+          };
         }
       };
 
@@ -62,6 +77,11 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   /** Whether any key or field expires. */
   boolean hasDeadlines() {
     return hasDeadlines;
+  }
+
+  /** Whether writing the keys needs a temporary file. */
+  boolean hasLargeStream() {
+    return hasLargeStream;
   }
 
   @Override

@@ -10,6 +10,9 @@ public record BackupReply(long id, Status status, String text, byte[] bytes) {
   /** At the most, of one piece. */
   public static final int PIECE = 1 << 20;
 
+  /** How a client's error begins when a snapshot is gone, so that only a new backup helps. */
+  public static final String SNAPSHOT_GONE = "ERR the snapshot of group ";
+
   /** The order is that of the wire. */
   public enum Status {
     DONE,

@@ -91,6 +91,9 @@ public final class ClusterVersion {
   /** From here on the map may name groups whose leader was chosen with {@code FAILOVER}. */
   public static final int MANUAL_LEADERS = 6;
 
+  /** From here on a backup asks the leaders to pause their slot migrations. */
+  public static final int BACKUP_PREPARATION = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -76,6 +76,12 @@ final class BackupSnapshots {
       taken.usedAt = now;
     }
     switch (request.kind()) {
+      case PAUSE_MOVES -> {
+        // A new snapshot would cancel the one that is being written for another backup.
+        boolean ready =
+            replica != null && !isWritingFor(request.group()) && replica.slots().pause(now);
+        reply(from, request, ready ? Status.DONE : Status.LATER, NOTHING);
+      }
       case TAKE -> {
         if (taken == null && replica == null) {
           reply(from, request, Status.GONE, NOTHING);
@@ -104,6 +110,15 @@ final class BackupSnapshots {
     }
   }
 
+  private boolean isWritingFor(int group) {
+    return all.stream()
+        .anyMatch(
+            taken ->
+                taken.snapshot.group() == group
+                    && !taken.written
+                    && snapshots.isWriting(taken.snapshot));
+  }
+
   private Taken find(int group, Transactions.Id backup) {
     for (Taken taken : all) {
       if (taken.snapshot.group() == group && taken.backup.equals(backup)) {
@@ -130,6 +145,7 @@ final class BackupSnapshots {
       reply(from, request, Status.LATER, NOTHING);
       return;
     }
+    replica.slots().resume(); // from here on the backup's lock keeps the slots in place
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
     Taken taken = new Taken(backup, id, MessageCodec.encode(part), bytes);
     taken.usedAt = now;

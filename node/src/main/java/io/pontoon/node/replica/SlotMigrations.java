@@ -26,6 +26,9 @@ import java.util.TreeMap;
 public final class SlotMigrations implements KeyChangeListener {
   private static final long AGAIN_NANOS = 500_000_000;
 
+  /** How long one request of a backup delays freezes; the pause ends even if its router dies. */
+  private static final long PAUSE_NANOS = 2_000_000_000;
+
   private static final int HOPS_MAX = 3;
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -42,6 +45,7 @@ public final class SlotMigrations implements KeyChangeListener {
   private List<SlotMove> moves = List.of();
   private ClusterMap map;
   private long attempts;
+  private long pausedAt = NEVER;
   private long goneAt = Long.MIN_VALUE;
 
   /** A slot being given away, and the node that its pieces are sent to. */
@@ -151,6 +155,27 @@ public final class SlotMigrations implements KeyChangeListener {
         .toList();
   }
 
+  /**
+   * Freezes no further slot for a short time, so that a backup can lock all keys. Copying goes on,
+   * and frozen slots are handed over. Returns whether this replica leads and nothing is frozen.
+   */
+  public boolean pause(long now) {
+    SlotStateMachine slots = slots();
+    if (slots == null || !replica.leads()) {
+      return false;
+    }
+    pausedAt = now;
+    return !slots.table().mustCheck(Long.MAX_VALUE) && !slots.rules().isDraining();
+  }
+
+  /** Ends a {@link #pause} early. */
+  public void resume() {
+    if (pausedAt != NEVER) {
+      pausedAt = NEVER;
+      giving.values().forEach(each -> each.copy.look());
+    }
+  }
+
   /** Continues all migrations as far as possible. */
   void advance() {
     SlotStateMachine slots = slots();
@@ -227,7 +252,11 @@ public final class SlotMigrations implements KeyChangeListener {
           host.sendPiece(each.node, each.copy.move().to(), piece);
         }
       }
-      case SlotCopy.Step.Freeze(SlotChange.Freeze freeze) -> propose(freeze);
+      case SlotCopy.Step.Freeze(SlotChange.Freeze freeze) -> {
+        if (pausedAt == NEVER || replica.now() - pausedAt > PAUSE_NANOS) {
+          propose(freeze);
+        }
+      }
       case SlotCopy.Step.Arrived(SlotMove move, long bytes) ->
           host.arrived(move, bytes, each.copy.slotKeys());
     }

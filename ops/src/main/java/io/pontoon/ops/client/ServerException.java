@@ -56,7 +56,7 @@ public final class ServerException extends UncheckedIOException {
   }
 
   /** The text of the error reply; empty if the connection failed. */
-  String error() {
+  public String error() {
     return error;
   }
 }

@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.BackupPart;
+import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.node.replica.SnapshotExport;
@@ -38,6 +39,9 @@ public final class BackupFile {
 
   /** Nodes forget snapshots that nobody has asked for in two minutes. */
   private static final int STILL_WANTED_SECONDS = 20;
+
+  /** How often a backup starts, if snapshots are lost before they have been fetched. */
+  private static final int STARTS_MAX = 5;
 
   /**
    * What was saved.
@@ -110,9 +114,25 @@ public final class BackupFile {
     mine = true;
     try (disk;
         RespConnection cluster = from.connect()) {
-      return save(cluster, disk);
+      return saveRepeatedly(cluster, disk);
     } finally {
       discard();
+    }
+  }
+
+  /** A snapshot is lost when its node stops, or its replica moves before it has been written. */
+  private Saved saveRepeatedly(RespConnection cluster, Disk disk) throws IOException {
+    for (int starts = 1; ; starts++) {
+      try {
+        return save(cluster, disk);
+      } catch (ServerException failed) {
+        if (starts == STARTS_MAX || !failed.error().startsWith(BackupReply.SNAPSHOT_GONE)) {
+          throw failed;
+        }
+        log.warn("the backup starts again: {}", failed.error());
+        left.clear();
+        progress = "asking all groups again";
+      }
     }
   }
 

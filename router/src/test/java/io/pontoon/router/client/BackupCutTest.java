@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ class BackupCutTest {
   private final Map<String, String> answers = new TreeMap<>();
 
   private Status taking = Status.DONE;
+  private Status pausing = Status.DONE;
 
   BackupCutTest() {
     world.internal(this::answer);
@@ -64,7 +66,12 @@ class BackupCutTest {
         request.kind() == Kind.TAKE && taking == Status.DONE
             ? MessageCodec.encode(part(request.group(), request.group() == 1, false))
             : NOTHING;
-    Status status = request.kind() == Kind.TAKE ? taking : Status.DONE;
+    Status status =
+        switch (request.kind()) {
+          case TAKE -> taking;
+          case PAUSE_MOVES -> pausing;
+          default -> Status.DONE;
+        };
     return new BackupReply(request.id(), status, status == Status.REFUSED ? "full" : "", bytes);
   }
 
@@ -90,6 +97,8 @@ class BackupCutTest {
     assertTrue(reply.startsWith("*4|$32|"), reply);
     assertEquals(
         List.of(
+            "pause_moves 1",
+            "pause_moves 2",
             "prepare 1",
             "prepare 2 waits",
             "take 1",
@@ -137,6 +146,28 @@ class BackupCutTest {
     String reply = client.replies();
     assertTrue(reply.startsWith("-BUSY no backup: groups [1, 2] did not answer in time"), reply);
     assertEquals("abort 2", heard.getLast());
+  }
+
+  @Test
+  void noKeysAreHeldWhileASlotIsBeingHandedOver() {
+    pausing = Status.LATER;
+    client.send(BEGIN);
+    world.passMillis(3_000);
+    assertEquals(Set.of("pause_moves 1", "pause_moves 2"), Set.copyOf(heard));
+    assertEquals("", client.replies());
+    pausing = Status.DONE;
+    world.passMillis(50);
+    assertTrue(client.replies().startsWith("*4|"));
+  }
+
+  @Test
+  void aRefusalBecauseSlotsMoveIsRetriedForAMinute() {
+    answers.put("prepare 1", new String(Refusal.MOVED.reply(), StandardCharsets.ISO_8859_1));
+    client.send(BEGIN);
+    world.passMillis(59_000);
+    assertEquals("", client.replies());
+    world.passMillis(2_000);
+    assertEquals("-TRYAGAIN no backup: slots are migrating|", client.replies());
   }
 
   @Test

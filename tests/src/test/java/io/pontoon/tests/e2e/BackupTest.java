@@ -114,6 +114,33 @@ class BackupTest {
   }
 
   @Test
+  void everyBackupSucceedsWhileSlotsAndReplicasMove() throws Exception {
+    try (TestCluster cluster = TestCluster.start(3, 6);
+        RespConnection client = cluster.connect()) {
+      List<Thread> working = begin(cluster, 3);
+      try {
+        assertEquals("OK", client.call("SHARDS", "ADD", "3").text());
+        for (int i = 0; i < 6; i++) {
+          if (i == 3) {
+            cluster.add();
+          }
+          Path file = Files.createDirectory(directory.resolve("backup" + i)).resolve("dump.rdb");
+          new BackupFile(at(cluster), file).save();
+          try (RedisServer redis = new RedisServer("--dir", file.getParent().toString());
+              RespConnection restored = redis.connect()) {
+            judge(restored, 3);
+          }
+        }
+      } finally {
+        enough = true;
+        for (Thread each : working) {
+          each.join();
+        }
+      }
+    }
+  }
+
+  @Test
   void standardOutputCarriesTheDumpAndNothingElse(TestCluster target) throws Exception {
     try (RespConnection connection = target.connect()) {
       connection.call("SETRANGE", "largest", Integer.toString((64 << 20) - 1), "x");

@@ -6,9 +6,11 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** A TCP proxy in front of a local port that can cut its connections, or silently stall them. */
 final class CuttingProxy implements AutoCloseable {
@@ -18,6 +20,7 @@ final class CuttingProxy implements AutoCloseable {
   private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
   private final AtomicLong cutAfter = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean refuses;
+  private volatile Consumer<String> observer;
 
   CuttingProxy(int to) {
     this.to = to;
@@ -63,6 +66,9 @@ final class CuttingProxy implements AutoCloseable {
                 into.setTcpNoDelay(true);
                 InputStream in = from.getInputStream();
                 for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+                  if (observer != null) {
+                    observer.accept(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                  }
                   if (cutAfter.addAndGet(-count) < 0) {
                     cutAfter.set(Long.MAX_VALUE);
                     into.getOutputStream().write(buffer, 0, count / 2);
@@ -77,6 +83,11 @@ final class CuttingProxy implements AutoCloseable {
                 sockets.remove(from);
               }
             });
+  }
+
+  /** The observer gets the bytes of each read, in either direction, before they are sent on. */
+  void beforeForwarding(Consumer<String> observer) {
+    this.observer = observer;
   }
 
   void cut() {

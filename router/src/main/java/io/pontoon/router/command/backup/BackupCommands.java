@@ -175,6 +175,9 @@ public final class BackupCommands {
             reply -> {
               if (reply.status() == BackupReply.Status.LATER && loop.clockNow() < piece.until) {
                 loop.scheduler().schedule(() -> ask(piece, sink), AGAIN_NANOS);
+              } else if (reply.status() == BackupReply.Status.LATER
+                  && !loop.clusterClient().nodes().isUp(piece.node)) {
+                sink.onError(gone(piece, "its node cannot be reached"));
               } else {
                 answer(piece, reply, sink);
               }
@@ -202,12 +205,20 @@ public final class BackupCommands {
       }
       case GONE, REFUSED ->
           sink.onError(
-              Failure.of(
-                  "ERR the snapshot of group "
-                      + piece.group
-                      + " for this backup has expired: its node was restarted, or it was not read"
-                      + " for two minutes. Start a new backup"));
+              gone(
+                  piece,
+                  "its node was restarted, its replica was moved, or it was not read for two"
+                      + " minutes"));
     }
+  }
+
+  private static Failure gone(Piece piece, String why) {
+    return Failure.of(
+        BackupReply.SNAPSHOT_GONE
+            + piece.group
+            + " for this backup has expired: "
+            + why
+            + ". Start a new backup");
   }
 
   private void end(Args args, ClusterMap map, ReplySink sink) {

@@ -14,7 +14,6 @@ import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.transaction.Endings;
 import io.pontoon.router.transaction.PartRequest;
@@ -45,7 +44,12 @@ public final class BackupCut {
 
   private static final long ASK_AGAIN_NANOS = 2_000_000;
   private static final long PAUSE_NANOS = 100_000_000;
-  private static final int ATTEMPTS = 20;
+  private static final long PREPARE_AGAIN_NANOS = 20_000_000;
+  private static final int STALLS_MAX = 20;
+
+  /** How long a backup is retried while slots, rules or leaders change. */
+  private static final long PATIENCE_NANOS = 60_000_000_000L;
+
   private static final String MOVING = "TRYAGAIN no backup: slots are migrating";
 
   /**
@@ -84,64 +88,15 @@ public final class BackupCut {
 
   /** Takes one as soon as all groups answer: no keys are held while one of them cannot. */
   public void take(Receiver receiver) {
-    Backup backup = new Backup(receiver);
-    int[] groups = cluster().table().groups();
-    TreeSet<Integer> silent = new TreeSet<>();
-    for (int group : groups) {
-      silent.add(group);
-    }
-    for (int group : groups) {
-      Args none = new Args();
-      none.reset(new byte[0]);
-      Answer answer =
-          new Answer() {
-            @Override
-            void replied(byte[] reply) {
-              if (silent.remove(group) && silent.isEmpty()) {
-                backup.begin();
-              }
-            }
-
-            @Override
-            void failed(String error) {
-              if (silent.contains(group)) {
-                silent.clear();
-                receiver.failed("CLUSTERDOWN no backup without group " + group + ": " + error);
-              }
-            }
-          };
-      GroupLink link = cluster().link(group);
-      if (link == null || !link.add(dbsize.id(), 0, false, own, none, answer, loop.now())) {
-        answer.onError(Failure.of("it is overloaded"));
-      }
-    }
+    new Backup(receiver).prepare();
   }
 
-  /** What a group answers; that slots have moved is an answer, too. */
-  private abstract static class Answer implements ReplySink {
-    abstract void replied(byte[] reply);
-
-    abstract void failed(String error);
-
-    @Override
-    public final void onReply(byte[] from, int offset, int length) {
-      replied(Arrays.copyOfRange(from, offset, offset + length));
-    }
-
-    @Override
-    public final void onError(Failure failure) {
-      failed(failure.text());
-    }
-
-    @Override
-    public final void onMoved() {
-      replied(Refusal.MOVED.reply());
-    }
-  }
-
-  private final class Backup {
+  private final class Backup implements BackupPreparation.Listener {
     private final Receiver receiver;
-    private int attempts;
+    private final long deadline = loop.clockNow() + PATIENCE_NANOS;
+
+    /** The attempts that have held keys for {@link #HOLD_NANOS} in vain. */
+    private int stalls;
 
     /** Whether the groups are asked one after the other, so that all of them may wait. */
     private boolean inOrder;
@@ -150,9 +105,31 @@ public final class BackupCut {
       this.receiver = receiver;
     }
 
-    void begin() {
-      attempts++;
+    void prepare() {
+      new BackupPreparation(loop, this).start(dbsize, own);
+    }
+
+    @Override
+    public void ready() {
       new Attempt(this, cluster().table().groups()).begin();
+    }
+
+    @Override
+    public void notYet(String error) {
+      retry(error, PREPARE_AGAIN_NANOS);
+    }
+
+    @Override
+    public void failed(String error) {
+      receiver.failed(error);
+    }
+
+    void retry(String error, long pause) {
+      if (stalls >= STALLS_MAX || loop.clockNow() - deadline >= 0) {
+        receiver.failed(error);
+      } else {
+        loop.later(pause, this::prepare);
+      }
     }
   }
 
@@ -174,7 +151,10 @@ public final class BackupCut {
     void begin() {
       after(
           HOLD_NANOS,
-          () -> again("BUSY no backup: groups " + open + " did not answer in time", PAUSE_NANOS));
+          () -> {
+            of.stalls++;
+            again("BUSY no backup: groups " + open + " did not answer in time", PAUSE_NANOS);
+          });
       open.addAll(round.groups());
       round.lock(of.inOrder ? Order.ASCENDING : Order.PARALLEL, () -> askAll(this::take));
     }
@@ -209,13 +189,14 @@ public final class BackupCut {
     public void onVeto(int group, Veto veto) {
       if (veto instanceof Veto.Refused(Refusal why) && why == Refusal.LOCKED && !of.inOrder) {
         of.inOrder = true;
-        of.attempts--;
-        again("", 0);
+        stop();
+        loop.later(0, of::ready);
         return;
       }
       String refuses = "BUSY no backup: group " + group + " did not grant the lock on its keys";
       again(
           switch (veto) {
+            case Veto.Refused(Refusal why) when why == Refusal.MOVED -> MOVING;
             case Veto.Refused _, Veto.Stale _ -> refuses + "; try again";
             case Veto.Outdated _ -> MOVING;
             case Veto.Rejected(Failure failure) -> refuses + ": " + failure.text();
@@ -269,8 +250,8 @@ public final class BackupCut {
 
     /** The group's clients go on. */
     private void release(int group) {
-      Answer answer =
-          new Answer() {
+      GroupAnswer answer =
+          new GroupAnswer() {
             @Override
             void replied(byte[] reply) {
               released(group, reply[0] == ':' && reply[1] == '1');
@@ -312,11 +293,7 @@ public final class BackupCut {
         return;
       }
       stop();
-      if (of.attempts >= ATTEMPTS) {
-        of.receiver.failed(why);
-      } else {
-        loop.later(pause, of::begin);
-      }
+      of.retry(why, pause);
     }
 
     /** Lets go of everything. */

@@ -1,0 +1,110 @@
+package io.pontoon.tests.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.transfer.BackupFile;
+import io.pontoon.ops.transfer.BackupSummary;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Places;
+import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.TargetExtension;
+import io.pontoon.tests.harness.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** The tools cope with a lost snapshot, and with a system that has no temporary directory. */
+@ExtendWith(TargetExtension.class)
+@ResourceLock(TargetExtension.LOCK)
+@Tag("integration")
+final class BackupAndRestoreTest {
+  private static final int ENTRIES = 40;
+  private static final Pattern READ =
+      Pattern.compile("READ\r\n\\$32\r\n([0-9a-f]{32})\r\n\\$[0-9]+\r\n([0-9@]+)\r\n");
+
+  @TempDir private Path directory;
+
+  private static Endpoint at(int port) {
+    return new Endpoint(new HostPort("127.0.0.1", port), Access.OPEN);
+  }
+
+  @Test
+  void aBackupStartsAgainWhenASnapshotIsLost(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    Set<String> backups = ConcurrentHashMap.newKeySet();
+    try (RespConnection client = cluster.connect();
+        CuttingProxy proxy = new CuttingProxy(cluster.port())) {
+      client.call("MSET", "a", "1", "b", "2", "c", "3");
+      proxy.beforeForwarding(
+          text -> {
+            Matcher read = READ.matcher(text);
+            if (read.find() && backups.add(read.group(1)) && backups.size() == 1) {
+              client.call("BACKUP", "END", read.group(1));
+              Await.until(
+                  "the snapshot is gone",
+                  Await.PATIENCE,
+                  () ->
+                      client.call("BACKUP", "READ", read.group(1), read.group(2), "-1").isError());
+            }
+          });
+      assertEquals(3, new BackupFile(at(proxy.port()), file).save().keys());
+    }
+    assertEquals(2, backups.size());
+    assertEquals(3, BackupSummary.read(file).keys());
+  }
+
+  @Test
+  void aLargeStreamIsRestoredWithoutTheSystemsTemporaryDirectory(TestCluster cluster)
+      throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (RespConnection client = cluster.connect()) {
+      client.call("MSET", "a", "1", "b", "2", "c", "3");
+      for (int i = 1; i <= ENTRIES; i++) {
+        client.call("XADD", "stream", i + "-1", "field", "x".repeat(10_000));
+      }
+      String entries = client.call("XRANGE", "stream", "-", "+").toString();
+      new BackupFile(at(cluster.port()), file).save();
+      client.call("FLUSHALL");
+
+      Processes.Ended refused = restore(cluster, file, "--temp-dir=" + directory.resolve("none"));
+      assertEquals(1, refused.exit(), refused.text());
+      assertTrue(refused.text().contains("free space with --temp-dir"), refused.text());
+      assertFalse(refused.text().contains("taken"), refused.text());
+      assertEquals(0, client.call("DBSIZE").number(), "the restore can be repeated");
+
+      Processes.Ended restored = restore(cluster, file);
+      assertEquals(0, restored.exit(), restored.text());
+      assertEquals(ENTRIES, client.call("XLEN", "stream").number());
+      assertEquals(entries, client.call("XRANGE", "stream", "-", "+").toString());
+    }
+  }
+
+  private Processes.Ended restore(TestCluster cluster, Path file, String... flags) {
+    List<String> command = new ArrayList<>(List.of(Places.launcher().toString(), "restore"));
+    command.addAll(List.of(file.toString(), "--server=127.0.0.1:" + cluster.port()));
+    command.addAll(List.of(flags));
+    String options =
+        System.getenv().getOrDefault("PONTOON_JAVA_OPTS", "")
+            + " -Djava.io.tmpdir="
+            + directory.resolve("no-tmp");
+    Map<String, String> environment = Map.of("PONTOON_NO_BUILD", "1", "PONTOON_JAVA_OPTS", options);
+    return Processes.run(Await.PATIENCE, environment, new byte[0], command);
+  }
+}

@@ -149,10 +149,10 @@ public final class NodeConfig {
   public static final Setting<Long> WAL_BYTES_MAX =
       Setting.of(
           "wal.bytes-max",
-          size("1mb", "16tb"),
-          "1gb",
-          "log size above which the groups in its oldest segment take a snapshot; lower on a small"
-              + " disk");
+          size("0", "16tb"),
+          "0",
+          "log size above which the groups in its oldest segment take a snapshot; 0: twice the"
+              + " node's data, at least 1 GB; lower on a small disk");
 
   public static final Setting<Integer> RAFT_TICK =
       Setting.of("raft.tick", duration("1ms", "1s"), "25ms", "interval of a group's timers");
@@ -210,7 +210,7 @@ public final class NodeConfig {
           "raft.log-bytes-max",
           size("64kb", "16gb"),
           "8mb",
-          "maximum size of a group's log in memory; a follower further behind gets a snapshot");
+          "maximum size of a group's log in memory; a follower further behind is served from disk");
 
   public static final Setting<Integer> RAFT_CHECKSUM_EVERY =
       Setting.of(

@@ -306,6 +306,12 @@ public enum MetricName {
       Kind.GAUGE,
       "",
       "Size of the data directory's file system"),
+  WAL_READ_BYTES(
+      Of.NODE,
+      "pontoon_wal_read_bytes_total",
+      Kind.COUNT,
+      "",
+      "Bytes of entries read from the WAL for lagging followers"),
   SNAPSHOTS(Of.NODE, "pontoon_snapshots_total", Kind.COUNT, "", "Snapshots taken"),
   SNAPSHOTS_INSTALLED(
       Of.NODE,

@@ -32,7 +32,6 @@ public final class DiskSpace {
   /** Body of {@link Frame#DISK_SPACE}: the state of the sender's disk. */
   public record Told(int state) {}
 
-  private final long logBytesMax;
   private final long segmentBytes;
 
   /** The WAL takes client data up to this position, counted as {@code submitted} is. */
@@ -43,6 +42,7 @@ public final class DiskSpace {
 
   private volatile long free = UNBOUNDED;
   private volatile boolean hopeless;
+  private long logBytesMax;
   private long logBound;
   private long reserve;
   private long shortSince;
@@ -57,6 +57,11 @@ public final class DiskSpace {
     this.logBytesMax = logBytesMax;
     this.segmentBytes = segmentBytes;
     this.logBound = logBytesMax;
+  }
+
+  /** Changes the WAL's bound on a disk that is large enough. For the measuring thread. */
+  public void logBytesMax(long bytes) {
+    logBytesMax = bytes;
   }
 
   /**

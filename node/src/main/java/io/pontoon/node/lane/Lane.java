@@ -55,6 +55,7 @@ public final class Lane implements ReplicaHost {
   private final ReplyOutbox replies;
   private final LaneSnapshots snapshots;
   private final LaneLog log;
+  private final LogFetches fetches;
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
@@ -103,6 +104,7 @@ public final class Lane implements ReplicaHost {
             snapshots,
             new LaneReports(parts, replicas, snapshots, this::call));
     this.log = new LaneLog(this, parts.wal(), askLogThread);
+    this.fetches = new LogFetches(this, parts);
     this.replicaLifecycle = new ReplicaLifecycle(this, snapshots, map);
     this.frames = new LaneFrames(this, snapshots);
   }
@@ -269,6 +271,7 @@ public final class Lane implements ReplicaHost {
       backlogs.track(replica);
       batchTimer.track(replica);
     }
+    fetches.pump(now);
     snapshots.pump(now);
     log.submit();
     peers.flush();
@@ -338,7 +341,6 @@ public final class Lane implements ReplicaHost {
   private void onSnapshotWritten(LaneMessage.SnapshotWritten written) {
     Replica replica = snapshots.onWritten(written);
     if (replica != null) {
-      log.mark(written.id());
       replicas.activate(replica);
     }
   }
@@ -418,6 +420,26 @@ public final class Lane implements ReplicaHost {
   @Override
   public void transfer(Replica replica, Ready.Transfer transfer) {
     snapshots.send(replica, transfer, now);
+  }
+
+  @Override
+  public void fetch(Replica replica, Ready.Fetch fetch) {
+    fetches.add(replica, fetch);
+  }
+
+  @Override
+  public void truncateLog(SnapshotId id) {
+    log.mark(id);
+  }
+
+  @Override
+  public boolean takeSnapshotTurn(long bytes, boolean required) {
+    return parts.share().takeTurn(bytes, parts.wal().submittedBytes(), required);
+  }
+
+  @Override
+  public int replicasOfLane() {
+    return replicas.size();
   }
 
   @Override

@@ -10,6 +10,7 @@ public record LaneMeters(
     ReplicaMeters replicas,
     SingleWriterCounter snapshots,
     SingleWriterCounter snapshotsInstalled,
+    SingleWriterCounter walReadBytes,
     SingleWriterCounter messages,
     SingleWriterCounter dropped) {
   /** {@code lane}: its number within the node, from 0. */
@@ -18,6 +19,7 @@ public record LaneMeters(
         ReplicaMeters.of(metrics),
         metrics.counter(MetricName.SNAPSHOTS),
         metrics.counter(MetricName.SNAPSHOTS_INSTALLED),
+        metrics.counter(MetricName.WAL_READ_BYTES),
         metrics.counter(MetricName.MESSAGES),
         metrics.counter(MetricName.LANE_DROPPED, Integer.toString(lane)));
   }

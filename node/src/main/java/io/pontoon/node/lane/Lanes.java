@@ -14,6 +14,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.raft.Status;
+import io.pontoon.node.replica.LogRetention;
 import io.pontoon.node.replica.MetaStateMachine;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.WalStatus;
@@ -76,7 +77,12 @@ public final class Lanes {
     replica.transferLeadership(toReplica);
   }
 
-  /** Asks for a snapshot of this group, so that the WAL can be truncated. Any thread. */
+  /** See {@link LogRetention#release}. Any thread. */
+  public void releaseLog(int group, long index, LogRetention.Pressure pressure) {
+    onReplica(group, (lane, replica) -> replica.snapshots().retention().release(index, pressure));
+  }
+
+  /** Asks for a snapshot of this group. Any thread. */
   public void wantSnapshot(int group) {
     onReplica(group, (lane, replica) -> replica.snapshots().want());
   }

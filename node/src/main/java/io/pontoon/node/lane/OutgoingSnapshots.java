@@ -274,7 +274,7 @@ final class OutgoingSnapshots {
 
   private void end(Stream stream, boolean arrived) {
     finish(stream);
-    stream.replica.onTransferEnded(stream.to, arrived);
+    stream.replica.onTransferEnded(stream.to, arrived, arrived ? stream.id.index() : 0);
   }
 
   private void finish(Stream stream) {

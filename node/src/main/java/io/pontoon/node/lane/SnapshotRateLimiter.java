@@ -35,6 +35,9 @@ public final class SnapshotRateLimiter {
   private long balancedAt = Long.MIN_VALUE;
   private boolean urgent;
 
+  /** The count of bytes submitted to the WAL from which the next snapshot may begin. */
+  private long nextTurn;
+
   /** {@code percent}: share of the disk's time, 1 to 100. */
   public SnapshotRateLimiter(int percent) {
     this.share = percent / 100.0;
@@ -46,6 +49,22 @@ public final class SnapshotRateLimiter {
    */
   public synchronized void urgent(boolean isUrgent) {
     urgent = isUrgent;
+  }
+
+  /**
+   * Whether a snapshot of so many bytes may begin. The next one then waits until the WAL has taken
+   * as many, so that snapshots never write more than the log does, and groups that become due
+   * together take theirs evenly spaced.
+   *
+   * @param logged bytes submitted to the WAL since the start
+   * @param required whether it begins in any case
+   */
+  synchronized boolean takeTurn(long bytes, long logged, boolean required) {
+    if (!required && logged < nextTurn) {
+      return false;
+    }
+    nextTurn = Math.max(nextTurn, logged) + bytes;
+    return true;
   }
 
   /** Whether a block may be made now; monotonic nanoseconds. */

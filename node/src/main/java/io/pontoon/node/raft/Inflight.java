@@ -19,6 +19,11 @@ final class Inflight {
     return count == lasts.length || bytes >= bytesMax;
   }
 
+  /** How many more bytes may be sent. */
+  long room() {
+    return isFull() ? 0 : bytesMax - bytes;
+  }
+
   void add(long last, long cost) {
     assert !isFull() : "nothing is sent beyond the window";
     int at = (head + count) % lasts.length;

@@ -1,6 +1,7 @@
 package io.pontoon.node.raft;
 
 import io.pontoon.node.raft.config.ConfigChange;
+import java.util.List;
 
 /**
  * Every event that a replica's Raft core handles. Tickets are the caller's own ids for proposals
@@ -52,8 +53,19 @@ public sealed interface Input {
   /** A snapshot of the state at {@code index} is durable: the log up to there may be dropped. */
   record SnapshotTaken(long index, long term) implements Input {}
 
-  /** The snapshot transfer to a follower that {@code Ready.Transfer} asked for has ended. */
-  record TransferEnded(int to, boolean arrived) implements Input {}
+  /**
+   * The snapshot transfer to a follower that {@code Ready.Transfer} asked for has ended.
+   *
+   * @param index of the snapshot that was sent; 0 stands for the one that was asked for
+   */
+  record TransferEnded(int to, boolean arrived, long index) implements Input {
+    public TransferEnded(int to, boolean arrived) {
+      this(to, arrived, 0);
+    }
+  }
+
+  /** The answer to a {@code Ready.Fetch}. Without entries the follower needs a snapshot. */
+  record Fetched(Ready.Fetch fetch, List<Entry> entries) implements Input {}
 
   /**
    * Whether another replica's node is reachable, as the host sees it. Only hibernation depends on

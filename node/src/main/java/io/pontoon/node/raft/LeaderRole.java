@@ -18,6 +18,7 @@ final class LeaderRole {
   private final ProgressTracker progressTracker;
   private final ConfigChanges configChanges;
   private final FollowerBatching batching;
+  private final StoredEntries stored;
 
   private int heartbeatElapsed;
   private long readRounds;
@@ -43,6 +44,7 @@ final class LeaderRole {
     this.heartbeatRounds = new HeartbeatRounds(config.leaseNanos());
     this.progressTracker = new ProgressTracker(config, peerReachability);
     this.batching = new FollowerBatching(config, log, progressTracker);
+    this.stored = new StoredEntries(config, raftState, log, outbox, heartbeatRounds);
     this.configChanges = new ConfigChanges(config.self(), raftState, log, outbox, progressTracker);
   }
 
@@ -164,13 +166,13 @@ final class LeaderRole {
     follower.commitKnown = Math.max(follower.commitKnown, reply.commit());
     if (reply.accepted()) {
       long before = follower.match;
-      if (follower.accepted(reply.index(), log.floor())) {
+      if (follower.accepted(reply.index(), stored.previousTerm(follower) >= 0)) {
         batching.acknowledged(follower, before);
         commitReached();
       }
       transferIfCaughtUp(follower);
     } else {
-      follower.rejected(log.lastNotAbove(reply.index(), reply.hintTerm()));
+      follower.rejected(stored.probeAfter(follower, reply));
     }
     outbox.markDirty();
     if (reply.round() <= follower.roundAnswered) {
@@ -280,10 +282,17 @@ final class LeaderRole {
     }
   }
 
-  void onTransferEnded(int to, boolean arrived) {
-    Progress follower = progressTracker.find(to);
+  void onTransferEnded(Input.TransferEnded ended) {
+    Progress follower = progressTracker.find(ended.to());
     if (follower != null) {
-      follower.transferEnded(arrived);
+      follower.transferEnded(ended.arrived(), ended.index());
+    }
+  }
+
+  void onFetched(Input.Fetched fetched) {
+    Progress follower = progressTracker.find(fetched.fetch().to());
+    if (follower != null) {
+      stored.onFetched(follower, fetched.fetch().first(), fetched.entries());
     }
   }
 
@@ -307,18 +316,13 @@ final class LeaderRole {
     switch (follower.state) {
       case PROBE -> {
         if (!follower.paused && follower.next <= log.last() && canServe(follower)) {
-          long last = sendEntries(follower);
-          follower.probe(last, log.cost(follower.next, last));
+          sendEntries(follower);
         }
       }
       case REPLICATE -> {
-        // Checked also when the window is full: if Appends of it are lost, probing cannot find them
-        // once the log in memory begins after them.
         boolean served = canServe(follower) && !batching.delays(follower);
         while (served && follower.next <= log.last() && !follower.inflight.isFull()) {
-          long last = sendEntries(follower);
-          follower.inflight.add(last, log.cost(follower.next, last));
-          follower.next = last + 1;
+          sendEntries(follower);
         }
       }
       case SNAPSHOT -> {}
@@ -330,29 +334,31 @@ final class LeaderRole {
 
   /**
    * Whether the log in memory still has the entries that this follower needs next. If not, and the
-   * follower is there to receive it, a snapshot transfer is requested.
+   * follower is there to receive them, they are requested from disk.
    */
   private boolean canServe(Progress follower) {
     if (follower.next > log.floor()) {
       return true;
     }
     if (follower.active) {
-      follower.awaitSnapshot(log.snapshot());
-      outbox.transfer(follower.replica, log.snapshot());
+      stored.request(follower);
     }
     return false;
   }
 
-  private long sendEntries(Progress follower) {
+  private void sendEntries(Progress follower) {
+    long previous = follower.next - 1;
     long last = log.lastWithin(follower.next, config.appendBytesMax());
     sendAppend(follower, log.slice(follower.next, last));
-    return last;
+    follower.sent(previous, log.term(previous), last, log.term(last));
+    follower.entriesSent(last, log.cost(follower.next, last));
   }
 
   private void sendAppend(Progress follower, List<Entry> entries) {
     follower.owed = false;
     long previous = follower.next - 1;
-    if (follower.state == Progress.State.SNAPSHOT || previous < log.floor()) {
+    long previousTerm = stored.previousTerm(follower);
+    if (follower.state == Progress.State.SNAPSHOT || previousTerm < 0) {
       // Where the logs match is unknown or no longer in memory: refer to the log's beginning, where
       // all logs are equal.
       outbox.send(
@@ -375,7 +381,7 @@ final class LeaderRole {
             follower.replica,
             raftState.term,
             previous,
-            log.term(previous),
+            previousTerm,
             entries,
             log.commit(),
             heartbeatRounds.current(),

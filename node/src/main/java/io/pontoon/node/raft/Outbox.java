@@ -13,6 +13,7 @@ final class Outbox {
   private final List<Ready.Refused> refused = new ArrayList<>();
   private final List<Ready.Refused> refusedReads = new ArrayList<>();
   private final List<Ready.Transfer> transfers = new ArrayList<>();
+  private final List<Ready.Fetch> fetches = new ArrayList<>();
   private long[] reads = new long[16];
   private int readCount;
   private boolean dirty;
@@ -70,6 +71,11 @@ final class Outbox {
     dirty = true;
   }
 
+  void fetch(Ready.Fetch fetch) {
+    fetches.add(fetch);
+    dirty = true;
+  }
+
   boolean waitsForDisk() {
     return !thenSend.isEmpty();
   }
@@ -92,6 +98,10 @@ final class Outbox {
 
   List<Ready.Transfer> takeTransfers() {
     return drain(transfers);
+  }
+
+  List<Ready.Fetch> takeFetches() {
+    return drain(fetches);
   }
 
   long[] takeReads() {

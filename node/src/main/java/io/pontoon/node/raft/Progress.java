@@ -6,7 +6,7 @@ package io.pontoon.node.raft;
  * <pre>
  * PROBE      one Append at a time, to find where the logs match; then waits for the reply or the next heartbeat
  * REPLICATE  the logs match: Appends are sent without waiting for replies, up to the window
- * SNAPSHOT   the follower needs entries no longer in memory: only heartbeats until the snapshot has arrived
+ * SNAPSHOT   the follower needs entries no longer on disk: only heartbeats until the snapshot has arrived
  * </pre>
  */
 final class Progress {
@@ -66,6 +66,19 @@ final class Progress {
   /** The index of the snapshot being transferred, in state SNAPSHOT. */
   long transferring;
 
+  /** The first of the entries that are being read from disk for it; 0 for none. */
+  long fetching;
+
+  /**
+   * The positions before and at the end of the latest Append with entries. Heartbeats refer to them
+   * when the entries have left memory, so that the loss of that Append is still detected.
+   */
+  private long sentAfter;
+
+  private long sentAfterTerm;
+  private long sentTo;
+  private long sentToTerm;
+
   /** It gets every entry at once; see {@link FollowerBatching}. */
   boolean prompt;
 
@@ -92,6 +105,8 @@ final class Progress {
     roundAnswered = 0;
     commitSent = 0;
     commitKnown = 0;
+    fetching = 0;
+    sent(0, -1, 0, -1);
     probeFrom(lastIndex + 1);
   }
 
@@ -104,11 +119,33 @@ final class Progress {
     inflight.clear();
   }
 
+  /** Entries from {@code next} to {@code last} have been sent. */
+  void entriesSent(long last, long cost) {
+    if (state == State.PROBE) {
+      probe(last, cost);
+    } else {
+      inflight.add(last, cost);
+      next = last + 1;
+    }
+  }
+
   /** Entries from {@code next} to {@code last} have been sent as a probe. */
   void probe(long last, long cost) {
     paused = true;
     probed = last;
     probedCost = cost;
+  }
+
+  void sent(long previous, long previousTerm, long last, long lastTerm) {
+    sentAfter = previous;
+    sentAfterTerm = previousTerm;
+    sentTo = last;
+    sentToTerm = lastTerm;
+  }
+
+  /** The term of the entry before {@link #next} if the latest Append shows it, else -1. */
+  long previousTerm() {
+    return next - 1 == sentTo ? sentToTerm : next - 1 == sentAfter ? sentAfterTerm : -1;
   }
 
   private void replicate() {
@@ -125,8 +162,12 @@ final class Progress {
     inflight.clear();
   }
 
-  /** Returns whether match has grown. {@code floor}: the leader's log in memory begins after it. */
-  boolean accepted(long index, long floor) {
+  /**
+   * Returns whether match has grown.
+   *
+   * @param probes whether heartbeats name the entry before {@link #next}, and so act as probes
+   */
+  boolean accepted(long index, boolean probes) {
     boolean grown = index > match;
     if (grown) {
       match = index;
@@ -145,14 +186,14 @@ final class Progress {
             inflight.add(probed, probedCost);
             next = probed + 1;
           }
-        } else if (next <= floor) {
-          // The follower is alive, and probing can no longer find where its log ends: the log in
+        } else if (!probes) {
+          // The follower is alive, and heartbeats cannot find where its log ends: the log in
           // memory begins after it.
           paused = false;
         }
       }
       case SNAPSHOT -> {
-        if (match >= floor) {
+        if (match >= transferring) {
           replicate();
         }
       }
@@ -170,9 +211,10 @@ final class Progress {
     }
   }
 
-  void transferEnded(boolean arrived) {
+  /** {@code index}: of the snapshot that was sent, which may be newer than the one asked for. */
+  void transferEnded(boolean arrived, long index) {
     if (state == State.SNAPSHOT) {
-      probeFrom(arrived ? Math.max(match, transferring) + 1 : match + 1);
+      probeFrom(arrived ? Math.max(match, Math.max(transferring, index)) + 1 : match + 1);
       // Not at once but with the next heartbeat, so that a failing transfer is not repeated without
       // pause.
       paused = true;

@@ -276,6 +276,20 @@ final class ProgressTracker {
     return voters;
   }
 
+  /**
+   * The lowest index that a follower has acknowledged, among those that reply; {@link
+   * Long#MAX_VALUE} when none does.
+   */
+  long matchedByAllAnswering() {
+    long matched = Long.MAX_VALUE;
+    for (Progress follower : all) {
+      if (follower.active || follower.wasActive) {
+        matched = Math.min(matched, follower.match);
+      }
+    }
+    return matched;
+  }
+
   /** A voter that has the log up to {@code last}; nobody when there is none. */
   int voterAt(long last) {
     for (Progress follower : all) {

@@ -66,6 +66,26 @@ public final class RaftCore {
   }
 
   /**
+   * The host can read the entries after this position from disk; see {@link Ready.Fetch}. Until it
+   * says so, a follower that needs entries which have left memory gets a snapshot.
+   */
+  public void storedAfter(long index, long term) {
+    log.storedAfter(index, term);
+  }
+
+  /**
+   * Drops entries up to the latest {@code SnapshotTaken} from memory, until the log costs no more
+   * than {@code keptBytes}.
+   *
+   * @param sparesFollowers whether a leader keeps those that a follower which replies still lacks
+   */
+  public void shrinkLog(long keptBytes, boolean sparesFollowers) {
+    boolean spares = sparesFollowers && raftState.isLeader();
+    log.shrink(
+        keptBytes, spares ? leaderRole.progressTracker().matchedByAllAnswering() : Long.MAX_VALUE);
+  }
+
+  /**
    * @param now monotonic nanoseconds, read once per duty cycle: leases and promises never run by
    *     ticks
    */
@@ -88,7 +108,8 @@ public final class RaftCore {
       case Input.AwaitFollowers() -> awaitFollowers();
       case Input.Persisted(long number) -> persisted(number);
       case Input.SnapshotTaken(long index, long term) -> log.snapshotTaken(index, term);
-      case Input.TransferEnded(int to, boolean arrived) -> transferEnded(to, arrived);
+      case Input.TransferEnded ended -> transferEnded(ended);
+      case Input.Fetched fetched -> fetched(fetched);
       case Input.Heard(int replica, boolean heard) -> heard(replica, heard);
       case Input.ClockTrusted(int replica, boolean trusted) -> clockTrusted(replica, trusted);
       case Input.TransferLeadership(int to) -> transferLeadership(to);
@@ -192,10 +213,17 @@ public final class RaftCore {
     }
   }
 
-  private void transferEnded(int to, boolean arrived) {
+  private void transferEnded(Input.TransferEnded ended) {
     if (raftState.isLeader()) {
       wake();
-      leaderRole.onTransferEnded(to, arrived);
+      leaderRole.onTransferEnded(ended);
+    }
+  }
+
+  private void fetched(Input.Fetched fetched) {
+    if (raftState.isLeader()) {
+      wake();
+      leaderRole.onFetched(fetched);
     }
   }
 
@@ -340,6 +368,7 @@ public final class RaftCore {
             outbox.takeRefused(),
             outbox.takeRefusedReads(),
             outbox.takeTransfers(),
+            outbox.takeFetches(),
             new Ready.SoftState(raftState.role, raftState.term, raftState.leader, log.commit()));
     outbox.settle();
     return ready;
@@ -377,6 +406,22 @@ public final class RaftCore {
   /** The index of the first entry in memory. */
   public long firstIndex() {
     return log.floor() + 1;
+  }
+
+  /** What the entries in memory cost. */
+  public long logBytes() {
+    return log.bytes();
+  }
+
+  /** The index up to which a follower has acknowledged the log; 0 unless this replica leads. */
+  public long matchOf(int replica) {
+    Progress follower = raftState.isLeader() ? leaderRole.progressTracker().find(replica) : null;
+    return follower == null ? 0 : follower.match;
+  }
+
+  /** Whether the node of another member is reachable, as the host has reported it. */
+  public boolean isHeard(int replica) {
+    return peerReachability.isHeard(replica);
   }
 
   public long lastIndex() {

@@ -18,6 +18,8 @@ import java.util.List;
  * end needs copying.
  */
 final class RaftLog {
+  private static final int RING_KEPT = 1024;
+
   private final long bytesMax;
   private final ConfigHistory configHistory;
   private Entry[] ring = new Entry[64];
@@ -31,6 +33,11 @@ final class RaftLog {
   private long snapshotTerm;
   private long unsnapshottedBytes;
   private long uncommittedBytes;
+
+  /** The host can read the entries after this index from disk. */
+  private long storedAfter = Long.MAX_VALUE;
+
+  private long storedAfterTerm;
 
   private long handed;
   private long durable;
@@ -111,7 +118,7 @@ final class RaftLog {
       configHistory.append(entry.index(), GroupConfig.decode(entry.payload()));
     }
     if (last - floor == ring.length) {
-      grow();
+      resize(ring.length * 2);
     }
     last++;
     ring[at(last)] = entry;
@@ -159,19 +166,53 @@ final class RaftLog {
   /**
    * Keeps the newest of the entries that a snapshot covers for slow followers: up to half of the
    * bound, and one entry more if that would keep none. Otherwise a single large entry would be
-   * dropped as soon as it is applied, and each follower that is slightly behind would need a whole
-   * snapshot.
+   * dropped as soon as it is applied, and read again for each follower that is slightly behind. An
+   * entry that followers may get from disk stays until it is there.
    */
   private void trim() {
     while (floor < snapshot
-        && floor < handed
+        && floor < (storedAfter == Long.MAX_VALUE ? handed : durable)
         && bytes - ring[at(floor + 1)].cost() >= bytesMax / 2) {
-      floor++;
-      Entry dropped = ring[at(floor)];
-      ring[at(floor)] = null;
-      floorTerm = dropped.term();
-      bytes -= dropped.cost();
+      dropFirst();
     }
+  }
+
+  /**
+   * Drops the oldest applied entries, at most up to {@code index}, until the rest costs no more
+   * than {@code keptBytes}. Only durable ones are dropped, because followers get them from disk.
+   */
+  void shrink(long keptBytes, long index) {
+    long most = Math.min(index, Math.min(snapshot, durable));
+    while (floor < most && bytes > keptBytes) {
+      dropFirst();
+    }
+    if (sliceFrom <= floor) {
+      forgetSlice();
+    }
+    if (ring.length > RING_KEPT && last - floor < ring.length / 8) {
+      resize(ring.length / 2);
+    }
+  }
+
+  private void dropFirst() {
+    floor++;
+    Entry dropped = ring[at(floor)];
+    ring[at(floor)] = null;
+    floorTerm = dropped.term();
+    bytes -= dropped.cost();
+  }
+
+  void storedAfter(long index, long term) {
+    storedAfter = index;
+    storedAfterTerm = term;
+  }
+
+  long storedAfter() {
+    return storedAfter;
+  }
+
+  long storedAfterTerm() {
+    return storedAfterTerm;
   }
 
   /** The term at an index, -1 where it is not known: before the floor and after the end. */
@@ -321,12 +362,12 @@ final class RaftLog {
     return (int) index & ring.length - 1;
   }
 
-  private void grow() {
-    Entry[] larger = new Entry[ring.length * 2];
+  private void resize(int length) {
+    Entry[] resized = new Entry[length];
     for (long i = floor + 1; i <= last; i++) {
-      larger[(int) i & larger.length - 1] = ring[at(i)];
+      resized[(int) i & length - 1] = ring[at(i)];
     }
-    ring = larger;
+    ring = resized;
   }
 
   ConfigHistory configHistory() {

@@ -7,10 +7,10 @@ import java.util.List;
  * The core's output, to be handled in this order: {@code send} may be sent at once, also before the
  * disk; {@code persist} goes to the WAL, and when it is durable its {@code thenSend} is sent and
  * {@code Persisted(number)} is stepped; a snapshot in {@code persist.install} is loaded; {@code
- * committed} is applied; {@code reads} are served; refusals are reported; {@code transfers} are
- * begun; {@code softState} updates leader hints and counters. The core counts entries as applied
- * once they are in a {@code Ready}; a follower may apply them later, but before it serves a read.
- * All lists are immutable and may go to other threads.
+ * committed} is applied; {@code reads} are served; refusals are reported; {@code transfers} and
+ * {@code fetches} are begun; {@code softState} updates leader hints and counters. The core counts
+ * entries as applied once they are in a {@code Ready}; a follower may apply them later, but before
+ * it serves a read. All lists are immutable and may go to other threads.
  *
  * @param reads tickets of reads that may be served once {@code committed} has been applied
  * @param refused proposals that were not appended and never will be
@@ -24,6 +24,7 @@ public record Ready(
     List<Refused> refused,
     List<Refused> refusedReads,
     List<Transfer> transfers,
+    List<Fetch> fetches,
     SoftState softState) {
 
   /**
@@ -74,6 +75,12 @@ public record Ready(
    * TransferEnded}.
    */
   public record Transfer(int to, long index) {}
+
+  /**
+   * Read committed entries from disk for a follower, then step {@code Fetched}: those from {@code
+   * first} on, at most up to {@code last}, until they cost {@code bytes}.
+   */
+  public record Fetch(int to, long first, long last, long bytes) {}
 
   public record SoftState(Role role, long term, int leader, long commit) {
     /** Whether it equals {@code other} except perhaps in the commit index; false for null. */

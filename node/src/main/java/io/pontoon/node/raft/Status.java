@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A replica's Raft state for people, metrics and scripts; prints in one line.
  *
- * @param first index of the first entry in memory; a follower that needs older ones gets a snapshot
+ * @param first index of the first entry in memory; older ones are read from disk
  * @param durable index up to which the log is durable on this replica's own disk
  * @param logBytes cost of the entries in memory; the replica takes a snapshot before {@code
  *     unsnapshottedBytes} reaches {@code logBytesMax}

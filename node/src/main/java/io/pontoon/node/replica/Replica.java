@@ -34,9 +34,6 @@ public final class Replica {
   /** The log's time counts as Unix time when they differ by no more than this, ms. */
   private static final long UNIX_DIFFERS = 1_000;
 
-  /** More entries of Raft's own than these do not follow one another. */
-  private static final int ENTRIES_OF_RAFT = 8;
-
   private final int replica;
   private final GroupConfig founding;
   private final ReplicaConfig config;
@@ -44,6 +41,7 @@ public final class Replica {
   private final RaftCore raft;
   private StateMachine machine;
   private final ReplicaSnapshots snapshots;
+  private final LogTail tail;
   private final ReplicaChecksums checksums;
   private final LocalReads reads;
   private final Proposals proposals;
@@ -90,6 +88,7 @@ public final class Replica {
     this.appliedIndex = restored.appliedIndex();
     this.appliedTerm = restored.appliedTerm();
     this.snapshots = new ReplicaSnapshots(this, config, host, raft, restored);
+    this.tail = new LogTail(this, config, host, raft);
     this.checksums = new ReplicaChecksums(this, config, host, machine);
   }
 
@@ -184,24 +183,9 @@ public final class Replica {
     return raft.entry(index);
   }
 
-  /**
-   * How long ago the first entry behind {@code index} was proposed, ms of the log's time; of an
-   * entry that is no longer in memory it is known only that it is older than those that are. 0 when
-   * there is none, or during hibernation.
-   */
+  /** See {@link LogTail#ageBehind}. */
   public long ageBehind(long index) {
-    if (isAsleep()) {
-      return 0;
-    }
-    long first = Math.max(index + 1, raft.firstIndex());
-    // Entries of Raft's own carry no time; there are never many in a row.
-    for (long at = first; at <= Math.min(raft.lastIndex(), first + ENTRIES_OF_RAFT); at++) {
-      Entry entry = raft.entry(at);
-      if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {
-        return Math.max(0, stampNow() - LogPayload.stamp(entry.payload()));
-      }
-    }
-    return 0;
+    return tail.ageBehind(index);
   }
 
   /** Whether it hibernates and need not be ticked. */
@@ -321,6 +305,7 @@ public final class Replica {
       transactions.tick(slots.map());
       snapshots.tick();
     }
+    snapshots.retention().tick();
     machine.tidy();
     return due;
   }
@@ -357,16 +342,9 @@ public final class Replica {
     raft.step(now, new Input.Persisted(number));
   }
 
-  /**
-   * Applied entries need not stay in memory: a restart reads them from disk, and a follower that is
-   * far behind gets a snapshot.
-   */
-  void releaseLog() {
-    raft.step(now, new Input.SnapshotTaken(appliedIndex, appliedTerm));
-  }
-
-  public void onTransferEnded(int to, boolean arrived) {
-    raft.step(now, new Input.TransferEnded(to, arrived));
+  /** {@code index}: of the snapshot that was sent. */
+  public void onTransferEnded(int to, boolean arrived, long index) {
+    raft.step(now, new Input.TransferEnded(to, arrived, index));
   }
 
   /**
@@ -380,6 +358,11 @@ public final class Replica {
   /** The snapshots of this replica's state. */
   public ReplicaSnapshots snapshots() {
     return snapshots;
+  }
+
+  /** The log in memory, and the entries that followers get from disk. */
+  public LogTail tail() {
+    return tail;
   }
 
   /** The migrations of this group's slots. */
@@ -470,6 +453,9 @@ public final class Replica {
       snapshots.transfer(transfer);
     }
     updateLeadership(ready.softState());
+    for (int i = 0; i < ready.fetches().size(); i++) {
+      tail.fetch(ready.fetches().get(i));
+    }
   }
 
   private boolean isSteadyFollower(SoftState next) {
@@ -508,15 +494,17 @@ public final class Replica {
     switch (entry.kind()) {
       case NO_OP, CONFIG -> {}
       case COMMANDS -> {
+        long began = host.monotonicNanos();
         boolean asksChecksum =
             machine.apply(
                 entry.index(),
                 entry.payload(),
                 proposals.applied(entry, now, host.meters().commit()));
         checksums.applied(entry.index(), asksChecksum);
-        snapshots.logged(entry.payload().length);
+        snapshots.logged(entry.payload().length, host.monotonicNanos() - began);
       }
     }
+    tail.applied(entry);
   }
 
   private void install(Ready.Snapshot snapshot) {

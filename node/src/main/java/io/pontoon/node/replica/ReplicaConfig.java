@@ -10,7 +10,7 @@ package io.pontoon.node.replica;
  *     gathered in the next one
  * @param waitingBytesMax commands that may wait to be proposed; further ones are refused with
  *     {@code BUSY}
- * @param tailBytes log in memory above which applied entries are dropped
+ * @param tailBytes applied entries above which the Raft core is told that it may drop them
  * @param snapshotAfterBytes log since the last snapshot after which a new one is taken, as long as
  *     it is also more than the state itself
  * @param snapshotAfterMillis age of the oldest entry that no snapshot covers after which one is

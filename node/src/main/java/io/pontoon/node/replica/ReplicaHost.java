@@ -11,6 +11,7 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
+import java.util.List;
 
 /**
  * What the lane does for its replicas. Called on the lane's thread, during {@link Replica#doWork}
@@ -31,6 +32,29 @@ public interface ReplicaHost {
    * Replica#onTransferEnded}.
    */
   void transfer(Replica replica, Ready.Transfer transfer);
+
+  /** Reads entries from the WAL for a follower; then calls {@link LogTail#onFetched}. */
+  default void fetch(Replica replica, Ready.Fetch fetch) {
+    replica.tail().onFetched(fetch, List.of());
+  }
+
+  /** The WAL need not keep the group's entries up to this durable snapshot any longer. */
+  default void truncateLog(SnapshotId id) {
+    // A host without a WAL keeps none.
+  }
+
+  /**
+   * Whether it is this replica's turn for a snapshot of so many bytes, which then counts as begun.
+   * A {@code required} one does not wait, but delays the others.
+   */
+  default boolean takeSnapshotTurn(long bytes, boolean required) {
+    return true;
+  }
+
+  /** How many replicas this lane holds. */
+  default int replicasOfLane() {
+    return 1;
+  }
 
   /** Whether a snapshot of a state of so many bytes may begin now. */
   boolean mayWriteSnapshot(long bytes);

@@ -5,16 +5,14 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Ready;
-import io.pontoon.node.raft.Status;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 
 /**
- * When a replica takes snapshots and truncates its log. There are two logs: the one in memory,
- * which serves slow followers and is truncated when it is long and applied; and the one on disk,
- * which serves a restart and may only be truncated behind a durable snapshot.
+ * When a replica takes snapshots. They bound what a restart replays, and let {@link LogRetention}
+ * truncate the log on disk.
  *
  * <p>A snapshot that has arrived from the leader is also kept here, until the core accepts or drops
  * it. Owned by the replica's lane.
@@ -25,7 +23,8 @@ public final class ReplicaSnapshots {
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
-  private final RaftCore raft;
+  private final LogRetention retention;
+  private final ReplayCost cost;
   private final ArrayDeque<Ready.Transfer> waiting = new ArrayDeque<>();
   private SnapshotId newest;
   private StateMachine.SnapshotSource underWay;
@@ -34,6 +33,7 @@ public final class ReplicaSnapshots {
   private SnapshotId begun;
 
   private boolean wanted;
+  private boolean worthwhile;
 
   /** Whether the state allowed no snapshot at the last tick. */
   private boolean postponed;
@@ -44,7 +44,8 @@ public final class ReplicaSnapshots {
    */
   private boolean rotten;
 
-  private long loggedBytes;
+  /** The {@link ReplayCost#relative} of the log that the snapshot under way covers. */
+  private double coveredCost;
 
   /** When an entry that no snapshot covers was first noticed, if snapshots are taken by age. */
   private long uncoveredSince = COVERED;
@@ -65,9 +66,14 @@ public final class ReplicaSnapshots {
     this.replica = replica;
     this.config = config;
     this.host = host;
-    this.raft = raft;
     this.newest = restored.snapshot();
-    this.loggedBytes = restored.loggedBytes();
+    this.retention = new LogRetention(replica, host, raft, newest);
+    this.cost = new ReplayCost(config.snapshotAfterBytes(), restored.loggedBytes());
+  }
+
+  /** The truncation of this replica's log on disk. */
+  public LogRetention retention() {
+    return retention;
   }
 
   /** Position of the newest snapshot on this node's disk. */
@@ -75,17 +81,17 @@ public final class ReplicaSnapshots {
     return newest;
   }
 
-  /** So many more bytes of log would have to be read again after a restart. */
-  void logged(int bytes) {
-    loggedBytes += bytes;
+  /** An entry of so many bytes was applied in so much time; a restart would repeat that. */
+  void logged(int bytes, long nanos) {
+    cost.applied(bytes, nanos);
     if (postponed && replica.machine().maySnapshot()) {
-      beginIfDue(); // by the next tick it may be too late again
+      tick(); // by the next tick it may be too late again
     }
   }
 
   /** Bytes of entries that a restart would apply again, since the newest snapshot was begun. */
   public long loggedBytes() {
-    return loggedBytes;
+    return cost.bytes();
   }
 
   /**
@@ -97,8 +103,19 @@ public final class ReplicaSnapshots {
   }
 
   /**
-   * A follower needs entries that are no longer in memory. It gets the newest snapshot, or a new
-   * one if that is too old.
+   * Takes a snapshot that covers this index, unless one is under way. One that is not {@code
+   * required} waits for its turn.
+   */
+  void wantCovering(long index, boolean required) {
+    if ((underWay == null ? newest : begun).index() < index) {
+      wanted |= required;
+      worthwhile = true;
+    }
+  }
+
+  /**
+   * A follower needs entries that are no longer on disk. It gets the newest snapshot, or a new one
+   * if that is too old.
    */
   void transfer(Ready.Transfer transfer) {
     if (newest.index() >= transfer.index() && newest.index() > 0 && !rotten) {
@@ -111,21 +128,13 @@ public final class ReplicaSnapshots {
 
   /** Called at every tick. */
   void tick() {
-    Status status = raft.status();
-    if (status.unsnapshottedBytes() > config.tailBytes()
-        && replica.appliedIndex() > status.snapshot()) {
-      replica.releaseLog();
-    }
-    beginIfDue();
-  }
-
-  private void beginIfDue() {
     postponed = !replica.machine().maySnapshot();
     if (underWay == null
         && !postponed
         && areDue()
         && host.mayWriteSnapshot(replica.machine().usedBytes())
-        && (replica.appliedIndex() > newest.index() || rotten)) {
+        && (replica.appliedIndex() > newest.index() || rotten)
+        && hasTurn()) {
       begin();
     } else if (wanted && !rotten && replica.appliedIndex() == newest.index()) {
       wanted = false;
@@ -135,11 +144,22 @@ public final class ReplicaSnapshots {
 
   /** Whether a snapshot should be taken as soon as possible. */
   boolean areDue() {
-    // Writing a snapshot costs about as much as the state is large, so at least as much log is
-    // written between two.
-    return wanted
-        || loggedBytes > Math.max(config.snapshotAfterBytes(), replica.machine().usedBytes())
+    return wanted || worthwhile || cost.isLong(state()) || isDueByTime();
+  }
+
+  private ReplayCost.State state() {
+    return new ReplayCost.State(replica.machine().usedBytes(), replica.machine().keys());
+  }
+
+  private boolean isDueByTime() {
+    return cost.isSlow(state(), host.replicasOfLane())
         || config.snapshotAfterMillis() > 0 && isLogOld();
+  }
+
+  /** Snapshots that are due by size take turns on the node, which bounds what they write. */
+  private boolean hasTurn() {
+    return (!wanted && isDueByTime())
+        || host.takeSnapshotTurn(replica.machine().usedBytes(), wanted);
   }
 
   private boolean isLogOld() {
@@ -155,7 +175,9 @@ public final class ReplicaSnapshots {
 
   private void begin() {
     wanted = false;
-    loggedBytes = 0;
+    worthwhile = false;
+    coveredCost = cost.relative(state());
+    cost.reset();
     uncoveredSince = COVERED;
     underWay = replica.machine().snapshot();
     begun = present();
@@ -214,6 +236,7 @@ public final class ReplicaSnapshots {
     if (written && id.index() >= newest.index()) {
       newest = id;
       rotten = false;
+      retention.add(id, coveredCost);
     }
     startWaiting();
   }
@@ -223,7 +246,7 @@ public final class ReplicaSnapshots {
       if (newest.index() >= transfer.index()) {
         host.transfer(replica, transfer);
       } else {
-        replica.onTransferEnded(transfer.to(), false);
+        replica.onTransferEnded(transfer.to(), false, 0);
       }
     }
   }
@@ -262,7 +285,9 @@ public final class ReplicaSnapshots {
     }
     newest = id;
     rotten = false;
-    loggedBytes = 0;
+    worthwhile = false;
+    cost.reset();
+    retention.restart(id);
     StateMachine installed = arrived;
     arrived = null;
     return installed;

@@ -28,6 +28,7 @@ final class NodeSettings {
   private static final int WAL_QUEUE_BATCHES = 4096;
   private static final int SEGMENT_BYTES_SMALL = 1 << 20;
   private static final int SEGMENTS_ON_DISK = 32;
+  private static final long LOG_BYTES_LEAST = 1L << 30;
   private static final int READS_MAX = 16_384;
   private static final int ENTRY_BYTES = 1 << 20;
 
@@ -110,7 +111,16 @@ final class NodeSettings {
   }
 
   static DiskSpace diskSpace(NodeConfig config, long diskBytes) {
-    return new DiskSpace(config.get(NodeConfig.WAL_BYTES_MAX), segmentBytes(config, diskBytes));
+    return new DiskSpace(logBytesMax(config, 0), segmentBytes(config, diskBytes));
+  }
+
+  /**
+   * The WAL's bound on a node with so much data. Reaching it makes every group take a snapshot, so
+   * a fixed bound would make the bytes written for each byte grow with the data.
+   */
+  static long logBytesMax(NodeConfig config, long dataBytes) {
+    long set = config.get(NodeConfig.WAL_BYTES_MAX);
+    return set > 0 ? set : Math.max(LOG_BYTES_LEAST, 2 * dataBytes);
   }
 
   static WalConfig wal(NodeConfig config, long diskBytes) {

@@ -8,9 +8,11 @@ import io.pontoon.node.lane.DiskSpace;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.Lanes;
 import io.pontoon.node.lane.SnapshotRateLimiter;
+import io.pontoon.node.replica.LogRetention.Pressure;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalStatus;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +32,20 @@ final class WalMaintenance {
 
   private static final long TOLD_NANOS = 1_000_000_000;
 
-  /** A log so many times its bound can no longer wait for snapshots that spare the disk. */
+  /** A log so many times its bound can no longer wait for lagging followers or paced snapshots. */
   private static final int URGENT = 2;
 
+  /** A log so many times as large as the snapshots that it waits for is worth taking them. */
+  private static final int WORTHWHILE = 4;
+
+  /** The syncs of a snapshot cost about as much as writing so many bytes. */
+  private static final long SNAPSHOT_OVERHEAD = 256 << 10;
+
+  /** Freed segments are kept for reuse up to one in so many parts of the log's bound. */
+  private static final int SPARE_PART = 4;
+
   private final NodePorts ports;
-  private final long logBytesMax;
+  private final NodeConfig config;
   private final Wal wal;
   private final DiskSpace diskSpace;
   private final SnapshotRateLimiter share;
@@ -54,7 +65,7 @@ final class WalMaintenance {
       Lanes lanes,
       Consumer<Exception> fatal) {
     this.ports = ports;
-    this.logBytesMax = config.get(NodeConfig.WAL_BYTES_MAX);
+    this.config = config;
     this.wal = wal;
     this.diskSpace = diskSpace;
     this.share = share;
@@ -78,11 +89,12 @@ final class WalMaintenance {
       wal.maintain();
       WalStatus status = wal.status();
       measure(status);
-      share.urgent(diskSpace.isShort() || status.bytes() > URGENT * diskSpace.logBound());
+      boolean urgent = diskSpace.isShort() || status.bytes() > URGENT * diskSpace.logBound();
+      share.urgent(urgent);
       if (status.bytes() > diskSpace.logBound()) {
-        for (int group : status.holders()) {
-          lanes.wantSnapshot(group);
-        }
+        releaseOldest(status, urgent ? Pressure.URGENT : Pressure.BOUND);
+      } else if (isWorthReleasing(status)) {
+        releaseOldest(status, Pressure.WORTHWHILE);
       }
       if (wal.isStalled()) {
         ports.log().ask();
@@ -93,6 +105,32 @@ final class WalMaintenance {
     } catch (IOException | RuntimeException failed) {
       fatal.accept(failed);
     }
+  }
+
+  private void releaseOldest(WalStatus status, Pressure pressure) {
+    for (int group : status.holders()) {
+      lanes.releaseLog(group, wal.lastNeeded(group, status.oldestSegment()), pressure);
+    }
+  }
+
+  /**
+   * Whether the groups that hold the oldest segment are small beside the log. Without this an idle
+   * group, such as the meta group, would keep the log at its bound, and each start would read it.
+   */
+  private boolean isWorthReleasing(WalStatus status) {
+    long allowed = status.bytes() / WORTHWHILE;
+    if (allowed <= config.get(NodeConfig.SNAPSHOT_AFTER_BYTES)) {
+      return false;
+    }
+    long cost = 0;
+    for (Lane lane : lanes.all()) {
+      for (ReplicaStatus replica : lane.report().replicas()) {
+        if (Arrays.binarySearch(status.holders(), replica.group()) >= 0) {
+          cost += replica.dataBytes() + SNAPSHOT_OVERHEAD;
+        }
+      }
+    }
+    return cost < allowed;
   }
 
   private void measure(WalStatus status) {
@@ -107,6 +145,8 @@ final class WalMaintenance {
             status.holders().length > 0,
             largestSnapshot());
     long now = ports.clock().monotonicNanos();
+    long logBytesMax = NodeSettings.logBytesMax(config, dataBytes());
+    diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
       sayWhetherShort(free);
     }
@@ -114,11 +154,16 @@ final class WalMaintenance {
       sayThatLogIsBound(free);
     }
     wal.leaveFree(diskSpace.reserve());
+    wal.keepSpare(diskSpace.logBound() / SPARE_PART);
     if (diskSpace.state() != told || diskSpace.isShort() && now - toldAt > TOLD_NANOS) {
       told = diskSpace.state();
       toldAt = now;
       lanes.sendAll(Frame.DISK_SPACE, MessageCodec.encode(new DiskSpace.Told(told)));
     }
+  }
+
+  private long dataBytes() {
+    return lanes.all().stream().mapToLong(lane -> lane.report().dataBytes()).sum();
   }
 
   private long largestSnapshot() {

@@ -7,7 +7,8 @@ import java.util.Arrays;
  * lie in. Both the writer and recovery drive it, so that both believe the same.
  *
  * <p>Spans run from old to new; span {@code i} holds the entries after {@code upTo[i - 1]} (or the
- * mark) up to {@code upTo[i]}.
+ * mark) up to {@code upTo[i]}. The {@link WalReader} looks them up from another thread, so they
+ * change under this object's lock.
  */
 final class GroupState {
   final int group;
@@ -51,7 +52,7 @@ final class GroupState {
     settledIndex = Math.max(settledIndex, index);
   }
 
-  void entry(long index, Segment segment) {
+  synchronized void entry(long index, Segment segment) {
     if (index <= lastIndex) {
       dropFrom(index);
     }
@@ -74,7 +75,7 @@ final class GroupState {
   }
 
   /** One at or before the present mark changes nothing. */
-  void mark(long index, long termAtIndex) {
+  synchronized void mark(long index, long termAtIndex) {
     if (index <= markIndex) {
       return;
     }
@@ -91,7 +92,7 @@ final class GroupState {
     spans -= freed;
   }
 
-  void install(long index, long termAtIndex) {
+  synchronized void install(long index, long termAtIndex) {
     dropAll();
     markIndex = index;
     markTerm = termAtIndex;
@@ -99,8 +100,22 @@ final class GroupState {
     settledIndex = index;
   }
 
-  void dropAll() {
+  synchronized void dropAll() {
     dropFrom(markIndex + 1);
+  }
+
+  /** Entries of one segment that are neither released nor superseded, up to index {@code last}. */
+  record Span(Segment segment, long last) {}
+
+  /** The span that holds this entry; null when the log does not have it. Any thread. */
+  synchronized Span locate(long index) {
+    int found = Arrays.binarySearch(upTo, 0, spans, index);
+    int span = found >= 0 ? found : -found - 1;
+    return index <= markIndex || span == spans ? null : new Span(segments[span], upTo[span]);
+  }
+
+  synchronized long lastNeeded(long segment) {
+    return spans > 0 && segments[0].number <= segment ? upTo[0] : 0;
   }
 
   /** The oldest segment that holds an entry of this group, or null. */

@@ -7,10 +7,12 @@ final class GroupTable {
   /** Ids run from 0 to this, exclusive. */
   static final int MAX_GROUPS = 1 << 20;
 
-  private GroupState[] byId = new GroupState[64];
+  /** Volatile for the {@link WalReader}, which only looks up groups whose writes have completed. */
+  private volatile GroupState[] byId = new GroupState[64];
 
   GroupState find(int group) {
-    return group < byId.length ? byId[group] : null;
+    GroupState[] all = byId;
+    return group < all.length ? all[group] : null;
   }
 
   GroupState findOrAdd(int group) {

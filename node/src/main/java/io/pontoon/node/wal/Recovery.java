@@ -156,6 +156,8 @@ final class Recovery {
       if (next == null) {
         endsAt(at, reader, segment, inCheckpoint);
       }
+      segment.salt = header.salt();
+      segment.end = at;
       parts.add(new WalReplay.Part(header.number(), header.salt(), at));
     }
   }

@@ -70,6 +70,12 @@ final class Segment {
   /** Null once it is only kept to be read at the next start. */
   DiskFile file;
 
+  /** The salt of its records' checksums; set before any entry is written. */
+  int salt;
+
+  /** The offset up to which whole records have been written. Read by the {@link WalReader}. */
+  volatile long end;
+
   /** Groups with entries here that are neither released nor superseded. */
   int live;
 

@@ -20,6 +20,7 @@ final class Segments {
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
   private Segment current;
   private boolean freeing;
+  private long syncs; // of the current segment
   private long synced; // offset in the current segment up to which all is durable
 
   Segments(
@@ -93,6 +94,9 @@ final class Segments {
       }
       sync();
       long end = writer.end();
+      current.end = end;
+      spareSegments.filled(end, syncs);
+      syncs = 0;
       current.file.close();
       current.file = null;
       begin(next, current.number + 1, end, bytes);
@@ -127,6 +131,7 @@ final class Segments {
     current.file.sync();
     synced = writer.end();
     lastSyncNanos = clock.monotonicNanos() - before;
+    syncs++;
     listener.synced(lastSyncNanos);
   }
 
@@ -187,10 +192,10 @@ final class Segments {
       throws IOException {
     Segment segment = new Segment(number, Math.max(spare.file().size(), bytesFor(space)));
     segment.file = spare.file();
-    int salt = (int) randomness.nextLong();
+    segment.salt = (int) randomness.nextLong();
     writer.begin(
         segment.file,
-        new Segment.Header(config.nodeId(), config.clusterId(), number, previousEnd, salt));
+        new Segment.Header(config.nodeId(), config.clusterId(), number, previousEnd, segment.salt));
     putCheckpoint();
     writer.flush();
     segment.file.sync();

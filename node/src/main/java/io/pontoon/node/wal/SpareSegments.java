@@ -28,7 +28,17 @@ final class SpareSegments {
   /** For what follows a large record, until the next large one begins a file anyway. */
   private static final int BEHIND_LARGE_BYTES = 1 << 20;
 
+  /** So many freed files are kept for reuse, or more when {@link #keepSpare} allows it. */
   private static final int KEPT_MAX = 16;
+
+  /** Each ready file is held open. */
+  private static final int OPEN_MAX = 256;
+
+  /**
+   * Zeros spare each sync an update of metadata, but double the bytes that reach the disk. They are
+   * left out while the average sync writes at least this much.
+   */
+  private static final int BULK_SYNC_BYTES = 16 << 10;
 
   /** Room for less than this is not worth a file, unless there is no more. */
   private static final int LEAST_BYTES = 64 << 10;
@@ -38,6 +48,8 @@ final class SpareSegments {
   private final ArrayDeque<Segment> freed = new ArrayDeque<>();
   private final ArrayDeque<Spare> ready = new ArrayDeque<>();
   private long nextName;
+  private int keptMax = KEPT_MAX;
+  private volatile boolean bulk;
 
   /** Bytes of the disk that are not for the log's files. */
   private volatile long leftFree;
@@ -76,6 +88,15 @@ final class SpareSegments {
     leftFree = bytes;
   }
 
+  synchronized void keepSpare(long bytes) {
+    keptMax = Math.clamp(bytes / segmentBytes, KEPT_MAX, OPEN_MAX);
+  }
+
+  /** A segment was filled with so many bytes, in so many syncs. Any thread. */
+  void filled(long bytes, long syncs) {
+    bulk = bytes >= syncs * BULK_SYNC_BYTES;
+  }
+
   /** What the log can still write without asking the disk for space. Any thread. */
   synchronized long readyBytes() {
     return (long) ready.size() * segmentBytes;
@@ -89,6 +110,8 @@ final class SpareSegments {
       if (free + readyBytes() - segmentBytes >= leftFree) {
         dropOne(); // else it would not help, and somebody else might take the space
       }
+    } else if (hasSurplus()) {
+      dropOne();
     } else if (count() < MADE_AHEAD
         && free - segmentBytes >= leftFree
         && fill(UNFINISHED, segmentBytes)) {
@@ -106,7 +129,7 @@ final class SpareSegments {
 
   private synchronized void settleFreed() throws IOException {
     for (Segment segment = freed.peekFirst(); segment != null; segment = freed.peekFirst()) {
-      boolean useful = ready.isEmpty() || ready.size() < KEPT_MAX && disk.freeBytes() >= leftFree;
+      boolean useful = ready.isEmpty() || ready.size() < keptMax && disk.freeBytes() >= leftFree;
       if (useful && segment.size == segmentBytes) {
         ready.add(rename(segment.name));
       } else {
@@ -115,6 +138,10 @@ final class SpareSegments {
       }
       freed.removeFirst();
     }
+  }
+
+  private synchronized boolean hasSurplus() {
+    return ready.size() > keptMax;
   }
 
   private synchronized int count() {
@@ -192,7 +219,12 @@ final class SpareSegments {
   private boolean fill(String name, long bytes) throws IOException {
     try (DiskFile file = disk.open(name)) {
       file.truncate(0);
-      file.allocate(bytes);
+      if (bulk) {
+        file.reserve(bytes);
+        file.sync();
+      } else {
+        file.allocate(bytes);
+      }
       return true;
     } catch (Disk.NoSpaceException full) {
       disk.delete(name);

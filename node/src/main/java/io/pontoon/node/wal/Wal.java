@@ -56,6 +56,7 @@ public final class Wal implements Closeable {
 
   private final ArrayList<WalBatch> pending = new ArrayList<>();
   private final WalReplay replay;
+  private final WalReader reader;
   private List<WalGroup> recovered;
   private WalBatch head; // taken from the queue while waiting
 
@@ -79,7 +80,8 @@ public final class Wal implements Closeable {
       Segments segments,
       SpareSegments spareSegments,
       List<WalGroup> recovered,
-      WalReplay replay) {
+      WalReplay replay,
+      WalReader reader) {
     this.config = config;
     this.clock = clock;
     this.listener = listener;
@@ -88,6 +90,7 @@ public final class Wal implements Closeable {
     this.spareSegments = spareSegments;
     this.recovered = recovered;
     this.replay = replay;
+    this.reader = reader;
     queue = new ArrayBlockingQueue<>(config.queueBatches());
     status = segments.status();
   }
@@ -114,7 +117,9 @@ public final class Wal implements Closeable {
     segments.start(recovery);
     segments.collect();
     WalReplay replay = recovery.replay(segments.oldest().number);
-    return new Wal(config, clock, listener, groups, segments, spareSegments, recovered, replay);
+    WalReader reader = new WalReader(disk, config, clock, groups);
+    return new Wal(
+        config, clock, listener, groups, segments, spareSegments, recovered, replay, reader);
   }
 
   /**
@@ -130,6 +135,11 @@ public final class Wal implements Closeable {
   /** The entries that {@link WalGroup} only counts; good until the log is first maintained. */
   public WalReplay replay() {
     return replay;
+  }
+
+  /** Reads entries for followers. Only for the thread that calls {@link #maintain}. */
+  public WalReader reader() {
+    return reader;
   }
 
   /** A batch to fill, submit and use again. */
@@ -241,6 +251,7 @@ public final class Wal implements Closeable {
   public void maintain() throws IOException {
     if (!closed && failure == null) {
       spareSegments.maintain();
+      reader.dropIfIdle();
     }
   }
 
@@ -274,6 +285,11 @@ public final class Wal implements Closeable {
     spareSegments.leaveFree(bytes);
   }
 
+  /** Sets how many bytes of freed segments are kept for reuse. For the maintaining thread. */
+  public void keepSpare(long bytes) {
+    spareSegments.keepSpare(bytes);
+  }
+
   /** Batches handed over and not yet taken up. Any thread. */
   public int waiting() {
     return queue.size();
@@ -281,6 +297,14 @@ public final class Wal implements Closeable {
 
   public WalStatus status() {
     return status;
+  }
+
+  /**
+   * The last entry that a group still needs of this segment or an older one; else 0. Any thread.
+   */
+  public long lastNeeded(int group, long segment) {
+    GroupState state = groups.find(group);
+    return state == null ? 0 : state.lastNeeded(segment);
   }
 
   /** Why the log died, or null. */
@@ -320,6 +344,7 @@ public final class Wal implements Closeable {
     int written = segments.putSynced() ? put(writer, batches) : 0;
     stalled = written < batches;
     writer.flush();
+    segments.current().end = writer.end();
     if (writer.records() > 0) {
       listener.written(written, writer.records(), writer.bytes());
     }

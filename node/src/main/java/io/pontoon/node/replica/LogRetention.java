@@ -1,0 +1,154 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.node.raft.RaftCore;
+import io.pontoon.node.raft.Status;
+import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.snapshot.SnapshotId;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides when a replica's part of the WAL is truncated behind a snapshot. Truncation waits for
+ * followers that still need the entries, so that a short outage needs no snapshot and a follower
+ * that has received one can continue from it. Owned by the replica's lane.
+ */
+@NullMarked
+public final class LogRetention {
+  /**
+   * The log is kept for an absent follower until replaying it would cost as much as this many
+   * snapshots.
+   */
+  private static final double ABSENT_COST_MAX = 4;
+
+  /** A follower keeps its log for this long after a member was absent: it may become the leader. */
+  private static final long FOLLOWER_NANOS = 60_000_000_000L;
+
+  private static final int PENDING_MAX = 16;
+
+  /** A snapshot behind which the log is not truncated yet, and what the log before it costs. */
+  private record Pending(SnapshotId id, double cost) {}
+
+  /** Who needs the entries before the oldest pending snapshot. */
+  private enum Holder {
+    NOBODY,
+    ABSENT,
+    CATCHING_UP
+  }
+
+  /** Why the WAL asks for its oldest segment. */
+  public enum Pressure {
+    /** A small snapshot would free much log. Followers keep what they need. */
+    WORTHWHILE,
+    /** The WAL is above its bound. Only a follower that is catching up keeps what it needs. */
+    BOUND,
+    /** The WAL is far above its bound, or the disk is short. */
+    URGENT
+  }
+
+  private final Replica replica;
+  private final ReplicaHost host;
+  private final RaftCore raft;
+  private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+  private long truncated;
+
+  /** Whether the log was truncated although an absent member needed it. */
+  private boolean abandoned;
+
+  private boolean disturbed;
+  private long disturbedAt;
+
+  LogRetention(Replica replica, ReplicaHost host, RaftCore raft, SnapshotId restored) {
+    this.replica = replica;
+    this.host = host;
+    this.raft = raft;
+    restart(restored);
+  }
+
+  /** The log on disk begins anew after this snapshot. */
+  void restart(SnapshotId id) {
+    pending.clear();
+    truncated = id.index();
+    raft.storedAfter(id.index(), id.term());
+  }
+
+  /** A snapshot is durable. {@code cost}: see {@link ReplayCost#relative}. */
+  void add(SnapshotId id, double cost) {
+    double merged = pending.size() == PENDING_MAX ? pending.removeLast().cost() : 0;
+    pending.add(new Pending(id, merged + cost));
+    tick();
+  }
+
+  void tick() {
+    observeMembers();
+    while (!pending.isEmpty()) {
+      Holder holder = holder(pending.element().id().index());
+      if (holder == Holder.CATCHING_UP || (holder == Holder.ABSENT && isWorthKeeping())) {
+        return;
+      }
+      truncate(holder);
+    }
+  }
+
+  /**
+   * Releases this group's entries up to {@code index}, which are in the WAL's oldest segment, after
+   * a snapshot if none covers them.
+   */
+  public void release(long index, Pressure pressure) {
+    while (truncated < index && !pending.isEmpty()) {
+      Holder holder = holder(pending.element().id().index());
+      if (pressure == Pressure.WORTHWHILE
+          || (holder == Holder.CATCHING_UP && pressure == Pressure.BOUND)) {
+        return;
+      }
+      truncate(holder);
+    }
+    if (truncated < index) {
+      replica.snapshots().wantCovering(index, pressure != Pressure.WORTHWHILE);
+    }
+  }
+
+  private void truncate(Holder holder) {
+    abandoned |= holder == Holder.ABSENT;
+    SnapshotId id = pending.remove().id();
+    if (id.index() > truncated) {
+      truncated = id.index();
+      raft.storedAfter(id.index(), id.term());
+      host.truncateLog(id);
+    }
+  }
+
+  private boolean isWorthKeeping() {
+    return !abandoned && pending.stream().mapToDouble(Pending::cost).sum() <= ABSENT_COST_MAX;
+  }
+
+  private void observeMembers() {
+    GroupConfig config = raft.config();
+    boolean complete = config.size() == config.voterCount();
+    for (int i = 0; complete && i < config.size(); i++) {
+      complete = raft.isHeard(config.member(i));
+    }
+    if (complete) {
+      abandoned = false;
+      disturbed &= replica.now() - disturbedAt < FOLLOWER_NANOS;
+    } else {
+      disturbed = true;
+      disturbedAt = replica.now();
+    }
+  }
+
+  private Holder holder(long index) {
+    if (!raft.leads()) {
+      return disturbed ? Holder.ABSENT : Holder.NOBODY;
+    }
+    Holder holder = Holder.NOBODY;
+    for (Status.Follower follower : raft.status().followers()) {
+      if (follower.match() < index) {
+        if (follower.answering() && raft.isHeard(follower.replica())) {
+          return Holder.CATCHING_UP;
+        }
+        holder = Holder.ABSENT;
+      }
+    }
+    return holder;
+  }
+}

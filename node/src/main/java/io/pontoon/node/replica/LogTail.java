@@ -1,0 +1,112 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.node.raft.Entry;
+import io.pontoon.node.raft.Input;
+import io.pontoon.node.raft.RaftCore;
+import io.pontoon.node.raft.Ready;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The end of a replica's log in memory, and the entries before it that followers get from disk.
+ * Owned by the replica's lane.
+ */
+@NullMarked
+public final class LogTail {
+  /** More entries of Raft's own than these do not follow one another. */
+  private static final int ENTRIES_OF_RAFT = 8;
+
+  private final Replica replica;
+  private final ReplicaConfig config;
+  private final ReplicaHost host;
+  private final RaftCore raft;
+
+  /** What the entries cost that were applied since the core was last told that it may drop them. */
+  private long unreleasedBytes;
+
+  /** The latest entry of commands that was read from disk, and its timestamp. */
+  private long fetchedIndex;
+
+  private long fetchedStamp;
+
+  LogTail(Replica replica, ReplicaConfig config, ReplicaHost host, RaftCore raft) {
+    this.replica = replica;
+    this.config = config;
+    this.host = host;
+    this.raft = raft;
+  }
+
+  void applied(Entry entry) {
+    unreleasedBytes += entry.cost();
+    if (unreleasedBytes > config.tailBytes()) {
+      release();
+    }
+  }
+
+  /** Applied entries need not stay in memory: restarts and followers read them from disk. */
+  private void release() {
+    unreleasedBytes = 0;
+    raft.step(
+        replica.now(), new Input.SnapshotTaken(replica.appliedIndex(), replica.appliedTerm()));
+  }
+
+  /** See {@link RaftCore#shrinkLog}. */
+  void shrink(long keptBytes, boolean sparesFollowers) {
+    if (raft.logBytes() > keptBytes) {
+      release();
+      raft.shrinkLog(keptBytes, sparesFollowers);
+    }
+  }
+
+  /** A new replica loads a snapshot sooner than it replays the log that the snapshot covers. */
+  void fetch(Ready.Fetch fetch) {
+    if (fetch.first() == 1 && replica.snapshots().newest().index() > 0) {
+      onFetched(fetch, List.of());
+    } else {
+      host.fetch(replica, fetch);
+    }
+  }
+
+  /** Takes the entries that {@link ReplicaHost#fetch} has read; none if it could not. */
+  public void onFetched(Ready.Fetch fetch, List<Entry> entries) {
+    for (Entry entry : entries) {
+      if (entry.kind() == Entry.Kind.COMMANDS) {
+        fetchedIndex = entry.index();
+        fetchedStamp = LogPayload.stamp(entry.payload());
+      }
+    }
+    raft.step(replica.now(), new Input.Fetched(fetch, entries));
+  }
+
+  /** The index up to which a follower has acknowledged the log; 0 unless this replica leads. */
+  public long matchOf(int follower) {
+    return raft.matchOf(follower);
+  }
+
+  /**
+   * How long ago the first entry behind {@code index} was proposed, ms of the log's time; of an
+   * entry that is no longer in memory it is known only that it is older than later ones. 0 when
+   * there is none, or during hibernation.
+   */
+  public long ageBehind(long index) {
+    if (replica.isAsleep()) {
+      return 0;
+    }
+    if (index < fetchedIndex) {
+      return ageOf(fetchedStamp);
+    }
+    long first = Math.max(index + 1, raft.firstIndex());
+    // Entries of Raft's own carry no time; there are never many in a row.
+    for (long at = first; at <= Math.min(raft.lastIndex(), first + ENTRIES_OF_RAFT); at++) {
+      Entry entry = raft.entry(at);
+      if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {
+        return ageOf(LogPayload.stamp(entry.payload()));
+      }
+    }
+    return index + 1 < raft.firstIndex() ? ageOf(replica.machine().stamp()) : 0;
+  }
+
+  private long ageOf(long stamp) {
+    return Math.max(0, replica.stampNow() - stamp);
+  }
+}

@@ -47,6 +47,7 @@ public final class Metrics {
   private final Supplier<String> id;
   private final MetricRegistry registry = new MetricRegistry();
   private final Map<String, Series> series = new ConcurrentSkipListMap<>();
+  private final Map<String, Gauge<?>> gauges = new ConcurrentSkipListMap<>();
   private final List<Table> tables = new CopyOnWriteArrayList<>();
   private volatile String cluster = "";
 
@@ -134,10 +135,10 @@ public final class Metrics {
             () -> new CountAndSeconds(count.getAsLong(), seconds.getAsDouble()));
   }
 
-  /** Threads may set the same gauge at once, and the registry refuses a second one. */
-  private synchronized void replace(String key, Gauge<?> gauge) {
-    registry.remove(key);
-    registry.register(key, gauge);
+  /** Registers a key only once, so that threads may set its gauge at once, or during a scrape. */
+  private void replace(String key, Gauge<?> gauge) {
+    gauges.put(key, gauge);
+    registry.<Gauge<Object>>gauge(key, () -> () -> gauges.get(key).getValue());
   }
 
   /** From now on these gauges are shown too. */

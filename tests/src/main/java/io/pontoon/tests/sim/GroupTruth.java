@@ -21,13 +21,12 @@ final class GroupTruth {
   /** The history behind each position that ever stood in any log. */
   private final Map<Position, Long> histories = new HashMap<>();
 
-  /** History, and term, up to each committed index; and the latest term known when it was. */
+  /** History, and term, up to each committed index; and the term in which it was committed. */
   private long[] committed = new long[1024];
 
   private long[] committedTerms = new long[1024];
   private long[] committedIn = new long[1024];
   private int lastCommitted;
-  private long latestTerm;
 
   /** The state after an index, as the first replica had it that was looked at there. */
   private final Map<Long, String> states = new HashMap<>();
@@ -71,8 +70,12 @@ final class GroupTruth {
     }
   }
 
-  /** State-machine safety: all replicas apply the same entry at each index. */
-  void applied(SimNode node, long index, long term, long history) {
+  /**
+   * State-machine safety: all replicas apply the same entry at each index.
+   *
+   * @param replicaTerm the term of the replica that applies it: the entry was committed by then
+   */
+  void applied(SimNode node, long index, long term, long history, long replicaTerm) {
     if (index <= lastCommitted) {
       if (committed[(int) index] != history) {
         throw new SimFailure(
@@ -102,7 +105,7 @@ final class GroupTruth {
     }
     committed[lastCommitted] = history;
     committedTerms[lastCommitted] = term;
-    committedIn[lastCommitted] = latestTerm;
+    committedIn[lastCommitted] = replicaTerm;
   }
 
   /** The history up to a snapshot's index; it must be one of what was committed. */
@@ -135,13 +138,9 @@ final class GroupTruth {
     return config != null && !config.votes(replica);
   }
 
-  void term(long term) {
-    latestTerm = Math.max(latestTerm, term);
-  }
-
   /**
-   * Election safety, and leader completeness: the leader of a term has all that was committed
-   * before anybody knew of that term.
+   * Election safety, and leader completeness: the leader of a term has all that was committed in an
+   * earlier term. An entry of an earlier term may be committed in a later one (thesis 3.6.2).
    */
   void leads(SimNode node, long term, ReplicaWatch log) {
     Integer other = leaders.putIfAbsent(term, node.id());
@@ -154,7 +153,7 @@ final class GroupTruth {
       return;
     }
     for (int index = lastCommitted; index > 0; index--) {
-      if (committedIn[index] < term || committedTerms[index] < term) {
+      if (committedIn[index] < term) {
         if (log.lacks(index, committed[index])) {
           throw new SimFailure(
               "leader completeness",

@@ -126,8 +126,7 @@ final class Nemesis {
       case SLOW_NODE -> slow(any(chance), fault, (int) chance.magnitude(10, 1_000));
       case PAUSE -> pause(fault, chance);
       case STALL -> stall(fault, chance);
-      case LANE_STALL ->
-          laneStalls.strike(fault, chance.chance(0.8) ? target(chance) : any(chance), chance);
+      case LANE_STALL -> laneStalls.strike(fault, mostlyTarget(chance), chance);
       case CLOCK_JUMP -> jump(chance);
       case CLOCK_DRIFT -> any(chance).rate(DRIFT_SLOW + 0.1 * chance.unit());
       case CLOCK_BEYOND -> any(chance).rate(chance.chance(0.5) ? BEYOND_SLOW : BEYOND_FAST);
@@ -147,6 +146,10 @@ final class Nemesis {
   private SimProcess any(SimRandom chance) {
     int index = chance.below(world.nodes().size() + world.routers().size());
     return process(index);
+  }
+
+  private SimProcess mostlyTarget(SimRandom chance) {
+    return chance.chance(0.8) ? target(chance) : any(chance);
   }
 
   private SimProcess process(int index) {
@@ -223,7 +226,7 @@ final class Nemesis {
   }
 
   private void oneWay(Fault fault, SimRandom chance) {
-    SimProcess lonely = chance.chance(0.8) ? target(chance) : any(chance);
+    SimProcess lonely = mostlyTarget(chance);
     boolean heard = chance.chance(0.5);
     List<SimProcess[]> cuts = new ArrayList<>();
     for (int i = 0; i < world.nodes().size() + world.routers().size(); i++) {
@@ -281,7 +284,7 @@ final class Nemesis {
   }
 
   private void pause(Fault fault, SimRandom chance) {
-    SimProcess process = chance.chance(0.8) ? target(chance) : any(chance);
+    SimProcess process = mostlyTarget(chance);
     if (process.isUp()) {
       process.processRun().pauseUntil(world.time() + fault.lasts());
     }

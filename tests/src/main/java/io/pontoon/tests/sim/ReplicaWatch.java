@@ -149,9 +149,10 @@ final class ReplicaWatch {
           "state-machine safety",
           "group " + replica.group() + ": " + node + " goes back from " + applied + " to " + now);
     }
+    long term = replica.raftStatus().term();
     for (long index = applied + 1; index <= now; index++) {
       int at = (int) (index - first);
-      truth.applied(node, index, entries[at].term(), histories[at]);
+      truth.applied(node, index, entries[at].term(), histories[at], term);
     }
     applied = now;
     if (now % STATE_EVERY == 0) {
@@ -181,7 +182,6 @@ final class ReplicaWatch {
         && before.leader() == now.leader()) {
       return;
     }
-    truth.term(now.term());
     world.trace().mix(now.term() * 31 + now.role().ordinal());
     world.say(
         () ->

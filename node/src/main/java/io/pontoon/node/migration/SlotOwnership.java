@@ -2,6 +2,7 @@ package io.pontoon.node.migration;
 
 import io.pontoon.common.ring.OwnedSlots;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.SparseLongs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -48,7 +49,7 @@ public final class SlotOwnership implements OwnedSlots {
    * The last move of each slot, to here or from here. Of a slot that came, commands by older maps
    * are turned away; and what is still on its way of an older move is not let in.
    */
-  private long[] since;
+  private SparseLongs since;
 
   private final TreeMap<Integer, Outgoing> outgoing = new TreeMap<>();
   private final TreeMap<Integer, Incoming> incoming = new TreeMap<>();
@@ -82,7 +83,7 @@ public final class SlotOwnership implements OwnedSlots {
 
   /** Whether a command for this slot, sent by the map of this epoch, is not for this group. */
   public boolean redirects(int slot, long epoch) {
-    return !serves(slot) || epoch < rulesEpoch || since != null && epoch < since[slot];
+    return !serves(slot) || epoch < rulesEpoch || since != null && epoch < since.get(slot);
   }
 
   /** Whether a slot is here and not on its way out. */
@@ -166,7 +167,7 @@ public final class SlotOwnership implements OwnedSlots {
 
   /** The last move of a slot, to here or from here; 0 when there was none. */
   public long since(int slot) {
-    return since == null ? 0 : since[slot];
+    return since == null ? 0 : since.get(slot);
   }
 
   /** From here on nothing more is done to the slot; false when it was not here to be given away. */
@@ -232,9 +233,9 @@ public final class SlotOwnership implements OwnedSlots {
 
   private void moved(int slot, long move) {
     if (since == null) {
-      since = new long[Slots.COUNT];
+      since = new SparseLongs(Slots.COUNT, 0);
     }
-    since[slot] = Math.max(since[slot], move);
+    since.set(slot, Math.max(since.get(slot), move));
   }
 
   /** The source must begin again with this slot. */
@@ -271,16 +272,15 @@ public final class SlotOwnership implements OwnedSlots {
                 + 8
                 + states.length
                 + 1
-                + (since == null ? 0 : since.length * 8)
+                + (since == null ? 0 : Slots.COUNT * 8)
                 + 4
                 + outgoing.size() * (4 + 4 + 8)
                 + 4
                 + incoming.size() * (4 + 4 + 8 + 8 + 4)
                 + slots.length);
     out.put(VERSION).putLong(lastChange).put(states).put((byte) (since == null ? 0 : 1));
-    if (since != null) {
-      out.asLongBuffer().put(since);
-      out.position(out.position() + since.length * 8);
+    for (int slot = 0; since != null && slot < Slots.COUNT; slot++) {
+      out.putLong(since.get(slot));
     }
     out.putInt(outgoing.size());
     for (Outgoing each : outgoing.values()) {
@@ -317,9 +317,10 @@ public final class SlotOwnership implements OwnedSlots {
     lastChange = in.getLong();
     in.get(states);
     if (in.get() != 0) {
-      since = new long[Slots.COUNT];
-      in.asLongBuffer().get(since);
-      in.position(in.position() + since.length * 8);
+      since = new SparseLongs(Slots.COUNT, 0);
+      for (int slot = 0; slot < Slots.COUNT; slot++) {
+        since.set(slot, in.getLong());
+      }
     }
     for (int left = in.getInt(); left > 0; left--) {
       Outgoing each = new Outgoing(in.getInt(), in.getInt(), in.getLong());

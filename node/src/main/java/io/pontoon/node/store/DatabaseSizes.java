@@ -8,7 +8,7 @@ import io.pontoon.common.ring.Slots;
  * there is only database 0.
  */
 final class DatabaseSizes {
-  private final int[][] keys = new int[Database.ALL][];
+  private final SparseLongs[] keys = new SparseLongs[Database.ALL];
   private final long[] all = new long[Database.ALL];
   private final long[] expiring = new long[Database.ALL];
   private final byte[] prefix = new byte[Database.PREFIX];
@@ -31,9 +31,9 @@ final class DatabaseSizes {
       return;
     }
     if (keys[database] == null) {
-      keys[database] = new int[Slots.COUNT];
+      keys[database] = new SparseLongs(Slots.COUNT, 0);
     }
-    keys[database][slot] += change;
+    keys[database].add(slot, change);
     all[database] += change;
     expiring[database] += Cell.expiring(cell) ? change : 0;
   }
@@ -51,15 +51,15 @@ final class DatabaseSizes {
     for (int slot = hidden.isEmpty() || size == 0 ? -1 : hidden.next(0);
         slot >= 0;
         slot = hidden.next(slot + 1)) {
-      size -= keys[database][slot];
+      size -= keys[database].get(slot);
     }
     return size;
   }
 
   /** Clients' sessions in a slot. */
   int sessions(int slot) {
-    int[] sessions = keys[Database.SESSIONS];
-    return sessions == null ? 0 : sessions[slot];
+    SparseLongs sessions = keys[Database.SESSIONS];
+    return sessions == null ? 0 : (int) sessions.get(slot);
   }
 
   /** Keys of a database other than 0 that have an expiry. */

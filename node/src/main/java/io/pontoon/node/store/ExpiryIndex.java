@@ -1,7 +1,6 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.ring.Slots;
-import java.util.Arrays;
 
 /**
  * For each slot a time before which nothing in it expires, and a tree of the least over them: what
@@ -12,24 +11,23 @@ import java.util.Arrays;
 final class ExpiryIndex {
   // The leaf of slot s stands at COUNT + s, the parent of i at i / 2. Not made before the first key
   // that expires.
-  private long[] least;
+  private SparseLongs least;
 
   /** No entry of the keyspace expires before this. */
   long earliest() {
-    return least == null ? Long.MAX_VALUE : least[1];
+    return least == null ? Long.MAX_VALUE : least.get(1);
   }
 
   long heapBytes() {
-    return least == null ? 0 : least.length * 8L;
+    return least == null ? 0 : least.length() * 8L;
   }
 
   void lower(int slot, long time) {
     if (least == null) {
-      least = new long[Slots.COUNT * 2];
-      Arrays.fill(least, Long.MAX_VALUE);
+      least = new SparseLongs(Slots.COUNT * 2, Long.MAX_VALUE);
     }
-    for (int at = Slots.COUNT + slot; at > 0 && least[at] > time; at /= 2) {
-      least[at] = time;
+    for (int at = Slots.COUNT + slot; at > 0 && least.get(at) > time; at /= 2) {
+      least.set(at, time);
     }
   }
 
@@ -38,9 +36,9 @@ final class ExpiryIndex {
       return;
     }
     int at = Slots.COUNT + slot;
-    least[at] = time;
+    least.set(at, time);
     for (at /= 2; at > 0; at /= 2) {
-      least[at] = Math.min(least[2 * at], least[2 * at + 1]);
+      least.set(at, Math.min(least.get(2 * at), least.get(2 * at + 1)));
     }
   }
 
@@ -53,7 +51,7 @@ final class ExpiryIndex {
       return Slots.COUNT;
     }
     int at = Slots.COUNT + slot;
-    while (least[at] > now) {
+    while (least.get(at) > now) {
       // Up until there is a right neighbour, then to that: everything left of it is done.
       while ((at & 1) == 1) {
         at /= 2;
@@ -64,7 +62,7 @@ final class ExpiryIndex {
       at++;
     }
     while (at < Slots.COUNT) {
-      at = least[2 * at] <= now ? 2 * at : 2 * at + 1;
+      at = least.get(2 * at) <= now ? 2 * at : 2 * at + 1;
     }
     return at - Slots.COUNT;
   }

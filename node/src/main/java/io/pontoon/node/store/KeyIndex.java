@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.ring.Slots;
+import java.util.ArrayList;
 import java.util.Arrays;
 
 /**
@@ -39,10 +40,14 @@ final class KeyIndex {
   private final ExpiryIndex expiry = new ExpiryIndex();
   private final SlotWalk walk;
 
-  private long[] single = new long[Slots.COUNT];
-  private int[] counts = new int[Slots.COUNT];
+  private final SparseLongs single = new SparseLongs(Slots.COUNT, BucketTable.NONE);
+  private final SparseLongs counts = new SparseLongs(Slots.COUNT, 0);
   private final long[] groupCounts = new long[Slots.COUNT >>> GROUP_SHIFT];
-  private long[][] directories;
+
+  /** For each slot that was ever split, its place in {@link #directories}; else -1. */
+  private final SparseLongs directoryAt = new SparseLongs(0, -1);
+
+  private final ArrayList<long[]> directories = new ArrayList<>();
   private long directoryBytes;
   private long size;
   private long expiring;
@@ -63,7 +68,7 @@ final class KeyIndex {
   }
 
   int slotSize(int slot) {
-    return slot < counts.length ? counts[slot] : 0;
+    return slot < counts.length() ? (int) counts.get(slot) : 0;
   }
 
   /** All entries in their order. */
@@ -75,10 +80,10 @@ final class KeyIndex {
     return expiry;
   }
 
-  /** Bytes on the heap, about. */
+  /** Bytes on the heap, about, if every slot has keys. */
   long heapBytes() {
-    return single.length * 8L
-        + counts.length * 4L
+    return single.length() * 8L
+        + counts.length() * 4L
         + groupCounts.length * 8L
         + expiry.heapBytes()
         + directoryBytes;
@@ -101,7 +106,7 @@ final class KeyIndex {
     long at = arena.address(BucketTable.cell(table));
     BucketTable.insert(
         at, BucketTable.capacity(table), BucketTable.tag(hash, BucketTable.depth(table)), entry);
-    counts[slot]++;
+    counts.add(slot, 1);
     keys(slot, 1);
     expiryChanged(slot, at, Keyspace.NO_EXPIRY, expireAt);
   }
@@ -135,7 +140,7 @@ final class KeyIndex {
     BucketTable.remove(at, capacity, BucketTable.tag(hash, BucketTable.depth(table)), entry);
     expiryChanged(slot, at, expireAt, Keyspace.NO_EXPIRY);
     keys(slot, -1);
-    if (--counts[slot] == 0) {
+    if (counts.add(slot, -1) == 0) {
       dropTables(slot);
     } else if (BucketTable.count(at) < capacity / 5 && capacity > 8) {
       setTable(slot, hash, table, BucketTable.resize(arena, table, BucketTable.count(at) * 2));
@@ -150,8 +155,8 @@ final class KeyIndex {
       at -= groupCounts[group++];
     }
     int slot = group << GROUP_SHIFT;
-    while (at >= counts[slot]) {
-      at -= counts[slot++];
+    while (at >= counts.get(slot)) {
+      at -= counts.get(slot++);
     }
     long second = KeyHash.mix(random);
     long table = table(slot, second);
@@ -164,12 +169,18 @@ final class KeyIndex {
    * empty.
    */
   long table(int slot, long hash) {
-    long table = slot < single.length ? single[slot] : BucketTable.NONE;
-    if (table != BucketTable.NONE || directories == null || slot >= directories.length) {
+    long table = slot < single.length() ? single.get(slot) : BucketTable.NONE;
+    if (table != BucketTable.NONE) {
       return table;
     }
-    long[] directory = directories[slot];
+    long[] directory = directory(slot);
     return directory == null ? BucketTable.NONE : directory[entryIn(directory, hash)];
+  }
+
+  /** Null unless the slot is split. */
+  private long[] directory(int slot) {
+    long at = slot < directoryAt.length() ? directoryAt.get(slot) : -1;
+    return at < 0 ? null : directories.get((int) at);
   }
 
   private static int entryIn(long[] directory, long hash) {
@@ -177,13 +188,15 @@ final class KeyIndex {
   }
 
   private long tableWithRoom(int slot, long hash) {
-    if (slot >= single.length) {
-      single = Arrays.copyOf(single, 2 * Slots.COUNT);
-      counts = Arrays.copyOf(counts, 2 * Slots.COUNT);
+    if (slot >= single.length()) {
+      single.grow(2 * Slots.COUNT);
+      counts.grow(2 * Slots.COUNT);
     }
     long table = table(slot, hash);
     if (table == BucketTable.NONE) {
-      return single[slot] = BucketTable.create(arena, 1, 0);
+      table = BucketTable.create(arena, 1, 0);
+      single.set(slot, table);
+      return table;
     }
     while (true) {
       int capacity = BucketTable.capacity(table);
@@ -260,19 +273,19 @@ final class KeyIndex {
 
   /** The slot's directory, with at least {@code depth} bits. */
   private long[] directoryFor(int slot, int depth) {
-    if (directories == null) {
-      directories = new long[Slots.COUNT][];
-      directoryBytes = Slots.COUNT * 4L;
-    }
-    if (slot >= directories.length) {
-      directories = Arrays.copyOf(directories, 2 * Slots.COUNT);
+    while (slot >= directoryAt.length()) {
+      directoryAt.grow(directoryAt.length() + Slots.COUNT);
       directoryBytes += Slots.COUNT * 4L;
     }
-    long[] directory = directories[slot];
+    if (directoryAt.get(slot) < 0) {
+      directoryAt.set(slot, directories.size());
+      directories.add(null);
+    }
+    long[] directory = directory(slot);
     if (directory == null) {
-      directory = new long[] {single[slot], single[slot]};
+      directory = new long[] {single.get(slot), single.get(slot)};
       directoryBytes += 2 * 8;
-      single[slot] = BucketTable.NONE;
+      single.set(slot, BucketTable.NONE);
     } else if (directory.length < 1 << depth) {
       long[] twice = new long[directory.length * 2];
       for (int i = 0; i < twice.length; i++) {
@@ -281,16 +294,16 @@ final class KeyIndex {
       directoryBytes += directory.length * 8L;
       directory = twice;
     }
-    directories[slot] = directory;
+    directories.set((int) directoryAt.get(slot), directory);
     return directory;
   }
 
   private void setTable(int slot, long hash, long before, long after) {
-    if (single[slot] == before) {
-      single[slot] = after;
+    if (single.get(slot) == before) {
+      single.set(slot, after);
       return;
     }
-    long[] directory = directories[slot];
+    long[] directory = directory(slot);
     int depth = BucketTable.depth(before);
     int width = 1 << Integer.numberOfTrailingZeros(directory.length) - depth;
     int start = entryIn(directory, hash) & -width;
@@ -298,13 +311,12 @@ final class KeyIndex {
   }
 
   private void dropTables(int slot) {
-    if (single[slot] != BucketTable.NONE) {
-      arena.free(BucketTable.cell(single[slot]));
-      single[slot] = BucketTable.NONE;
+    if (single.get(slot) != BucketTable.NONE) {
+      arena.free(BucketTable.cell(single.get(slot)));
+      single.set(slot, BucketTable.NONE);
       return;
     }
-    long[] directory = directories[slot];
-    directories[slot] = null;
+    long[] directory = directories.set((int) directoryAt.get(slot), null);
     directoryBytes -= directory.length * 8L;
     for (int i = 0; i < directory.length; i++) {
       if (i == 0 || directory[i] != directory[i - 1]) {

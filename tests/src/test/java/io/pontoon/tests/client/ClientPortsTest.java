@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class ClientPortsTest {
   @BeforeEach
   void theDoorsAreKnown(TestCluster cluster) {
     this.cluster = cluster;
-    doors = cluster.nodes().stream().map(cluster::clientPort).toList();
+    doors = cluster.nodes().stream().flatMap(node -> cluster.clientPorts(node).stream()).toList();
     Await.until(
         "every door knows all the others and every leader",
         SOON,
@@ -201,13 +202,16 @@ class ClientPortsTest {
   }
 
   /** It wants two masters with slots; who leads is chance when an earlier test has killed nodes. */
-  private static void benchmark(String cli, String door) {
+  private void benchmark(String cli, String door) {
     if (run(cli, "-p", door, "CLUSTER", "INFO").contains("cluster_size:1")) {
       return;
     }
     String bench =
         run(Places.tool("redis-benchmark"), "-p", door, "--cluster", "-n", "3000", "-t", "set");
-    assertTrue(bench.matches("(?s)Cluster has [23] master nodes.*"), bench);
+    assertTrue(
+        IntStream.rangeClosed(2, doors.size())
+            .anyMatch(masters -> bench.startsWith("Cluster has " + masters + " master nodes")),
+        bench);
     assertTrue(bench.contains("3000 requests completed"), bench);
     assertFalse(bench.contains("Error"), bench);
   }
@@ -255,7 +259,7 @@ class ClientPortsTest {
   void aLostNodeIsLeftForTheNewLeaders() {
     List<String> acknowledged = new ArrayList<>();
     cluster.kill("node1");
-    doors = doors.subList(1, doors.size());
+    doors = doors.subList(cluster.clientPorts("node1").size(), doors.size());
     Await.until(
         "the others lead all groups",
         SOON,

@@ -51,7 +51,20 @@ class SubscribersTest {
   @Test
   @Tag("long")
   void nothingIsMissedWhileEachNodeIsKilledAndTheChannelsMove() {
-    try (TestCluster cluster = TestCluster.start(3, 2, "--set", "router.deadline=60s");
+    try (TestCluster cluster =
+            TestCluster.start(
+                3,
+                2,
+                "--set",
+                "router.deadline=60s",
+                "--set",
+                "rebalance.slots-per-second=400",
+                "--set",
+                "rebalance.slots-per-group=32",
+                "--set",
+                "rebalance.slots=64",
+                "--set",
+                "rebalance.group-lingers=12s");
         RespConnection writer = cluster.connect();
         RespConnection messages = cluster.connect();
         RespConnection events = cluster.connect();

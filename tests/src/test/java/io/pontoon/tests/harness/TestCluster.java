@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Real nodes and a router on this machine, each a process of its own, started and stopped by {@code
@@ -31,11 +32,13 @@ public final class TestCluster implements Target {
   private final List<String> nodes = new ArrayList<>();
   private final Set<String> paused = new TreeSet<>();
   private final Leash leash;
+  private final int lanes;
   private Path program = Places.launcher();
 
   private TestCluster(Path dir, int port, int nodeCount, int lanes) {
     this.dir = dir;
     this.port = port;
+    this.lanes = lanes;
     this.leash = new Leash(dir, lanes);
     for (int i = 1; i <= nodeCount; i++) {
       nodes.add("node" + i);
@@ -141,6 +144,11 @@ public final class TestCluster implements Target {
   /** Where a node takes clients that know the slots. */
   public int clientPort(String node) {
     return portOf(node, "client");
+  }
+
+  /** The client ports of all lanes of a node, unless the test has set {@code lanes} itself. */
+  public List<Integer> clientPorts(String node) {
+    return IntStream.range(0, lanes).mapToObj(lane -> clientPort(node) + lane).toList();
   }
 
   /** Where a node or router tells its metrics. */

@@ -224,6 +224,15 @@ groups:
       summary: Replicas in cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} have different checksums; the node logs name the group.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/ReplicasDiffer?viewPanel=63617
       runbook: ops/docs/runbooks/ReplicasDiffer.md
+  - alert: PontoonNoRoom
+    expr: (max by (namespace, service, cluster) (sum by (namespace, service, cluster, node) (pontoon_placement_blocked))) > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: No node of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has room for {{ $value }} replicas and slots that have to move.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/NoRoom?viewPanel=50828
+      runbook: ops/docs/runbooks/NoRoom.md
   - alert: PontoonMoveStuck
     expr: ((max by (namespace, service, cluster) (sum by (namespace, service, cluster, node) (pontoon_placement_pending))) > 0) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (increase(pontoon_slots_migrated_total[30m])) + sum by (namespace, service, cluster) (changes(pontoon_raft_replicas_joining[30m]))) == 0)
     for: 30m

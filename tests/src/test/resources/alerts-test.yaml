@@ -171,3 +171,20 @@ tests:
         summary: Prometheus has no metrics from any Pontoon node.
         runbook: ops/docs/runbooks/ClusterDown.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175
+
+# Only the controller's node counts what is blocked, and the alert survives a change of controllers.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_placement_blocked{cluster="c",node="1",kind="replica"}', values: '4x2 0x10'}
+  - {series: 'pontoon_placement_blocked{cluster="c",node="2",kind="replica"}', values: '0x2 4x10'}
+  - {series: 'pontoon_placement_blocked{cluster="roomy",node="1",kind="replica"}', values: '0x13'}
+  alert_rule_test:
+  - {alertname: PontoonNoRoom, eval_time: 4m}
+  - alertname: PontoonNoRoom
+    eval_time: 6m
+    exp_alerts:
+    - exp_labels: {cluster: c, severity: warning}
+      exp_annotations:
+        summary: No node of cluster c has room for 4 replicas and slots that have to move.
+        runbook: ops/docs/runbooks/NoRoom.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/NoRoom?viewPanel=50828

@@ -96,13 +96,13 @@ class ClusterCommandsTest {
         rows.get(1)
             .matches(
                 "NODE ID {13}ADDRESS {18}ROLE {8}STATE {5}ZONE +GROUPS +LED +LAG +CLIENTS"
-                    + " +INTENT"));
+                    + " +INTENT +PROGRESS"));
     assertEquals(5, rows.size());
     assertTrue(
         rows.get(2)
             .matches(
                 "node1 {15}127\\.0\\.0\\.1:[0-9]+ +LEADER {6}ALIVE {5}zone1 +4 +2 +0"
-                    + " +127.0.0.1:7101 +ACTIVE"),
+                    + " +127.0.0.1:7101 +ACTIVE +-"),
         rows.get(2));
     assertTrue(rows.get(4).matches("node3 .* FOLLOWER +ALIVE +zone3 +4 +1 +10 .*"), rows.get(4));
     cluster.mute(2);
@@ -128,7 +128,7 @@ class ClusterCommandsTest {
         nodes.matches(
             "\\[nodes \\[\\[node_id node1 host 127.0.0.1 client_port :7101 cluster_port :[0-9]+"
                 + " state ALIVE role LEADER last_heartbeat :[0-9]{13} incarnation :0 zone zone1"
-                + " groups :4 led :2 lag :0 intent ACTIVE\\] .*"),
+                + " groups :4 led :2 lag :0 intent ACTIVE phase \\S+ progress \\S+\\] .*"),
         nodes);
   }
 

@@ -22,6 +22,13 @@ public final class PlacementConfig {
           duration("1s", "7d"),
           "60s",
           "how long a node may be dead before its replicas are rebuilt on other nodes");
+  public static final Setting<Integer> ZONE_DEAD_AFTER =
+      Setting.of(
+          "placement.zone-dead-after",
+          duration("0s", "7d"),
+          "0s",
+          "the same when all nodes of a zone with several nodes are dead; 0s: ten times"
+              + " placement.dead-after");
   public static final Setting<Integer> REPLICA_MOVES =
       Setting.of(
           "placement.replica-moves",
@@ -70,6 +77,7 @@ public final class PlacementConfig {
   static final List<Setting<?>> ALL =
       List.of(
           DEAD_AFTER,
+          ZONE_DEAD_AFTER,
           REPLICA_MOVES,
           REPLICA_MOVES_PER_NODE,
           PINS,

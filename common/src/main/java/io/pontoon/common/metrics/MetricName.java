@@ -160,6 +160,20 @@ public enum MetricName {
       Kind.GAUGE,
       "",
       "Replicas on this node that are not voters yet"),
+  NODE_UNFIT(
+      Of.NODE,
+      "pontoon_node_unfit_to_lead",
+      Kind.GAUGE,
+      "",
+      "1 while this node gives up its leaderships: its disk or memory is full, its disk is very"
+          + " slow, or it is far behind"),
+  NODE_PROGRESS(
+      Of.NODE,
+      "pontoon_node_progress_ratio",
+      Kind.GAUGE,
+      "phase",
+      "How far this node has come with loading, catching-up or rebuilding; 1 when that is not in"
+          + " progress"),
   RAFT_LOG_BYTES(
       Of.NODE, "pontoon_raft_log_bytes", Kind.GAUGE, "", "Size of the Raft logs in memory"),
   GROUPS_LEADERLESS(
@@ -406,6 +420,13 @@ public enum MetricName {
       Kind.GAUGE,
       "kind",
       "Replicas and slots that still have to move, according to this node's cluster map"),
+  PLACEMENT_BLOCKED(
+      Of.NODE,
+      "pontoon_placement_blocked",
+      Kind.GAUGE,
+      "kind",
+      "Replicas and slots that have to move and fit on no node; 0 except at the meta group's"
+          + " leader"),
 
   CLIENTS(Of.ROUTER, "pontoon_clients_connected", Kind.GAUGE, "", "Connected clients"),
   CLIENTS_BLOCKED(

@@ -137,6 +137,15 @@ public final class Frame {
   /** From a node: one of its lanes will be silent for a while. Body: {@code PeerPauses.Pause}. */
   public static final byte PAUSE = 62;
 
+  /** From the controller to every node, each second; empty body. Since cluster version 7. */
+  public static final byte LOAD_REQUEST = 70;
+
+  /** The answer to {@link #LOAD_REQUEST}. Body: {@code node.placement.LoadReport}. */
+  public static final byte LOAD_REPORT = 71;
+
+  /** From a node that is still loading. Body: {@link NodeProgress}. Since cluster version 7. */
+  public static final byte PROGRESS = 72;
+
   /** Bytes before the body. */
   public static final int HEADER = 9;
 

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * @param walFiles in how many files
  * @param data its memory, and what has become of keys
  * @param replicas one for each group that the node holds a replica of
+ * @param progress of this node if it is behind, and of the peers that it knows to be loading
  */
 public record NodeStatus(
     int node,
@@ -22,12 +23,25 @@ public record NodeStatus(
     long walBytes,
     int walFiles,
     NodeData data,
-    List<ReplicaStatus> replicas) {
+    List<ReplicaStatus> replicas,
+    List<NodeProgress> progress) {
   /** So many replicas make a part: some hundred kilobytes. */
   private static final int PART_MAX = 512;
 
   public NodeStatus {
     replicas = List.copyOf(replicas);
+    progress = List.copyOf(progress);
+  }
+
+  /** Of a node that knows of no progress. */
+  public NodeStatus(
+      int node,
+      int ageMillis,
+      long walBytes,
+      int walFiles,
+      NodeData data,
+      List<ReplicaStatus> replicas) {
+    this(node, ageMillis, walBytes, walFiles, data, replicas, List.of());
   }
 
   /**
@@ -44,7 +58,8 @@ public record NodeStatus(
     do {
       int end = Math.min(from + PART_MAX, replicas.size());
       NodeStatus part =
-          new NodeStatus(node, ageMillis, walBytes, walFiles, data, replicas.subList(from, end));
+          new NodeStatus(
+              node, ageMillis, walBytes, walFiles, data, replicas.subList(from, end), progress);
       boolean more = end < replicas.size();
       to.accept(Frame.of(allocator, Frame.STATUS, new Part(request, more, part)));
       from = end;
@@ -64,6 +79,6 @@ public record NodeStatus(
   public NodeStatus and(NodeStatus later) {
     List<ReplicaStatus> all = new ArrayList<>(replicas);
     all.addAll(later.replicas);
-    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, all);
+    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, all, progress);
   }
 }

@@ -16,6 +16,10 @@ import java.util.List;
  * while it is used. Any thread may read it.
  */
 public final class Invocation {
+  /** The error of a write command in a script that may only read. */
+  public static final String WRITE_REFUSED =
+      "ERR Write commands are not allowed from read-only scripts.";
+
   /** Heap for each argument beside its bytes, about. */
   private static final int ARGUMENT_OVERHEAD = 128;
 
@@ -157,7 +161,7 @@ public final class Invocation {
   /** Redis's error when the script may not call this command; else null. */
   public String refusal(CommandSpec spec, Args args) {
     if (readOnly && (spec.isWrite() || Publications.takes(spec) || spec.name().equals("pfcount"))) {
-      return "ERR Write commands are not allowed from read-only scripts.";
+      return WRITE_REFUSED;
     }
     if (spec.name().startsWith("xread") && hasBlock(args)) {
       return "ERR " + spec.name() + " command is not allowed with BLOCK option from scripts";

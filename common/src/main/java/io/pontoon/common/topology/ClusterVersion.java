@@ -16,7 +16,7 @@ package io.pontoon.common.topology;
  * 5  scripts, messages, settings of the whole cluster, users
  * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
  *    has microseconds, pins, prefix rules
- * 7  nodes report their capacity and fitness
+ * 7  nodes report their memory, disk and progress
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -93,6 +93,9 @@ public final class ClusterVersion {
 
   /** From here on a backup asks the leaders to pause their slot migrations. */
   public static final int BACKUP_PREPARATION = 7;
+
+  /** From here on nodes report their load to the controller, and their progress while loading. */
+  public static final int LOAD_REPORTS = 7;
 
   private ClusterVersion() {}
 

@@ -14,8 +14,9 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.meta.NodeChanges;
 import io.pontoon.node.placement.Liveness;
+import io.pontoon.node.placement.Load;
+import io.pontoon.node.placement.NewGroups;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ final class AdminRequests {
 
   private final ClusterMap map;
   private final Liveness liveness;
+  private final Load load;
   private final IntUnaryOperator leader;
   private final UpgradeStatus upgrade;
   private final PinControl pins;
@@ -41,12 +43,14 @@ final class AdminRequests {
   AdminRequests(
       ClusterMap map,
       Liveness liveness,
+      Load load,
       IntUnaryOperator leader,
       UpgradeStatus upgrade,
       PinControl pins) {
     this.leader = leader;
     this.map = map;
     this.liveness = liveness;
+    this.load = load;
     this.upgrade = upgrade;
     this.pins = pins;
   }
@@ -168,40 +172,16 @@ final class AdminRequests {
               + " nodes; a node takes "
               + REPLICAS_A_NODE_MAX);
     }
-    TreeMap<Integer, Integer> held = new TreeMap<>();
-    for (GroupInfo group : map.groups()) {
-      group.replicas().forEach(replica -> held.merge(replica.node(), 1, Integer::sum));
-    }
+    NewGroups groups = new NewGroups(map, liveness, load, count);
     List<MapChange> changes = new ArrayList<>();
     for (int group = map.nextGroup(); group <= last; group++) {
-      List<Integer> nodes = spread(live, held, copies);
-      nodes.forEach(node -> held.merge(node, 1, Integer::sum));
+      List<Integer> nodes = groups.next(copies);
+      if (nodes.isEmpty()) {
+        return AdminOutcome.refused("no room for " + count + " more groups: " + groups.refusal());
+      }
       changes.add(new MapChange.AddGroup(group, nodes));
     }
     return new AdminOutcome(null, changes, shown -> shown.nextGroup() > last, "");
-  }
-
-  /** The nodes that hold least, each in a zone of its own as far as there are so many. */
-  private static List<Integer> spread(
-      List<NodeInfo> live, TreeMap<Integer, Integer> held, int copies) {
-    List<NodeInfo> left = new ArrayList<>(live);
-    left.sort(
-        Comparator.<NodeInfo>comparingInt(node -> held.getOrDefault(node.id(), 0))
-            .thenComparingInt(NodeInfo::id));
-    TreeMap<String, Integer> zones = new TreeMap<>();
-    List<Integer> chosen = new ArrayList<>();
-    while (chosen.size() < copies) {
-      NodeInfo best = left.getFirst();
-      for (NodeInfo node : left) {
-        if (zones.getOrDefault(node.zone(), 0) < zones.getOrDefault(best.zone(), 0)) {
-          best = node;
-        }
-      }
-      left.remove(best);
-      zones.merge(best.zone(), 1, Integer::sum);
-      chosen.add(best.id());
-    }
-    return chosen;
   }
 
   private AdminOutcome weigh(int id, int weight) {

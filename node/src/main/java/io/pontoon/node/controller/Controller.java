@@ -13,7 +13,9 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.Load;
+import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.placement.PlacementLimits;
+import io.pontoon.node.placement.Plan;
 import io.pontoon.node.placement.Planner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +87,9 @@ public final class Controller {
   private final PendingChanges pendingChanges = new PendingChanges();
   private final ArrayDeque<MapChange.Depart> ready = new ArrayDeque<>();
   private PinControl pins;
+  private LoadReports reports = new LoadReports(null);
+  private SilentZones silentZones;
+  private volatile Plan.Blocked blocked = Plan.Blocked.NOTHING;
   private ClusterMap planned;
   private long plannedAt;
 
@@ -113,6 +119,27 @@ public final class Controller {
     this.clusterId = clusterId;
     this.around = around;
     this.pins = new PinControl(true, clock::monotonicNanos);
+    this.silentZones = new SilentZones(placementLimits.deadAfterMillis(), 0);
+  }
+
+  /** Sets {@code placement.zone-dead-after}; before the first tick. */
+  public void zoneDeadAfter(long millis) {
+    silentZones = new SilentZones(placementLimits.deadAfterMillis(), millis);
+  }
+
+  /** Sets what asks every node for its {@link LoadReport}; before the first tick. */
+  public void pollReportsWith(Runnable poll) {
+    reports = new LoadReports(poll);
+  }
+
+  /** A node has answered the poll. */
+  public void onReport(int node, LoadReport report) {
+    settled &= !reports.add(node, report, clock.monotonicNanos());
+  }
+
+  /** What fits nowhere; nothing unless this node leads the meta group. Any thread. */
+  public Plan.Blocked blocked() {
+    return blocked;
   }
 
   /** Whether slots that are used together are pinned automatically; before the first tick. */
@@ -143,6 +170,9 @@ public final class Controller {
       pendingChanges.clear();
       ready.clear();
       pins.reset();
+      reports.clear();
+      silentZones.clear();
+      blocked = Plan.Blocked.NOTHING;
       planned = null;
       giveUp();
       return;
@@ -150,6 +180,8 @@ public final class Controller {
     rebalanceProgress.tick(now);
     ruleChangeTimer.tick(map, now).ifPresent(around::request);
     look(map);
+    silentZones.postpone(map, deadSince, now);
+    reports.tick(map, this::deadMillis, now);
     if (map.clusterId() == 0) {
       around.request(new MapChange.Named(clusterId));
     }
@@ -169,8 +201,9 @@ public final class Controller {
 
   private void plan(ClusterMap map) {
     ClusterMap expected = pendingChanges.on(map, now);
-    List<MapChange> plan =
-        planner.plan(expected, this::deadMillis, load(expected), placementLimits);
+    Plan decided = planner.decide(expected, this::deadMillis, load(expected), placementLimits);
+    List<MapChange> plan = decided.changes();
+    noteBlocked(decided.blocked());
     ready.clear(); // each slot goes where it should by itself: it is in this plan too
     for (MapChange change : plan) {
       if (change instanceof MapChange.Depart depart) {
@@ -182,6 +215,19 @@ public final class Controller {
     planned = map;
     plannedAt = now;
     settled = plan.isEmpty() && pendingChanges.isEmpty() && deadSince.isEmpty();
+  }
+
+  private void noteBlocked(Plan.Blocked next) {
+    if (blocked.reason().isEmpty() && !next.reason().isEmpty()) {
+      log.warn(
+          "placement is blocked for {} replicas and {} slots: {}",
+          next.replicas(),
+          next.slots(),
+          next.reason());
+    } else if (!blocked.reason().isEmpty() && next.reason().isEmpty()) {
+      log.info("placement is no longer blocked");
+    }
+    blocked = next;
   }
 
   private void request(MapChange change) {
@@ -288,7 +334,17 @@ public final class Controller {
 
       @Override
       public long bytes(int group) {
-        return 0;
+        return reports.bytes(group);
+      }
+
+      @Override
+      public @Nullable LoadReport report(int node) {
+        return reports.of(node);
+      }
+
+      @Override
+      public boolean awaitsReport(int node) {
+        return reports.isAwaited(node);
       }
 
       @Override
@@ -325,14 +381,14 @@ public final class Controller {
     } else if (words.equals(List.of("MIGRATE", "STATUS"))) {
       adminOutcome = AdminOutcome.told(rebalanceProgress.migrations(map));
     } else if (words.size() == 2 && words.getLast().equals("STATUS")) {
-      adminOutcome = AdminOutcome.told(rebalanceProgress.text(map));
+      adminOutcome = AdminOutcome.told(rebalanceProgress.text(map) + obstacles(map));
     } else if (SlotUsage.isReport(words)) {
       adminOutcome = pins.report(words, map.ring().pins());
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are in progress; try again");
     } else {
       AdminRequests requests =
-          new AdminRequests(map, this::deadMillis, around::leader, upgrade, pins);
+          new AdminRequests(map, this::deadMillis, load(map), around::leader, upgrade, pins);
       boolean ofUsers = words.equals(AdminRequest.CHANGE_USERS);
       adminOutcome = ofUsers ? requests.judge(request.users()) : requests.judge(words);
       log.info(
@@ -348,6 +404,29 @@ public final class Controller {
       adminOutcome.changes().forEach(around::request);
       waiting.add(new Waiting(request.id(), adminOutcome, answer, now + ANSWER_NANOS));
     }
+  }
+
+  /** The lines of {@code REBALANCE STATUS} that tell why redundancy or balance is missing. */
+  private String obstacles(ClusterMap map) {
+    return "\ngroups_under_replicated:"
+        + map.groups().stream().filter(group -> lacksVoter(map, group)).count()
+        + "\nzones_silent:"
+        + silentZones.count()
+        + "\nreplicas_blocked:"
+        + blocked.replicas()
+        + "\nslots_blocked:"
+        + blocked.slots()
+        + "\nblocked_reason:"
+        + (blocked.reason().isEmpty() ? "none" : blocked.reason());
+  }
+
+  private boolean lacksVoter(ClusterMap map, GroupInfo group) {
+    int live = 0;
+    for (GroupInfo.ReplicaInfo replica : group.replicas()) {
+      boolean isThere = map.node(replica.node()) != null && deadMillis(replica.node()) == 0;
+      live += isThere && replica.role() != GroupInfo.Role.JOINING ? 1 : 0;
+    }
+    return live < Math.min(map.ring().replication(), map.nodes().size());
   }
 
   private void answer(ClusterMap map) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.SnapshotChunk.Reply.State;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.replica.Replica;
@@ -9,6 +10,7 @@ import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -30,6 +32,9 @@ final class IncomingSnapshots {
   /** Loaded in one go; other tasks of the disk thread run in between. */
   private static final int SLICE_BYTES = 256 << 10;
 
+  /** An offer that does not fit is failed this often, to free the sender's turn for others. */
+  private static final long GIVE_WAY_NANOS = 5_000_000_000L;
+
   private final LaneContext parts;
   private final Consumer<LaneMessage> tell;
   private final Replies replies;
@@ -37,6 +42,12 @@ final class IncomingSnapshots {
 
   /** Stored chunks that are not acknowledged yet, since the disk's rate limit does not allow it. */
   private final ArrayDeque<LaneMessage.ChunkStored> unacknowledged = new ArrayDeque<>();
+
+  /** By group: snapshots that did not fit this node's memory. */
+  private final Map<Integer, Refusal> refusals = new HashMap<>();
+
+  /** {@code bytes}: the least that the group is known to need; {@code at}: the last FAILED. */
+  private record Refusal(long bytes, long at) {}
 
   /** Sends replies to a leader. */
   interface Replies {
@@ -56,6 +67,15 @@ final class IncomingSnapshots {
     SnapshotReader reader; // used by the disk thread
     StateMachine machine; // used by the disk thread while it loads
 
+    /** The memory of the state that this snapshot replaces. */
+    final long replacedBytes;
+
+    /** Set by the disk thread: how much of the file is loaded, and the memory that takes. */
+    volatile long loadedBytes;
+
+    volatile long usedBytes;
+    volatile boolean overflowed;
+
     /** Whether the part received earlier has been checked. */
     boolean ready;
 
@@ -71,6 +91,7 @@ final class IncomingSnapshots {
       this.id = offer.id();
       this.fingerprint = offer.fingerprint();
       this.size = offer.size();
+      this.replacedBytes = replica.machine().usedBytes();
     }
 
     boolean isOf(SnapshotChunk chunk) {
@@ -107,7 +128,11 @@ final class IncomingSnapshots {
         drop(old, false);
       }
       address(stream, offer, now);
+      if (!reserveMemory(stream, now)) {
+        return;
+      }
       if (!parts.diskSpace().takesSnapshot(offer.size()) || !parts.transfers().takeIn()) {
+        parts.snapshotMemory().release(replica.group());
         replies.send(stream, 0, State.LATER);
         return;
       }
@@ -121,6 +146,44 @@ final class IncomingSnapshots {
       Stream asked = stream;
       parts.disk().execute(() -> tell.accept(stored(asked, State.GO_ON_FROM, null)));
     }
+  }
+
+  /**
+   * Reserves memory for an offered snapshot, or refuses it. A state is no smaller than its file.
+   */
+  private boolean reserveMemory(Stream stream, long now) {
+    int group = stream.replica.group();
+    Refusal before = refusals.get(group);
+    long bytes = Math.max(stream.size, before == null ? 0 : before.bytes);
+    if (group == GroupInfo.META
+        || parts.snapshotMemory().reserve(group, bytes - stream.replacedBytes)) {
+      refusals.remove(group);
+      return true;
+    }
+    if (before == null) {
+      log.warn(
+          "group {}: refusing a snapshot of {} bytes, which does not fit memory.max; raise that, or"
+              + " add a node",
+          group,
+          bytes);
+      refusals.put(group, new Refusal(0, now));
+    }
+    boolean givesWay = before != null && now - before.at >= GIVE_WAY_NANOS;
+    if (givesWay) {
+      refusals.put(group, new Refusal(before.bytes, now));
+    }
+    replies.send(stream, 0, givesWay ? State.FAILED : State.LATER);
+    return false;
+  }
+
+  /** The share of a group's snapshot that is received and loaded; -1 if none is on its way. */
+  double received(int group) {
+    Stream stream = streams.get(group);
+    if (stream == null) {
+      return refusals.containsKey(group) ? 0 : -1;
+    }
+    long stored = stream.loading ? stream.size : stream.announced;
+    return Math.min(1, (stored + stream.loadedBytes) / (2.0 * Math.max(1, stream.size)));
   }
 
   /** The leader may be another than the one that began the transfer. */
@@ -253,9 +316,20 @@ final class IncomingSnapshots {
         machine.load(block);
         loaded += block.length;
       }
+      checkMemory(stream, machine, loaded);
       parts.disk().execute(() -> load(stream, machine));
     } catch (IOException | IllegalArgumentException failed) {
       tell.accept(new LaneMessage.SnapshotLoaded(stream, null, failed));
+    }
+  }
+
+  /** Small keys take several times their size in the file, which shows only while they load. */
+  private void checkMemory(Stream stream, StateMachine machine, int loaded) throws IOException {
+    stream.loadedBytes = stream.loadedBytes + loaded;
+    stream.usedBytes = machine.usedBytes();
+    if (!parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)) {
+      stream.overflowed = true;
+      throw new IOException("it does not fit memory.max; raise that, or add a node");
     }
   }
 
@@ -272,6 +346,9 @@ final class IncomingSnapshots {
     if (loaded.failure() != null) {
       if (stream.machine != null) {
         parts.disk().execute(stream.machine::close);
+      }
+      if (stream.overflowed) {
+        refusals.put(stream.id.group(), new Refusal(stream.usedBytes, stream.heardAt));
       }
       fail(stream, loaded.failure());
       return null;
@@ -293,6 +370,7 @@ final class IncomingSnapshots {
 
   /** Gives up transfers whose leader has stopped sending; the part received stays on disk. */
   void tick(long now) {
+    refusals.values().removeIf(refusal -> now - refusal.at > TIMEOUT_NANOS);
     for (Stream stream : java.util.List.copyOf(streams.values())) {
       if (!stream.loading && now - stream.heardAt > TIMEOUT_NANOS) {
         drop(stream, false);
@@ -302,6 +380,7 @@ final class IncomingSnapshots {
 
   /** Accepts nothing more for this replica, and deletes what was received. */
   void drop(Replica replica) {
+    refusals.remove(replica.group());
     Stream stream = streams.get(replica.group());
     if (stream != null && stream.replica == replica) {
       drop(stream, true);
@@ -316,6 +395,7 @@ final class IncomingSnapshots {
   private void end(Stream stream) {
     streams.remove(stream.replica.group());
     parts.transfers().giveBackIn();
+    parts.snapshotMemory().release(stream.replica.group());
   }
 
   private static void close(Stream stream, boolean spoiled) {

@@ -6,6 +6,7 @@ import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.meta.MapChange;
@@ -102,7 +103,8 @@ public final class Lane implements ReplicaHost {
             parts,
             replicas,
             snapshots,
-            new LaneReports(parts, replicas, snapshots, this::call));
+            new LaneReports(parts, replicas, snapshots, this::call),
+            at -> log().stalledNanos(at));
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.replicaLifecycle = new ReplicaLifecycle(this, snapshots, map);
@@ -298,6 +300,21 @@ public final class Lane implements ReplicaHost {
     PeerPauses pauses = parts.heartbeat().pauses();
     return !pauses.isEmpty()
         && replica.info().replicas().stream().anyMatch(each -> pauses.isPaused(each.node(), now));
+  }
+
+  @Override
+  public boolean isHandingOver(Replica replica) {
+    return laneTicker.handover().isImminent(replica);
+  }
+
+  @Override
+  public boolean fillsNewReplica(Replica replica) {
+    return replica.group() == GroupInfo.META || !parts.snapshotMemory().isExhausted();
+  }
+
+  @Override
+  public boolean defersElection(Replica replica) {
+    return laneTicker.handover().defersElection(replica);
   }
 
   /** Reads the clocks, for all work until the next call. */

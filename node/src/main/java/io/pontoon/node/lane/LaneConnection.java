@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.topology.ClientPorts;
 import java.util.Arrays;
@@ -106,6 +107,7 @@ final class LaneConnection implements PeerHandler {
           own.logSpace().told(Math.toIntExact(from.hello().id()), (byte) state);
         }
       }
+      case Frame.PROGRESS -> onProgress(from, body);
       case Frame.FAULT -> { // with fault.command on, these do not get here
         long id = Frame.message(FaultRequest.class, body).id();
         from.send(Frame.of(from.alloc(), Frame.FAULT_REPLY, FaultReply.notAllowed(id)));
@@ -114,6 +116,15 @@ final class LaneConnection implements PeerHandler {
       case Frame.STATUS_REQUEST ->
           statuses.accept(from, Frame.message(NodeStatus.Request.class, body));
       default -> nodeMessageHandler.onFrame(from, kind, body);
+    }
+  }
+
+  private void onProgress(PeerChannel from, ByteBuf body) {
+    if (nodeMessageHandler.isListenedTo(from)) {
+      NodeProgress progress = Frame.message(NodeProgress.class, body);
+      own.parts()
+          .progress()
+          .told(Math.toIntExact(from.hello().id()), progress, own.monotonicNanos());
     }
   }
 

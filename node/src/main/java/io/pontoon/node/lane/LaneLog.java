@@ -30,6 +30,7 @@ public final class LaneLog {
   private Submission open;
   private boolean planned;
   private int underWay;
+  private long waitingSince;
   private boolean anyCompleted;
 
   /** The writes of one cycle and the replicas that wait for them; reused once it has completed. */
@@ -125,6 +126,7 @@ public final class LaneLog {
   void submit() {
     boolean anything = !open.batch.isEmpty() || !open.replicas.isEmpty();
     if (anything && wal.submit(open.batch)) {
+      waitingSince = underWay == 0 ? lane.now() : waitingSince;
       underWay++;
       open = free.isEmpty() ? new Submission(lane, wal) : free.poll();
     }
@@ -140,6 +142,11 @@ public final class LaneLog {
       planned = true;
       lane.loop().executeLast(briefWork);
     }
+  }
+
+  /** How long submissions have waited without any of them completing. */
+  long stalledNanos(long now) {
+    return underWay == 0 ? 0 : now - waitingSince;
   }
 
   /** Whether all submissions have completed. */
@@ -169,6 +176,7 @@ public final class LaneLog {
   /** A submission is durable: sends the messages that waited for it, and tells its replicas. */
   void completed(Submission done) {
     underWay--;
+    waitingSince = lane.now();
     anyCompleted = true;
     for (int i = 0; i < done.replicas.size(); i++) {
       Replica replica = done.replicas.get(i);

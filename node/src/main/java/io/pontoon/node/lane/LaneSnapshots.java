@@ -60,6 +60,11 @@ final class LaneSnapshots {
     return here.mayBegin(bytes);
   }
 
+  /** See {@link IncomingSnapshots#received}. */
+  double received(int group) {
+    return in.received(group);
+  }
+
   long heldBytes() {
     return here.heldBytes();
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.replica.Replica;
 import java.util.Arrays;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The lane's periodic work. Replicas that are awake are ticked. Hibernating ones are only checked
@@ -13,6 +14,10 @@ import java.util.Arrays;
  */
 final class LaneTicker {
   private static final long LOOK_NANOS = 1_000_000_000;
+  private static final long FITNESS_NANOS = 200_000_000;
+
+  /** A write that has not completed after this long counts as a sync of that duration. */
+  private static final long STALLED_NANOS = 500_000_000;
 
   /**
    * In how many ticks all replicas are told of a change, and at least how many of them in one tick.
@@ -26,6 +31,10 @@ final class LaneTicker {
   private final LaneSnapshots snapshots;
   private final MembershipChanger configs;
   private final LeaderTransfer leads;
+  private final LeaderHandover handover;
+  private final CatchUps catchUps;
+  private final LongUnaryOperator stalledNanos;
+  private long fitnessAt;
   private final LaneChecksums checksums;
   private final LaneReports reports;
   private final boolean runsHeartbeat;
@@ -42,19 +51,24 @@ final class LaneTicker {
 
   private final LaneMemory memory;
 
+  /** {@code stalledNanos}: see {@link LaneLog#stalledNanos}. */
   LaneTicker(
       int nodeId,
       LaneContext parts,
       LaneReplicas replicas,
       LaneSnapshots snapshots,
-      LaneReports reports) {
+      LaneReports reports,
+      LongUnaryOperator stalledNanos) {
     this.parts = parts;
     this.replicas = replicas;
     this.snapshots = snapshots;
     this.reports = reports;
     this.checksums = new LaneChecksums(parts.heartbeat()::onChecksum);
     this.configs = new MembershipChanger(nodeId, parts, replicas);
-    this.leads = new LeaderTransfer(replicas);
+    this.leads = new LeaderTransfer(replicas, parts.fitness());
+    this.handover = new LeaderHandover(parts, replicas);
+    this.catchUps = new CatchUps(replicas, snapshots::received);
+    this.stalledNanos = stalledNanos;
     this.memory = new LaneMemory(parts.memory(), replicas, snapshots);
     this.runsHeartbeat = parts.heartbeat().usesLinks(parts.links());
   }
@@ -63,6 +77,7 @@ final class LaneTicker {
   void tick(long now, long wallMillis) {
     if (!begun) {
       begun = true;
+      fitnessAt = now;
       this.now = now;
     }
     long since = now - this.now;
@@ -72,6 +87,8 @@ final class LaneTicker {
     memory.tick();
     snapshots.tick(now);
     pollPeers();
+    measureFitness();
+    handover.tick(now, wallMillis);
     long logged = Long.MIN_VALUE;
     for (int i = 0; i < replicas.awake(); i++) {
       Replica replica = replicas.awake(i);
@@ -85,6 +102,18 @@ final class LaneTicker {
     configs.tick(now, wallMillis);
     leads.tick(now, wallMillis);
     reports.tick(now);
+  }
+
+  private void measureFitness() {
+    if (now - fitnessAt >= FITNESS_NANOS) {
+      fitnessAt = now;
+      CatchUps.Summary behind = catchUps.look(now);
+      long stalled = stalledNanos.applyAsLong(now);
+      int millis =
+          stalled < STALLED_NANOS ? 0 : Math.clamp(stalled / 1_000_000, 0, Integer.MAX_VALUE);
+      parts.fitness().lane(this, behind.voters() > 0, millis);
+      parts.progress().lane(this, behind, now);
+    }
   }
 
   /** Between two ticks: tells the replicas concerned at once. */
@@ -189,6 +218,10 @@ final class LaneTicker {
 
   LaneReport report() {
     return reports.latest();
+  }
+
+  LeaderHandover handover() {
+    return handover;
   }
 
   LaneMemory memory() {

@@ -6,6 +6,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.ClientPorts;
@@ -21,6 +22,7 @@ import io.pontoon.node.wal.WalStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +48,7 @@ public final class Lanes {
     this.startedMicros = parts.clock().wallMicros();
     this.machineBytes = machineBytes;
     this.leaderBroadcast = parts.leaderBroadcast();
+    parts.heartbeat().exchange(parts.fitness());
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
       lane.replicas().elsewhere(group -> of(group) != lane);
@@ -54,6 +57,21 @@ public final class Lanes {
 
   public List<Lane> all() {
     return lanes;
+  }
+
+  public NodeFitness fitness() {
+    return array[0].parts().fitness();
+  }
+
+  /** How far this node's catch-up or rebuild has come, if there is one. Any thread. */
+  public Optional<NodeProgress> progress() {
+    return Optional.ofNullable(array[0].parts().progress().own());
+  }
+
+  /** Whether this node accepts writes at its memory limit, because any key may be evicted. */
+  public boolean evictsAnyKey() {
+    MemoryLimit memory = array[0].parts().memory();
+    return memory.max() > 0 && memory.refusedAbove() == 0;
   }
 
   /** The lane that owns, or would own, a group. */
@@ -128,7 +146,14 @@ public final class Lanes {
     }
     replicas.sort(Comparator.comparingInt(ReplicaStatus::group));
     int age = (int) Math.min(Integer.MAX_VALUE, (now - oldest) / 1_000_000);
-    return new NodeStatus(node, age, log.bytes(), log.segments(), data, replicas);
+    return new NodeStatus(
+        node,
+        age,
+        log.bytes(),
+        log.segments(),
+        data,
+        replicas,
+        array[0].parts().progress().all(now));
   }
 
   /** On the thread of the lane that received the request. */
@@ -272,7 +297,10 @@ public final class Lanes {
         var target =
             status.followers().stream()
                 .filter(follower -> status.config().isVoter(follower.replica()))
-                .max(Comparator.comparingLong(Status.Follower::match));
+                .max(
+                    Comparator.comparing(
+                            (Status.Follower follower) -> isFit(lane, replica, follower))
+                        .thenComparingLong(Status.Follower::match));
         if (target.isPresent()) {
           transferLeadership(lane, replica, target.get().replica());
           led++;
@@ -280,6 +308,13 @@ public final class Lanes {
       }
     }
     return led;
+  }
+
+  private static boolean isFit(Lane lane, Replica replica, Status.Follower follower) {
+    int node = replica.info().nodeOf(follower.replica());
+    return follower.answering()
+        && lane.parts().heartbeat().view().isHeard(node)
+        && !lane.parts().fitness().of(node).isTroubled();
   }
 
   private static int countLed(Lane lane) {

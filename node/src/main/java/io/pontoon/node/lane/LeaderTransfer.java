@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Transfers the leadership of each group that is led on this lane, but should be led elsewhere, to
  * the replica that the cluster map names first. At once when the map has just changed to name it,
  * since then a user or the controller wants it; otherwise only after that replica has been healthy
- * for a while, so that an unstable one does not move the leadership to and fro. Owned by the lane's
- * thread.
+ * for a while, so that an unstable one does not move the leadership to and fro. A replica whose
+ * node is unfit to lead gets nothing. Owned by the lane's thread.
  */
 final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
@@ -21,6 +21,7 @@ final class LeaderTransfer {
   private static final long CAUGHT_UP_ENTRIES = 128;
 
   private final LaneReplicas replicas;
+  private final NodeFitness fitness;
   private long lookedAt = Long.MIN_VALUE;
 
   /**
@@ -34,7 +35,8 @@ final class LeaderTransfer {
   /** The replica that the map named first at the last check, by group. */
   private final TreeMap<Integer, Integer> named = new TreeMap<>();
 
-  LeaderTransfer(LaneReplicas replicas) {
+  LeaderTransfer(LaneReplicas replicas, NodeFitness fitness) {
+    this.fitness = fitness;
     this.replicas = replicas;
   }
 
@@ -62,7 +64,8 @@ final class LeaderTransfer {
 
   private void look(Replica replica, int target, long now, long wallMillis) {
     replica.time(now, wallMillis);
-    if (!isWell(replica, target)) {
+    Fitness theirs = fitness.of(replica.info().nodeOf(target));
+    if (!isWell(replica, target) || !theirs.mayTakeOverFrom(fitness.own())) {
       candidates.remove(replica.group());
       return;
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,9 +61,17 @@ public final class NodeHeartbeat {
    *
    * @param told the cluster's time as the sender has it
    * @param checksums those that the sender has taken since the last one
+   * @param troubles the sender's {@link Fitness}, with the two fields after it; older builds skip
+   *     them
    */
   private record Message(
-      Heartbeat heartbeat, long wallMillis, long told, List<GroupChecksum> checksums) {}
+      Heartbeat heartbeat,
+      long wallMillis,
+      long told,
+      List<GroupChecksum> checksums,
+      int troubles,
+      int syncMinMillis,
+      int syncMaxMillis) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -96,6 +105,7 @@ public final class NodeHeartbeat {
   private TreeSet<Integer> peers = new TreeSet<>();
   private long sentAt = Long.MIN_VALUE;
   private Runnable onLoss = () -> {};
+  private @Nullable NodeFitness fitness;
   private volatile PeerHealth view = PeerHealth.ALL_WELL;
 
   /** How much faster each node's clock runs, in millionths; for status reports. */
@@ -136,6 +146,11 @@ public final class NodeHeartbeat {
     this.onLoss = onLoss;
   }
 
+  /** Sets the fitness that heartbeats carry and keep current; before the first tick. */
+  void exchange(NodeFitness fitness) {
+    this.fitness = fitness;
+  }
+
   /** Whether these are the connections that heartbeats are sent on. */
   boolean usesLinks(PeerLinks links) {
     return this.links == links;
@@ -165,6 +180,7 @@ public final class NodeHeartbeat {
       if (!changed.contains(node)) {
         failureDetector.forget(node);
         guard.forget(node);
+        forgetFitness(node);
         time.forget(node);
         view = view.heard(node, true).clockTrusted(node, true);
       }
@@ -305,6 +321,10 @@ public final class NodeHeartbeat {
       roundTrip.record(way);
     }
     time.onHeartbeat(node, message.wallMillis, message.told, at, way);
+    if (fitness != null) {
+      fitness.told(
+          node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
+    }
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
@@ -325,8 +345,16 @@ public final class NodeHeartbeat {
   private void send(int node, List<GroupChecksum> news) {
     if (links.isWritable(node)) {
       Heartbeat heartbeat = guard.next(node, clock.monotonicNanos());
+      Fitness own = fitness == null ? Fitness.FIT : fitness.own();
       Message message =
-          new Message(heartbeat, clock.wallMillis(), time.told(heartbeat.sent()), news);
+          new Message(
+              heartbeat,
+              clock.wallMillis(),
+              time.told(heartbeat.sent()),
+              news,
+              own.troubles(),
+              own.syncMinMillis(),
+              own.syncMaxMillis());
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }
@@ -335,11 +363,18 @@ public final class NodeHeartbeat {
     view = view.heard(node, heard);
     if (!heard) {
       time.forget(node);
+      forgetFitness(node);
     }
     if (heard) {
       log.info("node {} is reachable again", node);
     } else {
       log.info("node {} is unreachable: {}", node, why);
+    }
+  }
+
+  private void forgetFitness(int node) {
+    if (fitness != null) {
+      fitness.forget(node);
     }
   }
 

@@ -11,8 +11,10 @@ public final class ReplicaDiskSpace implements LogSpace {
   private final DiskSpace disk;
   private final Wal wal;
   private final Clock clock;
+  private final NodeHeartbeat heartbeat;
 
-  public ReplicaDiskSpace(DiskSpace disk, Wal wal, Clock clock) {
+  public ReplicaDiskSpace(DiskSpace disk, Wal wal, Clock clock, NodeHeartbeat heartbeat) {
+    this.heartbeat = heartbeat;
     this.disk = disk;
     this.wal = wal;
     this.clock = clock;
@@ -43,13 +45,22 @@ public final class ReplicaDiskSpace implements LogSpace {
     return !wal.isStalled() && disk.takesEntries(bytes, wal.submittedBytes());
   }
 
-  /** How many voters are on other nodes whose disks are in this state, or a worse one. */
+  /**
+   * How many voters are on other nodes whose disks are in this state, or a worse one. If there is
+   * one, unreachable voters count too, because they cannot make up for it.
+   */
   private int votersShort(Replica replica, byte state) {
     int found = 0;
+    int unreachable = 0;
     for (int voter : replica.config().voters()) {
-      found += disk.peers().of(replica.info().nodeOf(voter)) >= state ? 1 : 0;
+      int node = replica.info().nodeOf(voter);
+      if (disk.peers().of(node) >= state) {
+        found++;
+      } else if (!heartbeat.view().isHeard(node)) {
+        unreachable++;
+      }
     }
-    return found;
+    return found == 0 ? 0 : found + unreachable;
   }
 
   /** Another node reports the state of its disk. Any thread. */

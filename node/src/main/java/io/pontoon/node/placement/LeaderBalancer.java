@@ -66,18 +66,22 @@ final class LeaderBalancer {
     ClusterLayout clusterLayout = planBuilder.clusterLayout;
     int[][] led = led(clusterLayout, leads);
     boolean[] full = new boolean[leads.length];
+    boolean[] mayLead = new boolean[leads.length];
+    for (int node = 0; node < mayLead.length; node++) {
+      mayLead[node] = planBuilder.mayLead(node);
+    }
     BalancingPaths.Edges edges =
         (node, search) -> {
           for (int g : led[node]) {
             for (int holder : clusterLayout.holders[g]) {
-              if (clusterLayout.free[g] && clusterLayout.takes[holder]) {
+              if (clusterLayout.free[g] && mayLead[holder]) {
                 search.reach(holder, node);
               }
             }
           }
         };
     while (planBuilder.hasRoomForLeads()) {
-      int[] path = BalancingPaths.find(leads, clusterLayout.takes, full, edges);
+      int[] path = BalancingPaths.find(leads, mayLead, full, edges);
       if (path == null) {
         return;
       }

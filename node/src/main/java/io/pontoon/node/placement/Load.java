@@ -1,5 +1,7 @@
 package io.pontoon.node.placement;
 
+import org.jspecify.annotations.Nullable;
+
 /** What groups do and hold, as far as the leader of the meta group has heard. */
 public interface Load {
   /** The node that leads a group now; 0 when none does or it is not known. */
@@ -13,4 +15,14 @@ public interface Load {
    * still ask it. 0 when it owns one or it is not known.
    */
   long emptyMillis(int group);
+
+  /** A node's latest report; null if it has sent none lately. */
+  default @Nullable LoadReport report(int node) {
+    return LoadReport.UNLIMITED;
+  }
+
+  /** Whether a node without a report has only just been asked for one. */
+  default boolean awaitsReport(int node) {
+    return false;
+  }
 }

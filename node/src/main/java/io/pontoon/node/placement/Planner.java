@@ -24,13 +24,20 @@ import java.util.List;
  * its share, and all of that would be undone when it is back. Waiting costs little, as it either
  * returns or is given up within {@link PlacementLimits#deadAfterMillis}.
  *
- * <p>Slots set out independently of all that.
+ * <p>Slots set out independently of all that. No replica or slot goes to a node that has no room
+ * for it; see {@link NodeSpace}.
  */
 public final class Planner {
   /**
    * Changes to be applied to this map in this order; {@link MapChange#apply} refuses none of them.
    */
   public List<MapChange> plan(
+      ClusterMap map, Liveness liveness, Load load, PlacementLimits placementLimits) {
+    return decide(map, liveness, load, placementLimits).changes();
+  }
+
+  /** The changes of {@link #plan}, and what is left out because it fits nowhere. */
+  public Plan decide(
       ClusterMap map, Liveness liveness, Load load, PlacementLimits placementLimits) {
     ClusterLayout clusterLayout = new ClusterLayout(map, liveness, placementLimits);
     PlanBuilder planBuilder = new PlanBuilder(clusterLayout, load, placementLimits);
@@ -43,6 +50,6 @@ public final class Planner {
       slotRebalancer.send(map.ring().targets().toArray());
     }
     slotRebalancer.forgetEmpty();
-    return List.copyOf(planBuilder.changes());
+    return planBuilder.build();
   }
 }

@@ -82,17 +82,31 @@ final class ReplicaBalancer {
         from = holder;
       }
     }
+    spread(g, from, counts[emptiest]);
+  }
+
+  /** Moves a replica to a node with room in one of the zones that have so many of its group. */
+  private void spread(int g, int from, int replicas) {
     int to = -1;
+    int emptiest = -1;
+    boolean anyFits = false;
     for (int node = 0; node < clusterLayout.takes.length; node++) {
       if (clusterLayout.takes[node]
-          && counts[clusterLayout.zones[node]] == counts[emptiest]
-          && !clusterLayout.holds(g, node)
-          && !planBuilder.isFull(node)
-          && (to < 0 || clusterLayout.load[node] < clusterLayout.load[to])) {
-        to = node;
+          && counts[clusterLayout.zones[node]] == replicas
+          && !clusterLayout.holds(g, node)) {
+        emptiest = planBuilder.space.emptier(emptiest, node);
+        boolean fits = planBuilder.space.fitsReplica(g, node);
+        anyFits |= fits;
+        if (fits
+            && !planBuilder.isFull(node)
+            && (to < 0 || clusterLayout.load[node] < clusterLayout.load[to])) {
+          to = node;
+        }
       }
     }
-    if (to < 0 || !planBuilder.hasRoomForReplicas()) {
+    if (!anyFits) {
+      planBuilder.blockReplica(g, emptiest);
+    } else if (to < 0 || !planBuilder.hasRoomForReplicas()) {
       done = false;
     } else {
       planBuilder.move(g, from, to);
@@ -103,7 +117,7 @@ final class ReplicaBalancer {
     if (isEven()) {
       return;
     }
-    Held held = new Held(clusterLayout);
+    Held held = new Held(clusterLayout, planBuilder.space);
     while (true) {
       boolean[] full = new boolean[clusterLayout.takes.length];
       for (int node = 0; node < full.length; node++) {
@@ -172,9 +186,11 @@ final class ReplicaBalancer {
     final int[][] groups;
 
     private final ClusterLayout clusterLayout;
+    private final NodeSpace space;
     private final int[][] nodesOfZone;
 
-    Held(ClusterLayout clusterLayout) {
+    Held(ClusterLayout clusterLayout, NodeSpace space) {
+      this.space = space;
       this.clusterLayout = clusterLayout;
       groups = new int[clusterLayout.takes.length][];
       int[] at = new int[groups.length];
@@ -213,16 +229,16 @@ final class ReplicaBalancer {
         int[] candidates = mayGoTo(node, zone);
         for (int i = 0; i < nodesOfZone[zone].length && candidates.length > 0; i++) {
           int to = nodesOfZone[zone][i];
-          if (clusterLayout.takes[to] && search.isNew(to) && anyNotOn(candidates, to)) {
+          if (clusterLayout.takes[to] && search.isNew(to) && anyFits(candidates, node, to)) {
             search.reach(to, node);
           }
         }
       }
     }
 
-    private boolean anyNotOn(int[] candidates, int to) {
+    private boolean anyFits(int[] candidates, int from, int to) {
       for (int g : candidates) {
-        if (!clusterLayout.holds(g, to)) {
+        if (!clusterLayout.holds(g, to) && space.fitsForBalance(g, from, to)) {
           return true;
         }
       }
@@ -243,7 +259,8 @@ final class ReplicaBalancer {
     boolean mayGo(int g, int from, int to) {
       return clusterLayout.free[g]
           && !clusterLayout.holds(g, to)
-          && fits(g, clusterLayout.zones[from], clusterLayout.zones[to]);
+          && fits(g, clusterLayout.zones[from], clusterLayout.zones[to])
+          && space.fitsForBalance(g, from, to);
     }
 
     private boolean fits(int g, int from, int to) {

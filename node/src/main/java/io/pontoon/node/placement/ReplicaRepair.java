@@ -1,5 +1,6 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.topology.GroupInfo;
 import java.util.Arrays;
 
 /**
@@ -57,7 +58,7 @@ final class ReplicaRepair {
     long[] keys = new long[clusterLayout.holders.length];
     int count = 0;
     for (int g = 0; g < keys.length; g++) {
-      if (clusterLayout.stranded[g] >= 0) {
+      if (stranded(g) >= 0) {
         keys[count++] = (long) clusterLayout.margins[g] << 32 | g;
       } else if (clusterLayout.free[g]) {
         int lost = 0;
@@ -80,6 +81,22 @@ final class ReplicaRepair {
     return groups;
   }
 
+  /** The node of a joining replica that will never arrive there; -1 if there is none. */
+  private int stranded(int g) {
+    if (clusterLayout.stranded[g] >= 0 || clusterLayout.free[g] || !clusterLayout.decides[g]) {
+      return clusterLayout.stranded[g];
+    }
+    for (GroupInfo.ReplicaInfo replica : clusterLayout.groups.get(g).replicas()) {
+      int node = clusterLayout.node(replica.node());
+      if (replica.role() == GroupInfo.Role.JOINING
+          && node >= 0
+          && planBuilder.space.cannotArrive(g, node)) {
+        return node;
+      }
+    }
+    return -1;
+  }
+
   private boolean isTooMany(int replicas) {
     return replicas > Math.max(1, Math.min(replication, active));
   }
@@ -89,8 +106,11 @@ final class ReplicaRepair {
   }
 
   private void repair(int g) {
-    if (clusterLayout.stranded[g] >= 0) {
-      put(g, clusterLayout.stranded[g]);
+    if (!clusterLayout.free[g]) {
+      int stranded = stranded(g); // an earlier step of this plan may have made room there
+      if (stranded >= 0) {
+        put(g, stranded);
+      }
       return;
     }
     int first = clusterLayout.holders[g][0];
@@ -144,15 +164,26 @@ final class ReplicaRepair {
 
   /** Puts a replica on the best node, in place of that on {@code from}, or of none. */
   private boolean put(int g, int from) {
-    int zones = leastCrowded(g, from);
-    if (zones < 0) {
+    int widest = leastCrowded(g, from, false);
+    if (widest < 0) {
+      if (from >= 0 && !clusterLayout.unfit[from]) {
+        planBuilder.blockReplica(g, from);
+      }
       return false;
+    }
+    int zones = leastCrowded(g, from, true);
+    // A copy in a crowded zone is better than none, but worse than a live one that can stay.
+    boolean canStay = from >= 0 && clusterLayout.free[g] && clusterLayout.isAlive(from);
+    if (zones < 0 || (zones > widest && canStay)) {
+      planBuilder.blockReplica(g, emptiest(g, widest));
+      return true;
     }
     int best = -1;
     for (int node = 0; node < clusterLayout.takes.length; node++) {
       if (clusterLayout.canTake(g, node)
           && counts[clusterLayout.zones[node]] == zones
           && !planBuilder.isFull(node)
+          && planBuilder.space.fitsReplica(g, node)
           && (best < 0 || clusterLayout.load[node] < clusterLayout.load[best])) {
         best = node;
       }
@@ -172,16 +203,29 @@ final class ReplicaRepair {
    * node for it, full or not: rather late than in a zone that is not the right one. −1 when there
    * is no node at all.
    */
-  private int leastCrowded(int g, int from) {
+  private int leastCrowded(int g, int from, boolean withRoom) {
     clusterLayout.countZones(g, from, counts);
     int least = -1;
     for (int node = 0; node < clusterLayout.takes.length; node++) {
       int here = counts[clusterLayout.zones[node]];
-      if (clusterLayout.canTake(g, node) && (least < 0 || here < least)) {
+      if (clusterLayout.canTake(g, node)
+          && (least < 0 || here < least)
+          && (!withRoom || planBuilder.space.fitsReplica(g, node))) {
         least = here;
       }
     }
     return least;
+  }
+
+  /** The emptiest node that could take the group in the zones with so many of its replicas. */
+  private int emptiest(int g, int replicas) {
+    int emptiest = -1;
+    for (int node = 0; node < clusterLayout.takes.length; node++) {
+      if (clusterLayout.canTake(g, node) && counts[clusterLayout.zones[node]] == replicas) {
+        emptiest = planBuilder.space.emptier(emptiest, node);
+      }
+    }
+    return emptiest;
   }
 
   private void shrink(int g) {

@@ -48,6 +48,9 @@ final class SlotRebalancer {
       if (to >= 0) {
         receiving[to]++;
       }
+      if (from >= 0 && to >= 0) {
+        reserve(from, to);
+      }
       // One that waits for a group that cannot go on costs nothing: it must not hold up the others.
       moving +=
           from >= 0 && to >= 0 && clusterLayout.decides[from] && clusterLayout.decides[to] ? 1 : 0;
@@ -72,6 +75,11 @@ final class SlotRebalancer {
         level < planBuilder.placementLimits.slotMovesPerGroup() && room > 0;
         level++) {
       for (int g = 0; g < ends.length && room > 0; g++) {
+        while (sending[g] == level
+            && next[g] < ends[g]
+            && !admit(g, clusterLayout.group(desired[slots[next[g]]]))) {
+          next[g]++;
+        }
         if (sending[g] == level && next[g] < ends[g]) {
           int slot = slots[next[g]++];
           int from = clusterLayout.groupId(g);
@@ -80,6 +88,36 @@ final class SlotRebalancer {
           receiving[clusterLayout.group(desired[slot])]++;
           room--;
         }
+      }
+    }
+  }
+
+  /** Nodes report no sizes of slots, so each counts as the average of its group. */
+  private long slotBytes(int g) {
+    return planBuilder.space.size(g) / Math.max(1, owned[g]);
+  }
+
+  /** Reserves room for a slot on the nodes that gain its keys, if they all have it. */
+  private boolean admit(int from, int to) {
+    for (int node : clusterLayout.holders[to]) {
+      if (clusterLayout.isAlive(node) && !clusterLayout.holds(from, node)) {
+        if (planBuilder.space.isAwaited(node)) {
+          return false;
+        }
+        if (!planBuilder.space.fitsKeys(node, slotBytes(from))) {
+          planBuilder.blockSlot(to, node, slotBytes(from));
+          return false;
+        }
+      }
+    }
+    reserve(from, to);
+    return true;
+  }
+
+  private void reserve(int from, int to) {
+    for (int node : clusterLayout.holders[to]) {
+      if (!clusterLayout.holds(from, node)) {
+        planBuilder.space.add(node, slotBytes(from));
       }
     }
   }

@@ -168,7 +168,11 @@ final class Proposals {
     if (!host.logSpace().takesCommands(replica, batch.length())
         && (machine.grows(commands) || !host.logSpace().takesEntries(batch.length()))) {
       builder.undo(begin);
-      return host.logSpace().refusal(replica);
+      return host.isHandingOver(replica) ? Status.BUSY : host.logSpace().refusal(replica);
+    }
+    if (host.overMemory() && machine.grows(commands) && host.isHandingOver(replica)) {
+      builder.undo(begin);
+      return Status.BUSY; // the router retries, and finds a leader that has room
     }
     if (host.eviction().isBehind() && !host.overMemory() && machine.grows(commands)) {
       builder.undo(begin);

@@ -57,6 +57,7 @@ public final class Replica {
   private final LogTime time = new LogTime();
   private long appliedIndex;
   private long appliedTerm;
+  private long leaderCommit;
   private boolean closed;
 
   /**
@@ -210,6 +211,11 @@ public final class Replica {
     return appliedIndex;
   }
 
+  /** The highest commit index that a leader has told this replica. */
+  public long leaderCommit() {
+    return leaderCommit;
+  }
+
   public long appliedTerm() {
     return appliedTerm;
   }
@@ -263,13 +269,17 @@ public final class Replica {
   }
 
   /**
-   * Entries that the disk has no space for are dropped, as if lost on the way: the leader sends
-   * them again.
+   * Entries that the disk, or a new replica's memory, has no space for are dropped, as if lost on
+   * the way: the leader sends them again.
    */
   public void onMessage(Message message) {
+    if (message instanceof Message.Append append) {
+      leaderCommit = Math.max(leaderCommit, append.commit());
+    }
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()
-        && !host.logSpace().takesEntries(append.bytes())) {
+        && (!host.logSpace().takesEntries(append.bytes())
+            || (!config().isVoter(replica) && !host.fillsNewReplica(this)))) {
       return;
     }
     if (message instanceof Message.ReadIndex) {
@@ -300,7 +310,8 @@ public final class Replica {
                 || transactions.isBusy());
     due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
-      raft.step(now, host.awaitsPause(this) ? new Input.PatientTick() : new Input.Tick());
+      boolean patient = host.awaitsPause(this) || host.defersElection(this);
+      raft.step(now, patient ? new Input.PatientTick() : new Input.Tick());
       housekeeping();
       transactions.tick(slots.map());
       snapshots.tick();

@@ -157,4 +157,19 @@ public interface ReplicaHost {
   default Eviction eviction() {
     return Eviction.NONE;
   }
+
+  /** Whether this node refuses writes, and is handing the group to a node that accepts them. */
+  default boolean isHandingOver(Replica replica) {
+    return false;
+  }
+
+  /** Whether this tick brings no election nearer, so that a fitter node wins it. */
+  default boolean defersElection(Replica replica) {
+    return false;
+  }
+
+  /** Whether the node has memory left for the entries of a replica that does not vote yet. */
+  default boolean fillsNewReplica(Replica replica) {
+    return true;
+  }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Recovers the state of one group from its node's disk: the newest snapshot, then the log's settled
@@ -96,6 +97,11 @@ public final class ReplicaRecovery {
    *     the message names it
    */
   public void loadSnapshot() throws IOException {
+    loadSnapshot(_ -> {});
+  }
+
+  /** As {@link #loadSnapshot()}; {@code loaded} is told the size of each block. */
+  public void loadSnapshot(LongConsumer loaded) throws IOException {
     try {
       store
           .readNewest(
@@ -113,6 +119,7 @@ public final class ReplicaRecovery {
                 @Override
                 public void block(byte[] block) {
                   machine.load(block);
+                  loaded.accept(block.length);
                 }
               })
           .ifPresent(this::loaded);

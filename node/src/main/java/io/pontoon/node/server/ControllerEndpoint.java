@@ -13,7 +13,9 @@ import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.SlotMessages;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.LoadReport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Where others reach the {@link Controller}: users through their routers, nodes that want to join,
@@ -28,17 +30,21 @@ final class ControllerEndpoint {
   private final Controller.Environment around;
   private final Scheduler thread;
   private final Predicate<NodeInfo> there;
+  private final Supplier<LoadReport> report;
   private boolean departing;
   private volatile boolean stopped;
 
   /**
    * {@code there}: whether a node of the map is at work on the data directory that it has there.
+   * {@code report}: builds that of this node, on {@code thread}.
    */
   ControllerEndpoint(
       Controller controller,
       Controller.Environment around,
       Scheduler thread,
-      Predicate<NodeInfo> there) {
+      Predicate<NodeInfo> there,
+      Supplier<LoadReport> report) {
+    this.report = report;
     this.controller = controller;
     this.around = around;
     this.thread = thread;
@@ -86,7 +92,11 @@ final class ControllerEndpoint {
 
   /** Whether frames of this kind are for here. */
   static boolean takes(byte kind) {
-    return kind == Frame.CHANGE || kind == Frame.JOIN || kind == Frame.SLOT_ARRIVED;
+    return kind == Frame.CHANGE
+        || kind == Frame.JOIN
+        || kind == Frame.SLOT_ARRIVED
+        || kind == Frame.LOAD_REQUEST
+        || kind == Frame.LOAD_REPORT;
   }
 
   /**
@@ -110,10 +120,28 @@ final class ControllerEndpoint {
         JoinRequest request = Frame.message(JoinRequest.class, body);
         thread.execute(() -> join(from, request));
       }
+      case Frame.LOAD_REQUEST -> thread.execute(() -> answerPoll(from));
+      case Frame.LOAD_REPORT -> {
+        LoadReport told = Frame.message(LoadReport.class, body);
+        thread.execute(() -> onReport(from.hello(), told));
+      }
       default -> {
         SlotMessages.Arrived said = Frame.message(SlotMessages.Arrived.class, body);
         arrived(said.move(), said.bytes(), said.keys());
       }
+    }
+  }
+
+  private void answerPoll(PeerChannel controllerNode) {
+    if (!stopped && controllerNode.isWritable()) {
+      controllerNode.send(Frame.of(controllerNode.alloc(), Frame.LOAD_REPORT, report.get()));
+    }
+  }
+
+  private void onReport(Hello from, LoadReport told) {
+    NodeInfo node = around.map().node((int) from.id());
+    if (node != null && (node.store() == NodeInfo.UNKNOWN || node.store() == from.store())) {
+      controller.onReport(node.id(), told);
     }
   }
 

@@ -27,13 +27,16 @@ final class GroupRecovery {
    *
    * @throws IOException when one cannot be read; the message names it. All machines are closed then
    */
-  static void run(List<ReplicaRecovery> groups, WalReplay log, StartupWorkers workers)
+  static void run(
+      List<ReplicaRecovery> groups, WalReplay log, StartupWorkers workers, StartProgress progress)
       throws IOException {
     boolean done = false;
     try {
       List<StartupWorkers.Piece> pieces = new ArrayList<>();
-      for (Share share : shares(groups, workers.size())) {
-        pieces.add(() -> read(share, log));
+      List<Share> shares = shares(groups, workers.size());
+      progress.expect(shares.stream().mapToLong(share -> share.bytes).sum());
+      for (Share share : shares) {
+        pieces.add(() -> read(share, log, progress));
       }
       workers.work(pieces);
       done = true;
@@ -65,16 +68,21 @@ final class GroupRecovery {
     return List.of(shares);
   }
 
-  private static void read(Share share, WalReplay log) throws IOException {
+  private static void read(Share share, WalReplay log, StartProgress progress) throws IOException {
     int highest = 0;
     for (ReplicaRecovery group : share.groups) {
       highest = Math.max(highest, group.info().id());
     }
     ReplicaRecovery[] byId = new ReplicaRecovery[highest + 1];
     for (ReplicaRecovery group : share.groups) {
-      group.loadSnapshot();
+      group.loadSnapshot(progress::loaded);
       byId[group.info().id()] = group.hasLog() ? group : null;
     }
-    log.run(id -> id < byId.length && byId[id] != null, (id, entry) -> byId[id].take(entry));
+    log.run(
+        id -> id < byId.length && byId[id] != null,
+        (id, entry) -> {
+          byId[id].take(entry);
+          progress.replayed(entry.payload().length);
+        });
   }
 }

@@ -65,11 +65,17 @@ public final class Node implements AutoCloseable {
    * @throws StartupException when it cannot; the message is for the user
    */
   public static Node start(NodeConfig config, Tls tls) throws StartupException {
+    return start(config, tls, new StartProgress(config.get(NodeConfig.NODE_ID)));
+  }
+
+  /** As {@link #start(NodeConfig, Tls)}; other threads can follow it in {@code progress}. */
+  public static Node start(NodeConfig config, Tls tls, StartProgress progress)
+      throws StartupException {
     Disk disk = null;
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
       NodeSettings.requireLargeEnough(disk);
-      return new Node(config, tls, disk);
+      return new Node(config, tls, disk, progress);
     } catch (IOException | UncheckedIOException refused) {
       closeQuietly(disk);
       throw StartupException.storage(FileFailure.describe(refused), refused);
@@ -86,7 +92,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, Tls tls, Disk disk) throws IOException {
+  private Node(NodeConfig config, Tls tls, Disk disk, StartProgress progress) throws IOException {
     this.disk = disk;
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
@@ -118,7 +124,7 @@ public final class Node implements AutoCloseable {
                 ProcessMemory.machineBytes()));
     NodeCore opened = null;
     try {
-      opened = new NodeCore(config, ports);
+      opened = new NodeCore(config, ports, progress);
       opened.start();
     } catch (IOException | RuntimeException refused) {
       loops.shutdown(0);

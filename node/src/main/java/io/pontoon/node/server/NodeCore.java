@@ -26,12 +26,17 @@ import io.pontoon.node.lane.LaneMeters;
 import io.pontoon.node.lane.Lanes;
 import io.pontoon.node.lane.LeaderBroadcast;
 import io.pontoon.node.lane.MemoryLimit;
+import io.pontoon.node.lane.NodeFitness;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.PeerLinks;
+import io.pontoon.node.lane.ProgressBoard;
 import io.pontoon.node.lane.ReplicaDiskSpace;
+import io.pontoon.node.lane.SnapshotMemory;
 import io.pontoon.node.lane.SnapshotRateLimiter;
+import io.pontoon.node.lane.SyncTimes;
 import io.pontoon.node.lane.TransferLimit;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.snapshot.SnapshotDamagedException;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.Wal;
@@ -44,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +67,7 @@ public final class NodeCore {
   private final Wal wal;
   private final SnapshotRateLimiter snapshotShare;
   private final DiskSpace diskSpace;
+  private final SyncTimes syncTimes;
   private final LeaderBroadcast leaderBroadcast = new LeaderBroadcast();
   private final Lanes lanes;
   private final WalMaintenance walMaintenance;
@@ -82,6 +89,10 @@ public final class NodeCore {
    * @throws IOException when it belongs to another node, or is damaged; the message is one line
    */
   public NodeCore(NodeConfig config, NodePorts ports) throws IOException {
+    this(config, ports, new StartProgress(config.get(NodeConfig.NODE_ID)));
+  }
+
+  NodeCore(NodeConfig config, NodePorts ports, StartProgress start) throws IOException {
     this.config = config;
     this.ports = ports;
     this.metrics =
@@ -89,6 +100,7 @@ public final class NodeCore {
             .ofCluster(config.get(NodeConfig.CLUSTER_NAME));
     this.snapshotShare = new SnapshotRateLimiter(config.get(NodeConfig.SNAPSHOT_DISK_SHARE));
     this.diskSpace = NodeSettings.diskSpace(config, ports.disk().totalBytes());
+    this.syncTimes = new SyncTimes(ports.clock());
     NodeFiles files = new NodeFiles(ports.disk());
     ClusterMap first = NodeSettings.firstMap(config);
     maps = new CurrentMap(files, ports.files(), first, this::fail);
@@ -96,10 +108,11 @@ public final class NodeCore {
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
     maps.onChange(this::mapChanged);
     membership.finder().follow(maps.map().nodes());
+    new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =
         SnapshotStore.open(ports.disk().directory("snapshots"), NodeSettings.clusterId(config));
-    wal = openLog();
+    wal = openLog(start);
     boolean opened = false;
     try {
       List<PeerLinks> links = makeLinks();
@@ -109,12 +122,13 @@ public final class NodeCore {
           new Lanes(
               makeLanes(snapshots, links, heartbeat), this::mapForOthers, ports.machineBytes());
       if (nodeIdentity.isMember()) {
-        replicaLoader.openAll(maps.map(), lanes, wal, ports.workers());
+        replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
       }
       opened = true;
     } catch (WalDamagedException | SnapshotDamagedException damaged) {
       throw new IOException(damaged.getMessage() + "; " + files.wayOut(), damaged);
     } finally {
+      start.finish();
       if (!opened) {
         wal.close();
       }
@@ -129,6 +143,10 @@ public final class NodeCore {
         new GroupStanding(
             id(), lanes, maps, nodeIdentity, ports, membership::isAlive, leaderBroadcast::leader);
     seeds = new Seeds(config, membership.network(), maps, hello(), nodeIdentity);
+    registerGauges();
+  }
+
+  private void registerGauges() {
     NodeMeters.gauges(metrics, lanes, wal);
     NodeMeters.gauges(metrics, nodeIdentity);
     NodeMeters.gauges(metrics, ports.disk());
@@ -184,13 +202,13 @@ public final class NodeCore {
     within.listen(address, hello(), lanes::connection);
   }
 
-  private Wal openLog() throws IOException {
+  private Wal openLog(StartProgress start) throws IOException {
     return Wal.open(
         ports.disk().directory("wal"),
         NodeSettings.wal(config, ports.disk().totalBytes()),
         ports.clock(),
         ports.randomness(),
-        NodeMeters.log(metrics));
+        NodeMeters.log(metrics, syncTimes, start));
   }
 
   /** {@code before}: null unless it was agreed on. */
@@ -264,7 +282,16 @@ public final class NodeCore {
             around);
     controller.automaticPins(config.get(PlacementConfig.PINS) == PlacementConfig.PinMode.AUTO);
     controller.slotsPerSecond(config.get(PlacementConfig.SLOTS_PER_SECOND));
-    return new ControllerEndpoint(controller, around, ports.files(), nodeIdentity::isThere);
+    controller.zoneDeadAfter(config.get(PlacementConfig.ZONE_DEAD_AFTER));
+    Supplier<LoadReport> report =
+        () -> LoadReporter.report(lanes, ports.disk(), config.get(NodeConfig.MEMORY_MAX));
+    controller.pollReportsWith(
+        () -> {
+          lanes.sendAll(Frame.LOAD_REQUEST, new byte[0]);
+          controller.onReport(id(), report.get());
+        });
+    NodeMeters.gauges(metrics, controller);
+    return new ControllerEndpoint(controller, around, ports.files(), nodeIdentity::isThere, report);
   }
 
   private boolean laneWrites() {
@@ -312,6 +339,11 @@ public final class NodeCore {
             config.get(NodeConfig.MEMORY_SAMPLES));
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
+    long memoryMax = config.get(NodeConfig.MEMORY_MAX);
+    SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes);
+    NodeFitness fitness =
+        new NodeFitness(diskSpace, syncTimes, memory, memoryMax, ports.clock()::monotonicNanos);
+    ProgressBoard progress = new ProgressBoard(id());
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {
       LaneContext parts =
@@ -321,13 +353,16 @@ public final class NodeCore {
               snapshots,
               ports.files(),
               snapshotShare,
-              new ReplicaDiskSpace(diskSpace, wal, ports.clock()),
+              new ReplicaDiskSpace(diskSpace, wal, ports.clock(), heartbeat),
               transfers,
               links.get(made.size()),
               heartbeat,
               ports.allocator(),
               leaderBroadcast,
               memory,
+              snapshotMemory,
+              fitness,
+              progress,
               replicaLoader,
               nodeIdentity,
               LaneMeters.of(metrics, made.size()),

@@ -5,14 +5,18 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.LaneReport;
 import io.pontoon.node.lane.Lanes;
+import io.pontoon.node.lane.SyncTimes;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalListener;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -21,7 +25,7 @@ final class NodeMeters {
   private NodeMeters() {}
 
   /** Counts what the log's thread does. */
-  static WalListener log(Metrics metrics) {
+  static WalListener log(Metrics metrics, SyncTimes syncTimes, StartProgress start) {
     SingleWriterHistogram fsync = metrics.histogram(MetricName.WAL_FSYNC);
     SingleWriterHistogram batchRecords = metrics.histogram(MetricName.WAL_BATCH_RECORDS);
     SingleWriterHistogram batchBytes = metrics.histogram(MetricName.WAL_BATCH_BYTES);
@@ -37,6 +41,12 @@ final class NodeMeters {
       @Override
       public void synced(long nanos) {
         fsync.record(nanos);
+        syncTimes.record(nanos);
+      }
+
+      @Override
+      public void checked(int segments, int all) {
+        start.checked(segments, all);
       }
 
       @Override
@@ -47,6 +57,8 @@ final class NodeMeters {
   }
 
   static void gauges(Metrics metrics, Lanes lanes, Wal wal) {
+    metrics.gauge(MetricName.NODE_UNFIT, () -> lanes.fitness().isUnfit() ? 1 : 0);
+    progress(metrics, lanes::progress);
     metrics.gauge(MetricName.WAL_QUEUE, wal::waiting);
     metrics.gauge(MetricName.WAL_SEGMENTS, () -> wal.status().segments());
     metrics.gauge(MetricName.WAL_DISK_BYTES, () -> wal.status().bytes());
@@ -71,6 +83,26 @@ final class NodeMeters {
       Lane lane = lanes.all().get(i);
       metrics.gauge(MetricName.LANE_INBOX, Integer.toString(i), lane::inboxSize);
     }
+  }
+
+  /** Each phase reads 1 while it is not in progress. */
+  static void progress(Metrics metrics, Supplier<Optional<NodeProgress>> progress) {
+    for (NodeProgress.Phase phase : NodeProgress.Phase.values()) {
+      metrics.reading(
+          MetricName.NODE_PROGRESS,
+          phase.label(),
+          () ->
+              progress
+                  .get()
+                  .filter(each -> each.phase() == phase)
+                  .map(each -> Math.min(0.99, each.ratio()))
+                  .orElse(1.0));
+    }
+  }
+
+  static void gauges(Metrics metrics, Controller controller) {
+    metrics.gauge(MetricName.PLACEMENT_BLOCKED, "replica", () -> controller.blocked().replicas());
+    metrics.gauge(MetricName.PLACEMENT_BLOCKED, "slot", () -> controller.blocked().slots());
   }
 
   static void gauges(Metrics metrics, NodeIdentity nodeIdentity) {

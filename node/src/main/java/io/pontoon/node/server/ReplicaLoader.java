@@ -87,7 +87,8 @@ final class ReplicaLoader implements ReplicaOpener {
    * a map that says so is on disk before anything else is done by it, but what had to be done may
    * have been cut short.
    */
-  void openAll(ClusterMap map, Lanes lanes, Wal wal, StartupWorkers workers) throws IOException {
+  void openAll(ClusterMap map, Lanes lanes, Wal wal, StartupWorkers workers, StartProgress progress)
+      throws IOException {
     List<WalGroup> recovered = wal.takeRecovered();
     Map<Integer, WalGroup> found = new TreeMap<>();
     for (WalGroup group : recovered) {
@@ -112,7 +113,7 @@ final class ReplicaLoader implements ReplicaOpener {
         log.warn("group {}: waiting for a map that lists its replica", group.id());
       }
     }
-    open(here, lanes, wal.replay(), found, workers);
+    open(here, lanes, wal.replay(), found, workers, progress);
   }
 
   /** Reads back what the disk holds of these groups, and makes their replicas of it. */
@@ -121,7 +122,8 @@ final class ReplicaLoader implements ReplicaOpener {
       Lanes lanes,
       WalReplay replay,
       Map<Integer, WalGroup> found,
-      StartupWorkers workers)
+      StartupWorkers workers,
+      StartProgress progress)
       throws IOException {
     Map<Integer, List<SnapshotId>> held = snapshots.list();
     List<ReplicaRecovery> recoveries = new ArrayList<>();
@@ -135,7 +137,7 @@ final class ReplicaLoader implements ReplicaOpener {
               held.getOrDefault(group.id(), List.of()),
               TAILS_BYTES / groups.size()));
     }
-    GroupRecovery.run(recoveries, replay, workers);
+    GroupRecovery.run(recoveries, replay, workers, progress);
     for (ReplicaRecovery read : recoveries) {
       Lane lane = lanes.of(read.info().id());
       lane.add(factory.open(read, lane, raft(read.info()), randomness::nextLong));

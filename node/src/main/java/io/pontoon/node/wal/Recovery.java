@@ -53,6 +53,11 @@ final class Recovery {
   }
 
   List<WalGroup> run() throws IOException {
+    return run(WalListener.NONE);
+  }
+
+  /** As {@link #run()}, and tells {@code listener} of each segment. */
+  List<WalGroup> run(WalListener listener) throws IOException {
     List<String> names = new ArrayList<>();
     for (String name : disk.list()) {
       if (name.matches("\\d{19}\\" + Segment.SUFFIX)) {
@@ -67,6 +72,7 @@ final class Recovery {
     for (int i = 0; i < names.size(); i++) {
       readSegment(
           names.get(i), headers.get(i), i + 1 < names.size() ? headers.get(i + 1) : null, i == 0);
+      listener.checked(i + 1, names.size());
     }
     return collect();
   }

@@ -108,7 +108,7 @@ public final class Wal implements Closeable {
       throws IOException {
     GroupTable groups = new GroupTable();
     Recovery recovery = new Recovery(disk, config, groups);
-    List<WalGroup> recovered = recovery.run();
+    List<WalGroup> recovered = recovery.run(listener);
     recovery.sealTail();
     SpareSegments spareSegments = new SpareSegments(disk, config.segmentBytes());
     spareSegments.recover();

@@ -20,6 +20,9 @@ public interface WalListener {
   /** One {@code fdatasync} of a segment and how long it took. */
   void synced(long nanos);
 
+  /** While the log is opened, on the opening thread: so many of its segments have been checked. */
+  default void checked(int segments, int all) {}
+
   /** The log is dead and stays so. Called once. */
   void failed(Exception cause);
 }

@@ -12,6 +12,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.FourNodes;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.Load;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ class AdminRequestsTest {
     return new AdminRequests(
             map,
             node -> dead.contains(node) ? 5_000 : 0,
+            new NoLoad(),
             _ -> leader,
             upgrade,
             new PinControl(true, () -> 0))
@@ -256,5 +258,22 @@ class AdminRequestsTest {
         now.settings(),
         now.users(),
         now.rules());
+  }
+
+  private static final class NoLoad implements Load {
+    @Override
+    public int leader(int group) {
+      return 0;
+    }
+
+    @Override
+    public long bytes(int group) {
+      return 0;
+    }
+
+    @Override
+    public long emptyMillis(int group) {
+      return 0;
+    }
   }
 }

@@ -31,6 +31,15 @@ final class ModelCluster implements Liveness, Load {
   final TreeMap<Integer, Long> empty = new TreeMap<>();
   final TreeMap<Integer, Long> bytes = new TreeMap<>();
   final TreeSet<Integer> leaderless = new TreeSet<>();
+
+  /** Each node's {@code memory.max} and free disk space; unlimited where there is none. */
+  final TreeMap<Integer, Long> memory = new TreeMap<>();
+
+  final TreeMap<Integer, Long> diskFree = new TreeMap<>();
+  final TreeSet<Integer> unreported = new TreeSet<>();
+  final TreeSet<Integer> unfit = new TreeSet<>();
+  boolean awaitsReports;
+  boolean evicts;
   final TreeMap<String, Integer> counts = new TreeMap<>();
   final List<MapChange> history = new ArrayList<>();
   int steps;
@@ -138,6 +147,38 @@ final class ModelCluster implements Liveness, Load {
   @Override
   public long bytes(int group) {
     return bytes.getOrDefault(group, 0L);
+  }
+
+  @Override
+  public LoadReport report(int node) {
+    if (unreported.contains(node)) {
+      return null;
+    }
+    List<LoadReport.Group> held = new ArrayList<>();
+    bytes.forEach(
+        (id, size) -> {
+          ReplicaInfo replica = map.group(id).replicaOn(node);
+          if (replica != null && replica.role() != Role.JOINING) {
+            held.add(new LoadReport.Group(id, size));
+          }
+        });
+    return new LoadReport(
+        held.stream().mapToLong(LoadReport.Group::bytes).sum(),
+        memory.getOrDefault(node, 0L),
+        evicts,
+        diskFree.getOrDefault(node, 0L),
+        diskFree.containsKey(node) ? 1_000 : 0,
+        unfit.contains(node),
+        held);
+  }
+
+  @Override
+  public boolean awaitsReport(int node) {
+    return awaitsReports;
+  }
+
+  Plan.Blocked blocked() {
+    return planner.decide(map, this, this, placementLimits).blocked();
   }
 
   @Override

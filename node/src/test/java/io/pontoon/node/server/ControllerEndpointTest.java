@@ -22,6 +22,7 @@ import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.SlotMessages;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.placement.PlacementLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -91,7 +92,8 @@ class ControllerEndpointTest {
           new Controller(1, PlacementLimits.DEFAULT, Clock.system(), node -> true, CLUSTER, around),
           around,
           thread,
-          node -> !dead.contains(node.id()));
+          node -> !dead.contains(node.id()),
+          () -> LoadReport.UNLIMITED);
 
   private record Peer(Hello hello, List<String> sent) implements PeerChannel {
     static Peer of(Hello.Role role, int id, long store) {

@@ -139,8 +139,9 @@ public final class ClusterChanges {
       LocalProcess node, int seconds, ProcessWait.Question question, String otherwise)
       throws StartupException {
     boolean done =
-        ProcessWait.until(
+        ProcessWait.whileProgressing(
             seconds,
+            node::progress,
             () -> {
               node.requireAlive();
               return question.answer();

@@ -283,8 +283,9 @@ public final class LocalCluster {
     InetSocketAddress router = routers.getFirst().address();
     Access access = routers.getFirst().access();
     boolean ready =
-        ProcessWait.until(
+        ProcessWait.whileProgressing(
             READY_SECONDS,
+            () -> started.stream().map(LocalProcess::progress).collect(Collectors.joining()),
             () -> {
               boolean all = true;
               for (LocalProcess process : started) {

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One node or router in a JVM of its own, found again by its {@code pid} file. */
@@ -32,6 +34,9 @@ public final class LocalProcess implements Comparable<LocalProcess> {
 
   private static final int STOP_SECONDS = 15;
   private static final int LISTEN_SECONDS = 60;
+  private static final int PROGRESS_TAIL_BYTES = 64 << 10;
+  private static final Pattern PROGRESS =
+      Pattern.compile("(loading|catching-up|rebuilding): [0-9]+% done.*");
   private static final int LOG_TAIL_BYTES = 4096;
 
   /** What a process is. */
@@ -222,8 +227,9 @@ public final class LocalProcess implements Comparable<LocalProcess> {
   public void awaitListening() throws StartupException {
     InetSocketAddress address = address();
     boolean listens =
-        ProcessWait.until(
+        ProcessWait.whileProgressing(
             LISTEN_SECONDS,
+            this::progress,
             () -> {
               requireAlive();
               return Probe.listens(address) && takesClients();
@@ -363,13 +369,32 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     }
   }
 
+  /** The latest progress that it has logged of a start, a catch-up or a rebuild; may be empty. */
+  String progress() {
+    try {
+      return PROGRESS
+          .matcher(logTail(PROGRESS_TAIL_BYTES))
+          .results()
+          .map(MatchResult::group)
+          .reduce("", (_, later) -> later);
+    } catch (IOException unreadable) {
+      return "";
+    }
+  }
+
+  private String logTail(int bytes) throws IOException {
+    try (var channel = Files.newByteChannel(home.resolve("log"))) {
+      channel.position(Math.max(0, channel.size() - bytes));
+      byte[] tail = new byte[bytes];
+      int length = Math.max(0, channel.read(java.nio.ByteBuffer.wrap(tail)));
+      return new String(tail, 0, length, StandardCharsets.UTF_8).strip();
+    }
+  }
+
   /** The last line of its log. */
   public String lastWords() {
-    try (var channel = Files.newByteChannel(home.resolve("log"))) {
-      channel.position(Math.max(0, channel.size() - LOG_TAIL_BYTES));
-      byte[] tail = new byte[LOG_TAIL_BYTES];
-      int length = Math.max(0, channel.read(java.nio.ByteBuffer.wrap(tail)));
-      String text = new String(tail, 0, length, StandardCharsets.UTF_8).strip();
+    try {
+      String text = logTail(LOG_TAIL_BYTES);
       String last = text.substring(text.lastIndexOf('\n') + 1);
       return last.isEmpty() ? "its log is empty" : last.replaceFirst("^pontoon: ", "");
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.pontoon.ops.local;
 
 import io.pontoon.common.config.StartupException;
+import java.util.function.Supplier;
 
 /**
  * Waits for what another process does: the one place that may sleep, since nothing tells of a
@@ -15,6 +16,22 @@ public final class ProcessWait {
   @FunctionalInterface
   public interface Question {
     boolean answer() throws StartupException;
+  }
+
+  /**
+   * As {@link #until}, but waits for another period whenever {@code progress} has changed in one.
+   */
+  public static boolean whileProgressing(int seconds, Supplier<String> progress, Question question)
+      throws StartupException {
+    String before = progress.get();
+    while (!until(seconds, question)) {
+      String after = progress.get();
+      if (after.isEmpty() || after.equals(before)) {
+        return false;
+      }
+      before = after;
+    }
+    return true;
   }
 
   /** Whether the answer became yes within {@code seconds}. */

@@ -259,6 +259,13 @@ final class Alerts {
         0,
         Condition.of(sum(CLUSTER, Q.increase(MetricName.CHECKSUM_MISMATCHES, window(60))), "> 0"),
         "Replicas in cluster " + NAME + " have different checksums; the node logs name the group.");
+    warning(
+        "NoRoom",
+        5,
+        Condition.of(max(CLUSTER, sum(NODE, Q.gauge(MetricName.PLACEMENT_BLOCKED))), "> 0"),
+        "No node of cluster "
+            + NAME
+            + " has room for {{ $value }} replicas and slots that have to move.");
     String moved =
         sum(CLUSTER, Q.increase(MetricName.SLOTS_MIGRATED, window(30)))
             + " + "

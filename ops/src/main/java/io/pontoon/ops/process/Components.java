@@ -18,6 +18,7 @@ import io.pontoon.common.metrics.ProcessMeters;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.server.Node;
+import io.pontoon.node.server.StartProgress;
 import io.pontoon.router.Router;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.BasicAuth;
@@ -213,7 +214,11 @@ public final class Components {
   public static RunningNode node(NodeConfig config, Tls tls, Consumer<StartupException> onFailure)
       throws StartupException {
     Router.checkStartValues(config.ofClientPort());
-    Node node = Node.start(config, tls);
+    StartProgress progress = new StartProgress(config.get(NodeConfig.NODE_ID));
+    Node node;
+    try (LoadingEndpoint _ = new LoadingEndpoint(config, progress)) {
+      node = Node.start(config, tls, progress);
+    }
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
       Router door = door(config, tls, node);

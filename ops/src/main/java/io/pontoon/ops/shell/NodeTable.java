@@ -41,7 +41,7 @@ final class NodeTable {
           List.of(
               name,
               host(node.get("ADDRESS")),
-              node.get("STATE"),
+              state(node),
               node.get("INTENT"),
               node.get("ZONE"),
               replicas,
@@ -52,6 +52,12 @@ final class NodeTable {
     return ReplyValue.table(new int[] {8, 16, 9, 9, 6, 8, 7, 10, 4}, rows).stream()
         .map(String::stripTrailing)
         .collect(Collectors.joining("\n"));
+  }
+
+  /** A node that is loading or behind shows its progress; older routers do not tell it. */
+  private static String state(Row node) {
+    String progress = node.titles().contains("PROGRESS") ? node.get("PROGRESS") : "-";
+    return progress.equals("-") ? node.get("STATE") : node.get("STATE") + "," + progress;
   }
 
   /** The pod's name for an address of a Kubernetes Service, otherwise the address. */

@@ -108,9 +108,12 @@ final class RequestErrors {
       int flags = CommandCodec.flags(batch.bytes(), at);
       at = CommandCodec.readArgs(batch.bytes(), at, batch.length(), args);
       int plain = flags & ~CommandCodec.ORDERED_READ;
-      if (plain == flags
+      boolean isScript = id == ScriptAsRead.WRITE_ID;
+      int readId = isScript ? ScriptAsRead.READ_ID : id;
+      ReplySink sink = isScript ? new ScriptAsRead(batch.sink(i), failure) : batch.sink(i);
+      if ((plain == flags && !isScript)
           || !first
-          || !groupQueue.add(id, plain, false, null, args, batch.sink(i), now, batch.deadline)) {
+          || !groupQueue.add(readId, plain, false, null, args, sink, now, batch.deadline)) {
         batch.sink(i).onError(failure);
       }
     }

@@ -2,6 +2,7 @@ package io.pontoon.router.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
@@ -10,6 +11,7 @@ import io.pontoon.router.status.GroupView;
 import io.pontoon.router.status.NodeHealth;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** Nodes, groups and the ring as the console's script reads them. */
@@ -19,6 +21,7 @@ final class TopologyJson {
 
   static JsonArray nodes(ClusterStatus cluster, NodeHealth health) {
     JsonArray nodes = new JsonArray();
+    Map<Integer, NodeProgress> behind = cluster.progress();
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       JsonObject node = new JsonObject();
       node.addProperty("id", answer.node().id());
@@ -27,6 +30,11 @@ final class TopologyJson {
       node.addProperty(
           "state", health.of(answer.node().id()).state().name().toLowerCase(Locale.ROOT));
       node.addProperty("leaving", !answer.node().isActive());
+      NodeProgress progress = behind.get(answer.node().id());
+      if (progress != null) {
+        node.addProperty("phase", progress.phase().label());
+        node.addProperty("progress", progress.percent());
+      }
       nodes.add(node);
     }
     return nodes;

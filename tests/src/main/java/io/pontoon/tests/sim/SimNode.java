@@ -87,6 +87,11 @@ final class SimNode extends SimProcess {
     config = config.with(NodeConfig.CLUSTER_SEEDS, seeds);
   }
 
+  /** Sets its {@code memory.max} from its next start on. */
+  void memoryMax(long bytes) {
+    config = config.with(NodeConfig.MEMORY_MAX, bytes);
+  }
+
   /** From its next start on it is at another address. */
   void moves() {
     moves++;

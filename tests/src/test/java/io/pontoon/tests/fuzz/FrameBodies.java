@@ -20,6 +20,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -32,6 +33,7 @@ import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
+import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.transaction.Inquiry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -92,6 +94,9 @@ final class FrameBodies {
     all.put(Frame.REPLY_FETCH, LongReply.Fetch::read);
     all.put(Frame.REPLY_PIECE, LongReply.Piece::read);
     all.put(Frame.PAUSE, message(PeerPauses.Pause.class));
+    all.put(Frame.LOAD_REQUEST, body -> {});
+    all.put(Frame.LOAD_REPORT, message(LoadReport.class));
+    all.put(Frame.PROGRESS, message(NodeProgress.class));
     return all;
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.router.command.cluster;
 
+import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
@@ -18,7 +19,7 @@ import java.util.Map;
  * RESP3 a map for programs, {@code {nodes: [{…}, …]}}.
  */
 final class NodesReply {
-  private static final int[] WIDTHS = {20, 25, 12, 10, 12, 8, 6, 8, 25, 8};
+  private static final int[] WIDTHS = {20, 25, 12, 10, 12, 8, 6, 8, 25, 8, 8};
 
   private final RouterFacts facts;
 
@@ -30,9 +31,16 @@ final class NodesReply {
    * One row.
    *
    * @param lag highest lag of its replicas in log entries; null when it did not reply
+   * @param progress null unless it is loading or behind
    */
   private record Row(
-      NodeInfo node, String role, NodeHealth.Word word, int groups, int led, Long lag) {}
+      NodeInfo node,
+      String role,
+      NodeHealth.Word word,
+      int groups,
+      int led,
+      Long lag,
+      NodeProgress progress) {}
 
   void write(ClusterStatus cluster, RespWriter to) {
     List<Row> rows = rows(cluster);
@@ -43,8 +51,17 @@ final class NodesReply {
     List<List<?>> table = new ArrayList<>();
     table.add(
         List.of(
-            "NODE ID", "ADDRESS", "ROLE", "STATE", "ZONE", "GROUPS", "LED", "LAG", "CLIENTS",
-            "INTENT"));
+            "NODE ID",
+            "ADDRESS",
+            "ROLE",
+            "STATE",
+            "ZONE",
+            "GROUPS",
+            "LED",
+            "LAG",
+            "CLIENTS",
+            "INTENT",
+            "PROGRESS"));
     for (Row row : rows) {
       NodeInfo node = row.node;
       table.add(
@@ -58,7 +75,8 @@ final class NodesReply {
               row.led,
               row.lag == null ? "-" : row.lag,
               node.clients().isNone() ? "-" : NodeNames.host(node, node.clients().first()),
-              node.state()));
+              node.state(),
+              row.progress == null ? "-" : row.progress.text()));
     }
     List<String> lines = new ArrayList<>(List.of("Cluster Nodes:"));
     lines.addAll(ReplyValue.table(WIDTHS, table));
@@ -68,6 +86,7 @@ final class NodesReply {
   private List<Row> rows(ClusterStatus cluster) {
     List<GroupView> groups = GroupView.of(cluster);
     NodeHealth nodeHealth = facts.liveness().apply(cluster);
+    Map<Integer, NodeProgress> progress = cluster.progress();
     List<Row> rows = new ArrayList<>();
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       int node = answer.node().id();
@@ -93,7 +112,8 @@ final class NodesReply {
               nodeHealth.of(node),
               held,
               led,
-              answer.status() == null ? null : lag));
+              answer.status() == null ? null : lag,
+              progress.get(node)));
     }
     return rows;
   }
@@ -123,6 +143,8 @@ final class NodesReply {
     fields.put("led", row.led);
     fields.put("lag", row.lag);
     fields.put("intent", row.node.state());
+    fields.put("phase", row.progress == null ? null : row.progress.phase().label());
+    fields.put("progress", row.progress == null ? null : Long.valueOf(row.progress.percent()));
     return fields;
   }
 }

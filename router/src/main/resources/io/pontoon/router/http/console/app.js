@@ -39,9 +39,12 @@ function drawNodes({ nodes, groups }) {
   const rows = nodes.map((node) => {
     const replicas = groups.flatMap((group) => group.replicas.filter((replica) => replica.node === node.id));
     const lags = replicas.map((replica) => replica.lag).filter((lag) => lag !== undefined);
+    const leaving = node.leaving ? ", leaving" : "";
     return [
       `node${node.id}`,
-      styled(node.state, node.state + (node.leaving ? ", leaving" : "")),
+      node.phase
+        ? styled("suspect", `${node.phase.replace("-", " ")}, ${node.progress}%${leaving}`)
+        : styled(node.state, node.state + leaving),
       node.address,
       node.zone || "–",
       replicas.length,

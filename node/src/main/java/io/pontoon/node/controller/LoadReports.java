@@ -1,0 +1,101 @@
+package io.pontoon.node.controller;
+
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.placement.Liveness;
+import io.pontoon.node.placement.LoadReport;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest report of each node. The controller polls for them, because most nodes do not know
+ * which node it runs on, and a new controller then has them after one round trip. Used on the
+ * controller's thread.
+ */
+@NullMarked
+final class LoadReports {
+  private static final long POLL_NANOS = 1_000_000_000;
+
+  /** A report is used, and a node's first report is waited for, this long. */
+  private static final long VALID_NANOS = 5 * POLL_NANOS;
+
+  private record Received(LoadReport report, long at) {}
+
+  private final @Nullable Runnable poll;
+  private final TreeMap<Integer, Received> latest = new TreeMap<>();
+  private final TreeMap<Integer, Long> askedSince = new TreeMap<>();
+  private final TreeMap<Integer, Long> groupBytes = new TreeMap<>();
+  private boolean groupsCounted;
+  private boolean polling;
+  private long polledAt;
+  private long now;
+
+  /** {@code poll} asks every node for its report; without it, nodes count as unlimited. */
+  LoadReports(@Nullable Runnable poll) {
+    this.poll = poll;
+  }
+
+  void tick(ClusterMap map, Liveness liveness, long now) {
+    this.now = now;
+    if (poll == null || map.version() < ClusterVersion.LOAD_REPORTS) {
+      return;
+    }
+    askedSince.keySet().removeIf(id -> map.node(id) == null || liveness.deadMillis(id) > 0);
+    for (NodeInfo node : map.nodes()) {
+      if (liveness.deadMillis(node.id()) == 0) {
+        askedSince.putIfAbsent(node.id(), now);
+      }
+    }
+    groupsCounted &= !latest.keySet().retainAll(askedSince.keySet());
+    groupsCounted &= !latest.values().removeIf(received -> now - received.at > VALID_NANOS);
+    if (!polling || now - polledAt >= POLL_NANOS) {
+      polling = true;
+      polledAt = now;
+      poll.run();
+    }
+  }
+
+  /** This node no longer leads the meta group. */
+  void clear() {
+    polling = false;
+    groupsCounted = false;
+    latest.clear();
+    askedSince.clear();
+  }
+
+  /** Returns whether the node had no valid report before. */
+  boolean add(int node, LoadReport report, long at) {
+    groupsCounted = false;
+    return askedSince.containsKey(node) && latest.put(node, new Received(report, at)) == null;
+  }
+
+  @Nullable LoadReport of(int node) {
+    Received received = latest.get(node);
+    if (received != null) {
+      return received.report;
+    }
+    return polling ? null : LoadReport.UNLIMITED;
+  }
+
+  boolean isAwaited(int node) {
+    Long since = askedSince.get(node);
+    return since != null && now - since < VALID_NANOS;
+  }
+
+  /** The size of a group's largest replica; 0 if none has been reported. */
+  long bytes(int group) {
+    if (!groupsCounted) {
+      groupsCounted = true;
+      groupBytes.clear();
+      for (Received received : latest.values()) {
+        received
+            .report
+            .groups()
+            .forEach(each -> groupBytes.merge(each.id(), each.bytes(), Math::max));
+      }
+    }
+    return groupBytes.getOrDefault(group, 0L);
+  }
+}

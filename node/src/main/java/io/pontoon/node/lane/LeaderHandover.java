@@ -1,0 +1,140 @@
+package io.pontoon.node.lane;
+
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.raft.Status;
+import io.pontoon.node.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives up a lane's leaderships while its node cannot serve well, and keeps its replicas from
+ * winning elections meanwhile. The cluster map does not change, so this works without the
+ * controller, and {@link LeaderTransfer} brings the leaderships back. Owned by the lane's thread.
+ */
+@NullMarked
+final class LeaderHandover {
+  private static final Logger log = LoggerFactory.getLogger(LeaderHandover.class);
+
+  /** How long slowness must last before a handover, and the pause after one that has failed. */
+  private static final long PATIENCE_NANOS = 1_000_000_000;
+
+  /**
+   * An unfit replica's election timer counts one tick in so many. It still wins if no other can.
+   */
+  private static final int ELECTION_SLOWDOWN = 3;
+
+  private static final long CAUGHT_UP_ENTRIES = 128;
+
+  private final LaneContext parts;
+  private final LaneReplicas replicas;
+
+  /** By group: when its next handover is due. */
+  private final TreeMap<Integer, Long> due = new TreeMap<>();
+
+  private Fitness own = Fitness.FIT;
+  private long ticks;
+
+  LeaderHandover(LaneContext parts, LaneReplicas replicas) {
+    this.parts = parts;
+    this.replicas = replicas;
+  }
+
+  void tick(long now, long wallMillis) {
+    ticks++;
+    own = parts.fitness().own();
+    if (!own.isTroubled()) {
+      due.clear();
+      return;
+    }
+    for (int i = 0; i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      int successor = successor(replica, own);
+      if (successor == 0) {
+        due.remove(replica.group());
+        continue;
+      }
+      long at =
+          due.computeIfAbsent(
+              replica.group(), _ -> own.refusesWrites() ? now : now + PATIENCE_NANOS);
+      if (now - at >= 0) {
+        log.warn(
+            "group {}: handing leadership to node {}, because this node cannot serve well: {}",
+            replica.group(),
+            replica.info().nodeOf(successor),
+            own.describe());
+        due.put(replica.group(), now + PATIENCE_NANOS);
+        replica.time(now, wallMillis);
+        replica.transferLeadership(successor);
+        replicas.activate(replica);
+      }
+    }
+  }
+
+  /** Whether a write that this node cannot take will soon find a leader that can. */
+  boolean isImminent(Replica replica) {
+    Fitness current = parts.fitness().own();
+    return current.refusesWrites() && successor(replica, current) != 0;
+  }
+
+  /** Whether this tick should not count towards the replica's election timeout. */
+  boolean defersElection(Replica replica) {
+    return own.isTroubled()
+        && ticks % ELECTION_SLOWDOWN != 0
+        && !replica.leads()
+        && anyBetterOff(replica, own);
+  }
+
+  private boolean anyBetterOff(Replica replica, Fitness fitness) {
+    for (GroupInfo.ReplicaInfo other : replica.info().replicas()) {
+      if (isBetterOff(replica, other, fitness)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isBetterOff(Replica replica, GroupInfo.ReplicaInfo other, Fitness fitness) {
+    return other.id() != replica.replica()
+        && other.role() != GroupInfo.Role.LEAVING
+        && replica.config().isVoter(other.id())
+        && parts.heartbeat().view().isHeard(other.node())
+        && fitness.yieldsTo(parts.fitness().of(other.node()));
+  }
+
+  /** The replica that should lead instead; 0 if there is none. Groups take turns among equals. */
+  private int successor(Replica replica, Fitness fitness) {
+    if (!replica.leads()
+        || !anyBetterOff(replica, fitness)
+        || (fitness.has(Fitness.DISK_FULL) && !othersCanCommit(replica))) {
+      return 0;
+    }
+    List<Integer> able = new ArrayList<>();
+    for (GroupInfo.ReplicaInfo other : replica.info().replicas()) {
+      if (isBetterOff(replica, other, fitness)
+          && replica.isCaughtUp(other.id(), CAUGHT_UP_ENTRIES)) {
+        able.add(other.id());
+      }
+    }
+    if (able.isEmpty()) {
+      return 0;
+    }
+    int first = replica.info().replicas().getFirst().id();
+    return able.contains(first) ? first : able.get(Integer.bitCount(replica.group()) % able.size());
+  }
+
+  /** Without a majority that has disk space, another leader could not accept writes either. */
+  private boolean othersCanCommit(Replica replica) {
+    int able = 0;
+    for (Status.Follower follower : replica.raftStatus().followers()) {
+      int node = replica.info().nodeOf(follower.replica());
+      boolean isThere = follower.answering() && parts.heartbeat().view().isHeard(node);
+      able +=
+          follower.votes() && isThere && !parts.fitness().of(node).has(Fitness.DISK_FULL) ? 1 : 0;
+    }
+    return able * 2 > replica.config().voterCount();
+  }
+}

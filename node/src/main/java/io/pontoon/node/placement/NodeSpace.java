@@ -1,0 +1,243 @@
+package io.pontoon.node.placement;
+
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
+import io.pontoon.common.topology.GroupInfo.Role;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory and disk that each node will need when all moves in flight have finished, and what
+ * else fits there. Nodes and groups are numbered as in {@link ClusterLayout}. A replica that leaves
+ * a node frees nothing until it is gone, because it may have to stay.
+ */
+@NullMarked
+final class NodeSpace {
+  /** Placement fills this share of {@code memory.max}; the rest is headroom for writes. */
+  private static final double FILL_MAX = 0.85;
+
+  /** Above this share, balancing only moves a replica to a node that stays the emptier one. */
+  private static final double BALANCING_FILL_MAX = 0.7;
+
+  /** A node that evicts keys hovers around its limit, and may be this far above it. */
+  private static final double EVICTING_FILL_MAX = 1.05;
+
+  /** Above this share a node accepts no more data for new replicas. */
+  private static final double REFUSING_FILL = 1.1;
+
+  /** A tenth of a disk stays free for the WAL, but no more than this. */
+  private static final long DISK_RESERVE_MAX = 1L << 30;
+
+  private static final long UNKNOWN = -1;
+
+  private final ClusterLayout layout;
+  private final @Nullable LoadReport[] reports;
+  private final boolean[] awaited;
+
+  /** The size of each group's largest replica. */
+  private final long[] sizes;
+
+  /** The bytes that are still to arrive at each node. */
+  private final long[] incoming;
+
+  /** The size of the largest group on each node, whose next snapshot needs disk space. */
+  private final long[] largest;
+
+  /** The reported size of each replica, by {@link #key}. */
+  private final Map<Long, Long> held = new TreeMap<>();
+
+  NodeSpace(ClusterLayout layout, Load load) {
+    this.layout = layout;
+    int nodes = layout.nodeIds.length;
+    reports = new LoadReport[nodes];
+    awaited = new boolean[nodes];
+    incoming = new long[nodes];
+    largest = new long[nodes];
+    sizes = new long[layout.groups.size()];
+    Arrays.fill(sizes, UNKNOWN);
+    for (int node = 0; node < nodes; node++) {
+      LoadReport report = layout.isAlive(node) ? load.report(layout.nodeIds[node]) : null;
+      reports[node] = report;
+      awaited[node] = report == null && load.awaitsReport(layout.nodeIds[node]);
+      if (report != null) {
+        readGroups(node, report);
+      }
+    }
+    for (int g = 0; g < sizes.length; g++) {
+      measure(g, load.bytes(layout.groupId(g)));
+    }
+  }
+
+  private void readGroups(int node, LoadReport report) {
+    for (LoadReport.Group group : report.groups()) {
+      int g = layout.group(group.id());
+      if (g >= 0) {
+        held.put(key(g, node), group.bytes());
+      }
+    }
+  }
+
+  private static long key(int g, int node) {
+    return (long) g << 32 | node;
+  }
+
+  /** A group's size is known once a voter's node has reported: a joining replica may be empty. */
+  private void measure(int g, long bytes) {
+    for (ReplicaInfo replica : layout.groups.get(g).replicas()) {
+      int node = layout.node(replica.node());
+      if (node >= 0 && reports[node] != null && replica.role() != Role.JOINING) {
+        sizes[g] = bytes;
+      }
+    }
+    for (int node : layout.holders[g]) {
+      incoming[node] += missing(g, node);
+      largest[node] = Math.max(largest[node], sizes[g]);
+    }
+  }
+
+  private long missing(int g, int node) {
+    return Math.max(0, sizes[g] - held.getOrDefault(key(g, node), 0L));
+  }
+
+  /** A group's size; 0 if it is not known. */
+  long size(int g) {
+    return Math.max(0, sizes[g]);
+  }
+
+  /** Whether a node's first report is about to arrive, so that a decision should wait for it. */
+  boolean isAwaited(int node) {
+    return awaited[node];
+  }
+
+  boolean isFitToLead(int node) {
+    LoadReport report = reports[node];
+    return report == null || !report.unfitToLead();
+  }
+
+  /**
+   * Whether a replica that has to be placed fits on a node. It may use the headroom if every node
+   * with a copy is as full already; otherwise a full node could not be replaced by an equal one.
+   */
+  boolean fitsReplica(int g, int node) {
+    double emptiest = Double.MAX_VALUE;
+    for (int holder : layout.holders[g]) {
+      if (reports[holder] != null) {
+        emptiest = Math.min(emptiest, fill(holder, 0));
+      }
+    }
+    return sizes[g] != UNKNOWN && fitsGroup(g, node, Math.clamp(emptiest, usual(node), most(node)));
+  }
+
+  /** Whether a replica that only moves to even out the counts fits on a node. */
+  boolean fitsForBalance(int g, int from, int to) {
+    return sizes[g] != UNKNOWN
+        && fitsGroup(g, to, Math.clamp(fill(from, 0), BALANCING_FILL_MAX, usual(to)));
+  }
+
+  private boolean fitsGroup(int g, int node, double limit) {
+    return fits(node, sizes[g], layout.groupId(g) == GroupInfo.META ? Double.MAX_VALUE : limit);
+  }
+
+  /** Whether a node has room for more keys; one that evicts makes room while they arrive. */
+  boolean fitsKeys(int node, long bytes) {
+    return fits(node, bytes, evicts(node) ? EVICTING_FILL_MAX : FILL_MAX);
+  }
+
+  private boolean fits(int node, long bytes, double limit) {
+    if (reports[node] == null) {
+      return awaited[node];
+    }
+    return fill(node, bytes) <= limit && hasDisk(node, bytes);
+  }
+
+  /** Whether a joining replica has not arrived, and its node has no memory left for it. */
+  boolean cannotArrive(int g, int node) {
+    return missing(g, node) > 0
+        && fill(node, 0) > (missing(g, node) > size(g) / 2 ? most(node) : REFUSING_FILL);
+  }
+
+  private boolean evicts(int node) {
+    LoadReport report = reports[node];
+    return report != null && report.evicts();
+  }
+
+  private double usual(int node) {
+    return evicts(node) ? 1 : FILL_MAX;
+  }
+
+  private double most(int node) {
+    return evicts(node) ? EVICTING_FILL_MAX : 1;
+  }
+
+  /** The share of its memory that a node will use with so many more bytes; 0 without a limit. */
+  private double fill(int node, long bytes) {
+    LoadReport report = reports[node];
+    return report == null || report.memoryMax() == 0
+        ? 0
+        : (double) (report.memoryUsed() + incoming[node] + bytes) / report.memoryMax();
+  }
+
+  private boolean hasDisk(int node, long bytes) {
+    LoadReport report = reports[node];
+    return report == null
+        || report.diskTotal() == 0
+        || report.diskFree() >= diskNeeded(node, report, bytes);
+  }
+
+  /** New data is on disk twice, as a snapshot and as the log that grows until the next one. */
+  private long diskNeeded(int node, LoadReport report, long bytes) {
+    return 2 * (incoming[node] + bytes)
+        + Math.max(largest[node], bytes)
+        + Math.min(report.diskTotal() / 10, DISK_RESERVE_MAX);
+  }
+
+  /** Counts a replica that this plan moves; -1 stands for no node. */
+  void move(int g, int from, int to) {
+    if (from >= 0) {
+      incoming[from] -= missing(g, from);
+    }
+    incoming[to] += size(g);
+    largest[to] = Math.max(largest[to], sizes[g]);
+  }
+
+  /** Counts keys that are on their way to a node. */
+  void add(int node, long bytes) {
+    incoming[node] += bytes;
+  }
+
+  /** Why a group's replica does not fit on a node. */
+  String whyNoReplica(int g, int node) {
+    return sizes[g] == UNKNOWN
+        ? "no node has reported the group's size"
+        : whyNot(node, layout.holds(g, node) ? 0 : sizes[g]);
+  }
+
+  /** Why so many more bytes do not fit on a node, and the remedy. */
+  String whyNot(int node, long bytes) {
+    LoadReport report = reports[node];
+    String name = "node " + layout.nodeIds[node];
+    if (report == null) {
+      return name + " does not report its memory and disk; check its log";
+    }
+    if (!hasDisk(node, bytes)) {
+      return name
+          + " has "
+          + (report.diskFree() >> 20)
+          + " MiB of free disk space and would need "
+          + Math.ceilDiv(diskNeeded(node, report, bytes), 1 << 20)
+          + " MiB; add a node or enlarge the disk";
+    }
+    return name
+        + " would use "
+        + (long) Math.ceil(100 * fill(node, bytes))
+        + "% of its memory.max; add a node or raise memory.max";
+  }
+
+  /** Of two nodes, the one with the smaller share of its memory in use; -1 stands for none. */
+  int emptier(int one, int other) {
+    return one < 0 || fill(other, 0) < fill(one, 0) ? other : one;
+  }
+}

@@ -42,6 +42,19 @@ public final class ByteWriter {
     }
   }
 
+  /** By how many bytes the array has grown. */
+  public int grownBytes() {
+    return array.length - first;
+  }
+
+  /** Begins anew with an array of the initial size. */
+  public void shrink() {
+    length = 0;
+    if (grownBytes() > 0) {
+      array = new byte[first];
+    }
+  }
+
   public void putByte(int value) {
     int at = extend(1);
     array[at] = (byte) value;

@@ -252,6 +252,13 @@ public final class NodeConfig {
           "0",
           "data size above which writes fail with OOM; 0: derived from the machine's or container's"
               + " memory");
+  public static final Setting<Long> MEMORY_BUFFERS_MAX =
+      Setting.of(
+          "memory.buffers-max",
+          size("0", "1tb"),
+          "0",
+          "heap that all groups of a node share for log tails, waiting commands and other buffers;"
+              + " 0: a quarter of the heap");
   public static final Setting<EvictionPolicy> MEMORY_POLICY =
       Setting.of(
           "memory.policy",
@@ -367,6 +374,7 @@ public final class NodeConfig {
                   SNAPSHOT_DISK_SHARE,
                   SNAPSHOT_TRANSFERS_MAX,
                   MEMORY_MAX,
+                  MEMORY_BUFFERS_MAX,
                   MEMORY_POLICY,
                   MEMORY_SAMPLES,
                   SESSION_MAX,

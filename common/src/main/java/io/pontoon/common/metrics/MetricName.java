@@ -396,6 +396,12 @@ public enum MetricName {
       "",
       "Data size above which writes are rejected; 0 if there is no limit or any key may be"
           + " evicted"),
+  MEMORY_BUFFERS(
+      Of.NODE,
+      "pontoon_memory_buffer_bytes",
+      Kind.GAUGE,
+      "",
+      "Heap that the node's groups use of memory.buffers-max"),
   MAP_NODES(
       Of.NODE,
       "pontoon_map_nodes",

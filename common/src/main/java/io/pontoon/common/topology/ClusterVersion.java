@@ -97,6 +97,9 @@ public final class ClusterVersion {
   /** From here on nodes report their load to the controller, and their progress while loading. */
   public static final int LOAD_REPORTS = 7;
 
+  /** From here on a log entry may limit a group to its share of the node's buffers. */
+  public static final int ALLOWANCES = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -266,6 +266,7 @@ public final class BlockedCommands {
   private final LinkedHashMap<ByteBuffer, WaitQueue> waiting = new LinkedHashMap<>();
 
   private int bytes;
+  private long allowed = Long.MAX_VALUE;
   private long arrivals;
 
   /** No time-out of {@link #expire} is before this time. */
@@ -290,6 +291,11 @@ public final class BlockedCommands {
   /** Bytes on the heap, about. */
   public int bytes() {
     return bytes;
+  }
+
+  /** Lowers the bound on blocked commands to this many bytes, until the next call. */
+  public void allow(long bytes) {
+    allowed = bytes;
   }
 
   /** How long a late reply may be. */
@@ -339,7 +345,9 @@ public final class BlockedCommands {
   /** Has a command wait for its keys; returns false when too many do. */
   public boolean add(
       long id, long loop, List<ByteBuffer> keys, byte[] encoded, long ticket, boolean revised) {
-    if (commands.size() >= COMMANDS_MAX || bytes >= BYTES_MAX || commands.containsKey(id)) {
+    if (commands.size() >= COMMANDS_MAX
+        || bytes >= Math.min(BYTES_MAX, allowed)
+        || commands.containsKey(id)) {
       return false;
     }
     RouterLoop from = loops.computeIfAbsent(loop, RouterLoop::new);

@@ -35,7 +35,11 @@ public final class ScriptSources {
           && sources.putIfAbsent(Script.sha1(source), source) == null) {
         bytes += OVERHEAD + source.length;
       }
-      while (bytes > bytesMax) {
+      trimTo(bytesMax);
+    }
+
+    void trimTo(long most) {
+      while (bytes > most) {
         bytes -= OVERHEAD + sources.pollFirstEntry().getValue().length;
       }
     }
@@ -62,6 +66,11 @@ public final class ScriptSources {
    */
   public void share(String sha1, byte[] equal) {
     (evaluated.sources.containsKey(sha1) ? evaluated : loaded).sources.replace(sha1, equal);
+  }
+
+  /** Drops the oldest sources of EVAL above this size; routers send them again when needed. */
+  public void trimTo(long bytesMax) {
+    evaluated.trimTo(bytesMax);
   }
 
   public void clear() {

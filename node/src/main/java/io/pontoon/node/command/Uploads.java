@@ -90,6 +90,7 @@ public final class Uploads {
   private final Map<Long, Upload> uploads = new LinkedHashMap<>();
   private SizeLimits limits = SizeLimits.NONE;
   private long bytes;
+  private long allowed = Long.MAX_VALUE;
 
   /** While a snapshot is loaded: how many bytes each upload has yet to get, in their order. */
   private final Map<Upload, Integer> loading = new LinkedHashMap<>();
@@ -119,6 +120,11 @@ public final class Uploads {
 
   public void limits(SizeLimits changed) {
     limits = changed;
+  }
+
+  /** Lowers the bound on all uploads to this many bytes, until the next call. */
+  public void allow(long bytes) {
+    allowed = bytes;
   }
 
   /** Bytes of all uploads, each at its full length. */
@@ -163,7 +169,9 @@ public final class Uploads {
     if (tooLarge != null) {
       return tooLarge;
     }
-    boolean full = bytes + header.length() > limits.uploadsMax() || uploads.size() >= COUNT_MAX;
+    boolean full =
+        bytes + header.length() > Math.min(limits.uploadsMax(), allowed)
+            || uploads.size() >= COUNT_MAX;
     return full ? TOO_MANY : null;
   }
 

@@ -75,7 +75,12 @@ public final class Watches {
     watch.keys.add(name);
     keys++;
     bytes += length + KEY_OVERHEAD;
-    while (keys > KEYS_MAX || bytes > BYTES_MAX) {
+    trimTo(BYTES_MAX);
+  }
+
+  /** Forgets the oldest watches until the others take no more than this. */
+  public void trimTo(long bytesMax) {
+    while (keys > KEYS_MAX || bytes > bytesMax) {
       forget(watches.values().iterator().next());
     }
   }

@@ -16,6 +16,7 @@ import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.Allowance;
 import io.pontoon.node.replica.Eviction;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaHost;
@@ -57,6 +58,7 @@ public final class Lane implements ReplicaHost {
   private final LaneSnapshots snapshots;
   private final LaneLog log;
   private final LogFetches fetches;
+  private final LaneBuffers buffers;
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
@@ -107,6 +109,7 @@ public final class Lane implements ReplicaHost {
             at -> log().stalledNanos(at));
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
+    this.buffers = new LaneBuffers(parts.buffers(), replicas);
     this.replicaLifecycle = new ReplicaLifecycle(this, snapshots, map);
     this.frames = new LaneFrames(this, snapshots);
   }
@@ -119,9 +122,15 @@ public final class Lane implements ReplicaHost {
   /** Adds a replica, which the lane then owns; before the first cycle or on the lane's thread. */
   public void add(Replica replica) {
     replicas.add(replica);
+    buffers.add(replica);
     replica.slots().follow(replicaLifecycle.map());
     replica.settings(settings);
     laneTicker.added(replica);
+  }
+
+  void remove(Replica replica) {
+    replicas.remove(replica);
+    buffers.remove(replica);
   }
 
   /** The event loop that runs this lane. */
@@ -243,6 +252,7 @@ public final class Lane implements ReplicaHost {
   private void tickThenWork() {
     readClock();
     laneTicker.tick(now, wallMillis);
+    buffers.tick(now, wallMillis);
     cycle();
   }
 
@@ -270,6 +280,7 @@ public final class Lane implements ReplicaHost {
       replica.time(now, wallMillis);
       replica.doWork();
       replicas.settle(replica);
+      buffers.settle(replica);
       backlogs.track(replica);
       batchTimer.track(replica);
     }
@@ -452,6 +463,21 @@ public final class Lane implements ReplicaHost {
   @Override
   public boolean takeSnapshotTurn(long bytes, boolean required) {
     return parts.share().takeTurn(bytes, parts.wal().submittedBytes(), required);
+  }
+
+  @Override
+  public boolean admitsBatch(Replica replica, int bytes) {
+    return buffers.admits(replica, bytes);
+  }
+
+  @Override
+  public boolean admitsEntries(long bytes) {
+    return buffers.admitsEntries(bytes, parts.wal().submittedBytes() - parts.wal().takenBytes());
+  }
+
+  @Override
+  public Allowance allowance(Replica replica) {
+    return buffers.allowance(replica, sizeLimits().uploadsMax());
   }
 
   @Override

@@ -21,6 +21,7 @@ public record LaneContext(
     ByteBufAllocator allocator,
     LeaderBroadcast leaderBroadcast,
     MemoryLimit memory,
+    BufferBudget buffers,
     SnapshotMemory snapshotMemory,
     NodeFitness fitness,
     ProgressBoard progress,

@@ -87,7 +87,7 @@ final class ReplicaLifecycle {
   private void end(Replica replica) {
     int group = replica.group();
     log.info("group {}: replica {} was removed from this node", group, replica.replica());
-    replicas.remove(replica);
+    lane.remove(replica);
     snapshots.drop(replica);
     replica.close();
     wal.forget(group);

@@ -45,6 +45,7 @@ public final class Mailboxes {
   private List<Mailbox> forInvalidations = List.of();
   private long posted;
   private long bytes;
+  private long allowed = Long.MAX_VALUE;
 
   /** Null when there is none. */
   public Mailbox find(long id) {
@@ -129,6 +130,15 @@ public final class Mailboxes {
     }
   }
 
+  /** Lowers the bound on unread notices to this many bytes, until the next call. */
+  public void allow(long bytes) {
+    allowed = bytes;
+  }
+
+  public long noticeBytes() {
+    return bytes;
+  }
+
   /** How many notices were ever posted. */
   public long posted() {
     return posted;
@@ -147,11 +157,11 @@ public final class Mailboxes {
   /** Drops the loops that hold up the others; returns whether a message may be published then. */
   public boolean makeRoom(long now) {
     dropLagging(now);
-    return bytes <= BYTES_BUSY;
+    return bytes <= Math.min(BYTES_BUSY, allowed);
   }
 
   private void dropLagging(long now) {
-    while (bytes > BYTES_LAGGING) {
+    while (bytes > Math.min(BYTES_LAGGING, allowed)) {
       Mailbox last =
           all().stream()
               .filter(each -> !each.items.isEmpty())

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class BatchExecutor {
-  private static final int REPLY_BYTES = 16 << 10;
+  private static final int REPLY_BYTES = 2 << 10;
   private static final int REPLY_KEEP_MAX = 1 << 20;
 
   /**
@@ -207,6 +207,20 @@ final class BatchExecutor {
     execution.script.sources(state.scripts);
     execution.script.clock(state.scriptClock);
     execution.script.slots(slots.table());
+  }
+
+  /** By how many bytes the buffers for replies have grown. */
+  long bufferBytes() {
+    return (long) reply.array().length - REPLY_BYTES + replies.grownBytes() + notices.grownBytes();
+  }
+
+  /** Frees the buffers for replies; between batches only. */
+  void shrinkBuffers() {
+    replies.shrink();
+    notices.shrink();
+    if (reply.array().length > REPLY_BYTES) {
+      freshReply();
+    }
   }
 
   /** Valid until the next batch or the end of the entry. */

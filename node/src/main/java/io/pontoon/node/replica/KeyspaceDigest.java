@@ -3,7 +3,6 @@ package io.pontoon.node.replica;
 import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.DigestChain;
 import io.pontoon.node.store.DigestWalk;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,29 +12,19 @@ import java.util.List;
  */
 final class KeyspaceDigest implements StateMachine.DigestSource {
   private final DigestChain chain = new DigestChain();
-  private final List<byte[]> replies = new ArrayList<>();
   private final DigestWalk walk;
-  private int repliesDone;
   private Digest digest;
 
   KeyspaceDigest(long stamp, List<byte[]> parts, Sessions sessions, DigestWalk walk) {
     chain.add(stamp);
     parts.forEach(chain::add);
-    sessions.digest(chain, replies);
+    sessions.digest(chain);
     this.walk = walk;
   }
 
   @Override
   public long go(long budget) {
-    long left = budget;
-    while (repliesDone < replies.size() && left > 0) {
-      byte[] next = replies.set(repliesDone++, null); // perhaps the last reference to it
-      chain.add(next);
-      left -= next.length + 64;
-    }
-    if (left > 0) {
-      left = walk.go(left);
-    }
+    long left = budget > 0 ? walk.go(budget) : budget;
     if (digest == null && walk.complete()) {
       digest = chain.add(walk.digest()).digest();
     }

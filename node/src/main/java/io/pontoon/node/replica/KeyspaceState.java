@@ -13,7 +13,6 @@ import io.pontoon.node.store.DigestChain;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +58,25 @@ final class KeyspaceState {
         + transactions.bytes();
   }
 
+  long heapBytes() {
+    return sessions.heapBytes()
+        + watches.bytes()
+        + blocked.bytes()
+        + scripts.bytes()
+        + mailboxes.noticeBytes()
+        + transactions.bytes();
+  }
+
+  /** Sets the bounds for the commands that follow, and drops what can be dropped above them. */
+  void allow(Allowance allowance) {
+    watches.trimTo(allowance.heapBytes());
+    scripts.trimTo(allowance.heapBytes());
+    blocked.allow(allowance.heapBytes());
+    mailboxes.allow(allowance.heapBytes());
+    transactions.allow(allowance.heapBytes());
+    uploads.allow(allowance.uploadBytes());
+  }
+
   /**
    * The state beside keys and sessions, encoded.
    *
@@ -82,9 +100,8 @@ final class KeyspaceState {
   /** A digest of everything but the keys. */
   Digest bookkeepingDigest() {
     DigestChain chain = new DigestChain();
-    List<byte[]> encoded = new ArrayList<>(parts(false));
-    sessions.digest(chain, encoded);
-    encoded.forEach(chain::add);
+    parts(false).forEach(chain::add);
+    sessions.digest(chain);
     return chain.digest();
   }
 

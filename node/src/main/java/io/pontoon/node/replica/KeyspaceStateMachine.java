@@ -135,6 +135,7 @@ public final class KeyspaceStateMachine implements StateMachine {
             state.settings.change(
                 MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
         case LogPayload.SIZES -> change(SizeLimits.read(reader.content()));
+        case LogPayload.ALLOWANCE -> state.allow(Allowance.read(reader.content()));
         case LogPayload.TRANSACTION ->
             executor.endTransaction(reader.content(), mix(reader.seed() + section));
         default ->
@@ -151,6 +152,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     executor.endLarge();
     uploads.expire(state.stamp, transactions, blocked);
     executor.events.post(state.stamp);
+    state.allow(Allowance.UNLIMITED);
     executor.notices.send(null);
     executor.lateReplies.send();
     return asksDigest;
@@ -199,7 +201,22 @@ public final class KeyspaceStateMachine implements StateMachine {
     executor.beforeLongWork(listener, monotonicNanos);
   }
 
-  /** Bytes of the commands that have come, or are coming, in pieces. */
+  @Override
+  public long heapBytes() {
+    return state.heapBytes();
+  }
+
+  @Override
+  public long bufferBytes() {
+    return executor.bufferBytes();
+  }
+
+  @Override
+  public void shrinkBuffers() {
+    executor.shrinkBuffers();
+  }
+
+  @Override
   public long uploadedBytes() {
     return uploads.bytes();
   }
@@ -412,6 +429,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   public void close() {
     keyspace.close();
     uploads.clear();
+    state.sessions.clear();
     executor.longReplies.clear();
   }
 }

@@ -130,7 +130,25 @@ final class LocalReads implements BatchOrigin.Position {
     if (kind == null) {
       return terms.mode() == ReadTerms.Mode.LEASE ? Status.NOT_LEADER : Status.BEHIND;
     }
-    return length > config.entryBytesMax() ? Status.TOO_BIG : Status.OK;
+    if (length > config.entryBytesMax()) {
+      return Status.TOO_BIG;
+    }
+    return host.admitsBatch(replica, length) ? Status.OK : Status.BUSY;
+  }
+
+  /** The heap that waiting reads, delayed replies and their buffers take. */
+  long heapBytes() {
+    long bytes = heldBytes;
+    for (ReadQueue queue : queues) {
+      bytes += queue.heapBytes();
+    }
+    return bytes;
+  }
+
+  void shrink() {
+    for (ReadQueue queue : queues) {
+      queue.shrink();
+    }
   }
 
   /** What a read needs; null when it cannot be served here, or not soon. */

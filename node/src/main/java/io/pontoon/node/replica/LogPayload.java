@@ -32,6 +32,7 @@ import java.util.Arrays;
  *   section RULES: 12 | length 4 | RuleStep
  *   section SIZES: 20 | length 4 | SizeLimits
  *   section CONVERTED: 21 | length 4 | see ConvertedEntry
+ *   section ALLOWANCE: 22 | length 4 | Allowance, for the rest of this entry
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -54,6 +55,7 @@ final class LogPayload {
   static final byte RULES = 12;
   static final byte SIZES = 20;
   static final byte CONVERTED = 21;
+  static final byte ALLOWANCE = 22;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -82,7 +84,7 @@ final class LogPayload {
 
   /** Builds a payload section by section; owned by one replica and reused for each entry. */
   static final class Builder {
-    private static final int FIRST_BYTES = 4096;
+    private static final int FIRST_BYTES = 512;
     private byte[] buffer = new byte[FIRST_BYTES];
     private int length = HEADER;
     private int sections;
@@ -188,6 +190,10 @@ final class LogPayload {
       addBytes(SIZES, sizes.encode());
     }
 
+    void addAllowance(Allowance allowance) {
+      addBytes(ALLOWANCE, allowance.encode());
+    }
+
     void addRules(RuleStep step) {
       addBytes(RULES, step.encode());
     }
@@ -267,6 +273,18 @@ final class LogPayload {
       unixAhead = 0;
       sections = 0;
       if (buffer.length > 1 << 20) {
+        buffer = new byte[FIRST_BYTES];
+      }
+    }
+
+    /** By how many bytes the buffer has grown. */
+    int grownBytes() {
+      return buffer.length - FIRST_BYTES;
+    }
+
+    /** Frees the buffer, unless it holds sections. */
+    void shrink() {
+      if (isEmpty() && grownBytes() > 0) {
         buffer = new byte[FIRST_BYTES];
       }
     }
@@ -361,6 +379,7 @@ final class LogPayload {
             DROPPED_MAILBOX,
             RULES,
             SIZES,
+            ALLOWANCE,
             CONVERTED -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);

@@ -141,4 +141,12 @@ final class NoticeSender {
     }
     readers.values().removeIf(Reader::isGone);
   }
+
+  int grownBytes() {
+    return bytes.grownBytes();
+  }
+
+  void shrink() {
+    bytes.shrink();
+  }
 }

@@ -6,6 +6,7 @@ import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;
@@ -96,6 +97,17 @@ final class Proposals {
     return isEmpty() || (long) length() + bytes <= waitingMax;
   }
 
+  /** The heap that the waiting commands and their buffers take. */
+  long grownBytes() {
+    return (long) builder.grownBytes() + reads.grownBytes();
+  }
+
+  /** Frees the buffers that hold no commands. */
+  void shrink() {
+    builder.shrink();
+    reads.shrink();
+  }
+
   /** Whether entries were proposed that are not applied yet. */
   boolean anyUnderWay() {
     return !underWay.isEmpty();
@@ -137,7 +149,10 @@ final class Proposals {
     if (batch.length() > config.entryBytesMax()) {
       return Status.TOO_BIG;
     }
-    return fit(batch.length(), config.waitingBytesMax()) ? Status.OK : Status.BUSY;
+    return fit(batch.length(), config.waitingBytesMax())
+            && host.admitsBatch(replica, batch.length())
+        ? Status.OK
+        : Status.BUSY;
   }
 
   /**
@@ -269,11 +284,8 @@ final class Proposals {
       reads.addSlot(slots.encode());
       readers.add(null);
     }
-    if (!isEmpty()
-        && replica.clusterVersion() >= ClusterVersion.LARGE_COMMANDS
-        && replica.machine().lacks(host.sizeLimits())) {
-      reads.addSizes(host.sizeLimits());
-      readers.add(null);
+    if (!isEmpty()) {
+      addLimits();
     }
     if (hasSettings()) {
       before = replica.stampNow();
@@ -304,6 +316,22 @@ final class Proposals {
     } else {
       host.meters().refused().increment();
       replyAll(taken, Status.BUSY, replica.leaderNode());
+    }
+  }
+
+  /** Adds the limits that follow from this node's memory, so that all replicas apply the same. */
+  private void addLimits() {
+    if (replica.clusterVersion() >= ClusterVersion.LARGE_COMMANDS
+        && replica.machine().lacks(host.sizeLimits())) {
+      reads.addSizes(host.sizeLimits());
+      readers.add(null);
+    }
+    Allowance allowance = host.allowance(replica);
+    if (!allowance.equals(Allowance.UNLIMITED)
+        && replica.group() != GroupInfo.META
+        && replica.clusterVersion() >= ClusterVersion.ALLOWANCES) {
+      reads.addAllowance(allowance);
+      readers.add(null);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 final class ReadQueue {
   private static final int BYTES_MAX = 64 << 20;
   private static final int KEEP_MAX = 1 << 20;
+  private static final int FIRST_BYTES = 256;
 
   private final ArrayDeque<Set> waiting = new ArrayDeque<>();
   private Set open = new Set();
@@ -42,7 +43,7 @@ final class ReadQueue {
     private long atLeast;
     private boolean limitsLag;
     private int commands;
-    private byte[] bytes = new byte[4096];
+    private byte[] bytes = new byte[FIRST_BYTES];
     private int length;
     private int batches;
     private int[] ends = new int[16];
@@ -62,6 +63,10 @@ final class ReadQueue {
       return atLeast > 0 || limitsLag;
     }
 
+    private int grownBytes() {
+      return bytes.length - FIRST_BYTES;
+    }
+
     private void clear() {
       epoch = 0;
       atLeast = 0;
@@ -71,7 +76,7 @@ final class ReadQueue {
       batches = 0;
       origins.clear();
       if (bytes.length > KEEP_MAX) {
-        bytes = new byte[4096];
+        bytes = new byte[FIRST_BYTES];
       }
     }
   }
@@ -120,6 +125,19 @@ final class ReadQueue {
     set.limitsLag |= terms.maxLagMillis() != ReadTerms.NO_BOUND;
     waitingBytes += bytes;
     return true;
+  }
+
+  /** The heap that waiting reads and the buffers for the next ones take. */
+  long heapBytes() {
+    return waitingBytes + open.grownBytes() + (spare == null ? 0 : spare.grownBytes());
+  }
+
+  /** Frees the buffers that hold no reads. */
+  void shrink() {
+    spare = null;
+    if (!hasOpen() && open.grownBytes() > 0) {
+      open = new Set();
+    }
   }
 
   boolean hasOpen() {

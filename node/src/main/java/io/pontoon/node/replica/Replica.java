@@ -42,6 +42,7 @@ public final class Replica {
   private StateMachine machine;
   private final ReplicaSnapshots snapshots;
   private final LogTail tail;
+  private final ReplicaHeap heap;
   private final ReplicaChecksums checksums;
   private final LocalReads reads;
   private final Proposals proposals;
@@ -90,6 +91,7 @@ public final class Replica {
     this.appliedTerm = restored.appliedTerm();
     this.snapshots = new ReplicaSnapshots(this, config, host, raft, restored);
     this.tail = new LogTail(this, config, host, raft);
+    this.heap = new ReplicaHeap(this, host, raft, proposals, reads);
     this.checksums = new ReplicaChecksums(this, config, host, machine);
   }
 
@@ -269,8 +271,8 @@ public final class Replica {
   }
 
   /**
-   * Entries that the disk, or a new replica's memory, has no space for are dropped, as if lost on
-   * the way: the leader sends them again.
+   * Entries that the disk, the buffers or a new replica's memory have no space for are dropped, as
+   * if lost on the way: the leader sends them again.
    */
   public void onMessage(Message message) {
     if (message instanceof Message.Append append) {
@@ -279,6 +281,7 @@ public final class Replica {
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()
         && (!host.logSpace().takesEntries(append.bytes())
+            || !host.admitsEntries(append.bytes())
             || (!config().isVoter(replica) && !host.fillsNewReplica(this)))) {
       return;
     }
@@ -374,6 +377,11 @@ public final class Replica {
   /** The log in memory, and the entries that followers get from disk. */
   public LogTail tail() {
     return tail;
+  }
+
+  /** This replica's use of the node's buffers. */
+  public ReplicaHeap heap() {
+    return heap;
   }
 
   /** The migrations of this group's slots. */

@@ -51,6 +51,21 @@ public interface ReplicaHost {
     return true;
   }
 
+  /** Whether the node's buffers have room for a router's batch, which then counts against them. */
+  default boolean admitsBatch(Replica replica, int bytes) {
+    return true;
+  }
+
+  /** Whether the node's buffers have room for entries from a leader. */
+  default boolean admitsEntries(long bytes) {
+    return true;
+  }
+
+  /** What a leader's next entry allows its group of the node's buffers. */
+  default Allowance allowance(Replica replica) {
+    return Allowance.UNLIMITED;
+  }
+
   /** How many replicas this lane holds. */
   default int replicasOfLane() {
     return 1;

@@ -27,7 +27,7 @@ final class Replies {
       "-TRYAGAIN the reply to this read was lost; send it again\r\n"
           .getBytes(StandardCharsets.US_ASCII);
 
-  private final ByteWriter buffer = new ByteWriter(4096);
+  private final ByteWriter buffer = new ByteWriter(512);
   private int count;
   private int charge;
 
@@ -44,6 +44,15 @@ final class Replies {
     if (gaps.length > KEEP_MAX / 16) {
       gaps = new int[16];
     }
+  }
+
+  int grownBytes() {
+    return buffer.grownBytes();
+  }
+
+  void shrink() {
+    buffer.shrink();
+    clear();
   }
 
   void add(RespWriter reply) {

@@ -48,6 +48,10 @@ final class RunOrder {
     this.proposals = proposals;
   }
 
+  long parkedBytes() {
+    return parkedBytes;
+  }
+
   private @Nullable KeyspaceStateMachine machine() {
     return replica.machine() instanceof KeyspaceStateMachine keyspace ? keyspace : null;
   }
@@ -144,7 +148,7 @@ final class RunOrder {
       return;
     }
     body.skipBytes(bytes.length);
-    if (parkedBytes > config.waitingBytesMax()) {
+    if (parkedBytes > config.waitingBytesMax() || !replica.heap().admits(bytes.length)) {
       replica.origin(batch, sink).reply(Status.BUSY, replica.leaderNode());
       return;
     }

@@ -5,6 +5,7 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.store.DigestChain;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,9 @@ final class Sessions {
   /** What a batch's replies take in a snapshot, besides themselves. */
   private static final int RECORDED = 8 + 3 * 4;
 
+  /** The approximate heap of a session without its replies. */
+  private static final int SESSION_BYTES = 400;
+
   private final int max;
   private final long expiryMillis;
 
@@ -67,6 +71,8 @@ final class Sessions {
   /** What the replies of all sessions take on this replica. */
   private long held;
 
+  private long onHeap;
+
   /** Before this log time no session's replies are as old as {@link #REPLY_MILLIS}. */
   private long releaseAt;
 
@@ -81,7 +87,7 @@ final class Sessions {
     /** A command of this session was redirected: later ones must not overtake it. */
     boolean redirected;
 
-    final ArrayDeque<Recorded> replies = new ArrayDeque<>();
+    final ArrayDeque<KeptReplies> replies = new ArrayDeque<>();
 
     /** Batches that will not be carried out: whoever asked for them was told so. */
     final TreeSet<Long> givenUp = new TreeSet<>();
@@ -103,7 +109,7 @@ final class Sessions {
   /** How many batches of all sessions will not be carried out. */
   private int givenUp;
 
-  private record Kept(long session, Recorded recorded, long since) {}
+  private record Kept(long session, KeptReplies recorded, long since) {}
 
   Sessions(int max, long expiryMillis) {
     this.max = max;
@@ -119,6 +125,11 @@ final class Sessions {
     return bytes;
   }
 
+  /** The heap that sessions and their replies take on this replica, approximately. */
+  long heapBytes() {
+    return onHeap + (long) SESSION_BYTES * sessions.size();
+  }
+
   /** How many more bytes of replies may be kept. */
   int room() {
     return (int) Math.max(0, REPLY_BYTES_MAX - bytes);
@@ -129,14 +140,17 @@ final class Sessions {
     return LONG_READS_MAX + bytes - held;
   }
 
-  private void count(Recorded recorded) {
+  private void count(KeptReplies recorded) {
     bytes += recorded.charge;
-    held += recorded.replies.length;
+    held += recorded.length;
+    onHeap += recorded.heapBytes();
   }
 
-  private void discount(Recorded recorded) {
+  private void discount(KeptReplies recorded) {
     bytes -= recorded.charge;
-    held -= recorded.replies.length;
+    held -= recorded.length;
+    onHeap -= recorded.heapBytes();
+    recorded.release();
   }
 
   /**
@@ -183,14 +197,14 @@ final class Sessions {
     if (session == null) {
       return null;
     }
-    for (Recorded recorded : session.replies) {
+    for (KeptReplies recorded : session.replies) {
       if (recorded.seq == seq) {
-        return recorded;
+        return recorded.recorded();
       }
     }
     for (Kept each : kept) {
       if (each.session == id && each.recorded.seq == seq) {
-        return each.recorded;
+        return each.recorded.recorded();
       }
     }
     return null;
@@ -237,9 +251,9 @@ final class Sessions {
     if (session == null) {
       return;
     }
-    Iterator<Recorded> each = session.replies.iterator();
+    Iterator<KeptReplies> each = session.replies.iterator();
     while (each.hasNext()) {
-      Recorded recorded = each.next();
+      KeptReplies recorded = each.next();
       if (recorded.seq == seq) {
         each.remove();
         kept.add(new Kept(id, recorded, stamp));
@@ -268,8 +282,8 @@ final class Sessions {
         : "sequence " + recorded.seq + " after " + session.lastSeq;
     session.lastSeq = recorded.seq;
     session.usedAt = stamp;
-    session.replies.add(recorded);
-    count(recorded);
+    session.replies.add(new KeptReplies(recorded));
+    count(session.replies.getLast());
     long received = recorded.seq == 1 ? 0 : acked;
     while (!session.replies.isEmpty()
         && (session.replies.peek().seq <= received || session.replies.size() > REPLIES_MAX)) {
@@ -323,17 +337,15 @@ final class Sessions {
     }
   }
 
-  /**
-   * Adds everything that must be the same on all replicas to the digest, except the replies, which
-   * are added to {@code replies}: they may be large, and do not change.
-   */
-  void digest(DigestChain chain, List<byte[]> replies) {
+  /** Adds everything that must be the same on all replicas to the digest, the replies last. */
+  void digest(DigestChain chain) {
+    List<KeptReplies> replies = new ArrayList<>();
     chain.add(sessions.size()).add(forgotten);
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       chain.add(entry.getKey()).add(session.writtenSeq()).add(session.usedAt).add(session.openedAt);
       session.givenUp.forEach(chain::add);
-      for (Recorded recorded : session.replies) {
+      for (KeptReplies recorded : session.replies) {
         digest(recorded, chain, replies);
       }
     }
@@ -341,12 +353,13 @@ final class Sessions {
       chain.add(each.session).add(each.since);
       digest(each.recorded, chain, replies);
     }
+    replies.forEach(each -> chain.add(each.bytes()));
   }
 
-  private static void digest(Recorded recorded, DigestChain chain, List<byte[]> replies) {
+  private static void digest(KeptReplies recorded, DigestChain chain, List<KeptReplies> replies) {
     chain.add(recorded.seq).add(recorded.count).add(recorded.charge);
     if (recorded.alike) {
-      replies.add(recorded.replies);
+      replies.add(recorded);
     }
   }
 
@@ -355,12 +368,12 @@ final class Sessions {
     long size = 4 + 8 + 4;
     for (Session session : sessions.values()) {
       size += 4 * 8 + 4 + 4 + 8 * session.givenUp.size();
-      for (Recorded recorded : session.replies) {
-        size += RECORDED + recorded.replies.length;
+      for (KeptReplies recorded : session.replies) {
+        size += RECORDED + recorded.length;
       }
     }
     for (Kept each : kept) {
-      size += 2 * 8 + RECORDED + each.recorded.replies.length;
+      size += 2 * 8 + RECORDED + each.recorded.length;
     }
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size));
     out.putLong(forgotten).putInt(sessions.size());
@@ -371,7 +384,7 @@ final class Sessions {
           .putLong(session.usedAt)
           .putLong(session.openedAt)
           .putInt(session.replies.size());
-      for (Recorded recorded : session.replies) {
+      for (KeptReplies recorded : session.replies) {
         write(recorded, out);
       }
       out.putInt(session.givenUp.size());
@@ -385,32 +398,37 @@ final class Sessions {
     return out.array();
   }
 
-  private static void write(Recorded recorded, ByteBuffer out) {
+  private static void write(KeptReplies recorded, ByteBuffer out) {
     out.putLong(recorded.seq)
         .putInt(recorded.alike ? recorded.count : ~recorded.count)
         .putInt(recorded.charge)
-        .putInt(recorded.replies.length)
-        .put(recorded.replies);
+        .putInt(recorded.length)
+        .put(recorded.bytes());
   }
 
-  private static Recorded readRecorded(ByteBuffer in) {
+  private static KeptReplies readRecorded(ByteBuffer in) {
     long number = in.getLong();
     int count = in.getInt();
     boolean alike = count >= 0;
     int charge = in.getInt();
     byte[] replies = new byte[in.getInt()];
     in.get(replies);
-    return new Recorded(number, alike ? count : ~count, alike, charge, replies);
+    return new KeptReplies(new Recorded(number, alike ? count : ~count, alike, charge, replies));
+  }
+
+  /** Forgets all sessions, and frees their replies. */
+  void clear() {
+    sessions.values().forEach(this::forgetReplies);
+    kept.forEach(each -> discount(each.recorded));
+    sessions.clear();
+    kept.clear();
+    givenUp = 0;
+    releaseAt = 0;
   }
 
   /** Replaces all sessions by those that {@link #write} encoded. */
   void read(ByteBuffer in) {
-    sessions.clear();
-    kept.clear();
-    givenUp = 0;
-    bytes = 0;
-    held = 0;
-    releaseAt = 0;
+    clear();
     forgotten = in.getLong();
     for (int left = in.getInt(); left > 0; left--) {
       long id = in.getLong();
@@ -421,7 +439,7 @@ final class Sessions {
       session.usedAt = in.getLong();
       session.openedAt = in.getLong();
       for (int replies = in.getInt(); replies > 0; replies--) {
-        Recorded recorded = readRecorded(in);
+        KeptReplies recorded = readRecorded(in);
         session.replies.add(recorded);
         count(recorded);
       }

@@ -64,6 +64,26 @@ public interface StateMachine {
   /** Memory that the state uses, as accounted. */
   long usedBytes();
 
+  /** The heap that clients make the state take besides its keys; see {@link Allowance}. Cheap. */
+  default long heapBytes() {
+    return 0;
+  }
+
+  /** Bytes of the commands that have come, or are coming, in pieces. */
+  default long uploadedBytes() {
+    return 0;
+  }
+
+  /** The heap that {@link #shrinkBuffers} would free. Cheap. */
+  default long bufferBytes() {
+    return 0;
+  }
+
+  /** Frees buffers that are kept for the next commands. Has no visible effect. */
+  default void shrinkBuffers() {
+    // Only data groups keep any.
+  }
+
   /** The number of keys, for status and metrics. */
   long keys();
 

@@ -19,6 +19,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.MapPatch;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.controller.Controller;
+import io.pontoon.node.lane.BufferBudget;
 import io.pontoon.node.lane.DiskSpace;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.LaneContext;
@@ -338,6 +339,8 @@ public final class NodeCore {
             config.get(NodeConfig.MEMORY_POLICY),
             config.get(NodeConfig.MEMORY_SAMPLES));
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
+    BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
+    metrics.gauge(MetricName.MEMORY_BUFFERS, buffers::usedBytes);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes);
@@ -360,6 +363,7 @@ public final class NodeCore {
               ports.allocator(),
               leaderBroadcast,
               memory,
+              buffers,
               snapshotMemory,
               fitness,
               progress,

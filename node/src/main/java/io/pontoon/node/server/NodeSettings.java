@@ -123,6 +123,11 @@ final class NodeSettings {
     return set > 0 ? set : Math.max(LOG_BYTES_LEAST, 2 * dataBytes);
   }
 
+  static long bufferBytes(NodeConfig config) {
+    long set = config.get(NodeConfig.MEMORY_BUFFERS_MAX);
+    return set > 0 ? set : Runtime.getRuntime().maxMemory() / 4;
+  }
+
   static WalConfig wal(NodeConfig config, long diskBytes) {
     Fsync fsync =
         switch (config.get(NodeConfig.WAL_FSYNC)) {

@@ -35,9 +35,6 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLoader implements ReplicaOpener {
   private static final Logger log = LoggerFactory.getLogger(ReplicaLoader.class);
 
-  /** Of applied entries that all groups together keep for followers that are a little behind. */
-  private static final long TAILS_BYTES = 64L << 20;
-
   private final NodeConfig config;
   private final ClusterMap first;
   private final int node;
@@ -135,7 +132,7 @@ final class ReplicaLoader implements ReplicaOpener {
               machine(group),
               found.get(group.id()),
               held.getOrDefault(group.id(), List.of()),
-              TAILS_BYTES / groups.size()));
+              NodeSettings.bufferBytes(config) / 4 / groups.size()));
     }
     GroupRecovery.run(recoveries, replay, workers, progress);
     for (ReplicaRecovery read : recoveries) {

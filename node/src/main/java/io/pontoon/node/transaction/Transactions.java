@@ -166,6 +166,7 @@ public final class Transactions {
   private @Nullable Open open;
 
   private int bytes;
+  private long allowed = Long.MAX_VALUE;
 
   /** Every abort that has been forgotten stood in an entry up to this one. */
   private long forgotten;
@@ -222,10 +223,15 @@ public final class Transactions {
     index = entry;
   }
 
+  /** Lowers the bound on parts and their locks to this many bytes, until the next call. */
+  public void allow(long bytes) {
+    allowed = bytes;
+  }
+
   /** Whether one more part of a transaction fits. */
   public boolean hasRoom() {
     return parts.size() < PARTS_MAX
-        && bytes + locks.bytes() < BYTES_MAX
+        && bytes + locks.bytes() < Math.min(BYTES_MAX, allowed)
         && outcomes.size() < OUTCOMES_MAX;
   }
 

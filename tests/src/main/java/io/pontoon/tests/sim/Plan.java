@@ -157,6 +157,7 @@ record Plan(
         .with(NodeConfig.RAFT_INFLIGHT_MAX, (int) chance.magnitude(1, 64))
         .with(NodeConfig.RAFT_LOG_BYTES_MAX, chance.magnitude(16 << 10, 256 << 10))
         .with(NodeConfig.SNAPSHOT_AFTER_BYTES, chance.magnitude(4 << 10, 128 << 10))
+        .with(NodeConfig.MEMORY_BUFFERS_MAX, bufferBytes(chance.stream("buffers")))
         .with(NodeConfig.SESSION_MAX, (int) chance.magnitude(16, 1_000))
         .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
   }
@@ -319,5 +320,10 @@ record Plan(
         spread,
         workers,
         pipelines);
+  }
+
+  /** In half of the worlds the budget is so small that log tails are dropped all the time. */
+  private static long bufferBytes(SimRandom chance) {
+    return chance.chance(0.5) ? chance.magnitude(256 << 10, 1 << 20) : 256L << 20;
   }
 }

@@ -52,6 +52,7 @@ abstract class Scenario {
                 settings.apply(
                     plan.nodeConfig()
                         .with(NodeConfig.SESSION_EXPIRY, 3_600_000)
+                        .with(NodeConfig.MEMORY_BUFFERS_MAX, 256L << 20)
                         .with(PlacementConfig.PINS, PlacementConfig.PinMode.MANUAL))),
             new Trace(false));
     chance = world.chance().stream("rounds");

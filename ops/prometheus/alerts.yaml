@@ -233,6 +233,15 @@ groups:
       summary: No node of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has room for {{ $value }} replicas and slots that have to move.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/NoRoom?viewPanel=50828
       runbook: ops/docs/runbooks/NoRoom.md
+  - alert: PontoonReplicaQuarantined
+    expr: (pontoon_raft_replicas_quarantined) > 0
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: 'Replicas on node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} have stopped serving: their data is old or conflicting.'
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ReplicaQuarantined?viewPanel=37775
+      runbook: ops/docs/runbooks/ReplicaQuarantined.md
   - alert: PontoonMoveStuck
     expr: ((max by (namespace, service, cluster) (sum by (namespace, service, cluster, node) (pontoon_placement_pending))) > 0) and on (namespace, service, cluster) ((sum by (namespace, service, cluster) (increase(pontoon_slots_migrated_total[30m])) + sum by (namespace, service, cluster) (changes(pontoon_raft_replicas_joining[30m]))) == 0)
     for: 30m

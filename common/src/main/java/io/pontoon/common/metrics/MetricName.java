@@ -174,6 +174,13 @@ public enum MetricName {
       "phase",
       "How far this node has come with loading, catching-up or rebuilding; 1 when that is not in"
           + " progress"),
+  REPLICAS_QUARANTINED(
+      Of.NODE,
+      "pontoon_raft_replicas_quarantined",
+      Kind.GAUGE,
+      "",
+      "Replicas on this node that neither vote nor serve, because the data directory is an old copy"
+          + " or their data conflicts with their group's"),
   RAFT_LOG_BYTES(
       Of.NODE, "pontoon_raft_log_bytes", Kind.GAUGE, "", "Size of the Raft logs in memory"),
   GROUPS_LEADERLESS(

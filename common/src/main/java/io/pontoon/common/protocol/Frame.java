@@ -146,6 +146,12 @@ public final class Frame {
   /** From a node that is still loading. Body: {@link NodeProgress}. Since cluster version 7. */
   public static final byte PROGRESS = 72;
 
+  /** From a node on an old copy of its data directory, which asks for new replicas. */
+  public static final byte REFILL = 80;
+
+  /** The answer to {@link #REFILL}: the groups that the sender leads. */
+  public static final byte REFILL_REPLY = 81;
+
   /** Bytes before the body. */
   public static final int HEADER = 9;
 

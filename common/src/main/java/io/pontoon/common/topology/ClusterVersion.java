@@ -100,6 +100,9 @@ public final class ClusterVersion {
   /** From here on a log entry may limit a group to its share of the node's buffers. */
   public static final int ALLOWANCES = 7;
 
+  /** From here on a node on an old copy of its data directory can ask for new replicas. */
+  public static final int REFILL = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -25,6 +25,39 @@ public final class ChecksumComparison {
   private final TreeMap<Integer, ArrayDeque<GroupChecksum>> own = new TreeMap<>();
   private final ArrayDeque<GroupChecksum> untold = new ArrayDeque<>();
 
+  /** Another node's checksum. */
+  private record Vote(int node, GroupChecksum checksum) {}
+
+  /** Enough for {@link #KEPT} checksums of each other replica of a large group. */
+  private static final int VOTES_KEPT = 8 * KEPT;
+
+  private final TreeMap<Integer, ArrayDeque<Vote>> votes = new TreeMap<>();
+
+  /** Notes the checksum of another voter of a group that this node has a replica of. */
+  public void voted(int node, GroupChecksum checksum) {
+    ArrayDeque<Vote> kept = votes.computeIfAbsent(checksum.group(), group -> new ArrayDeque<>());
+    Vote vote = new Vote(node, checksum);
+    if (!kept.contains(vote)) {
+      if (kept.size() == VOTES_KEPT) {
+        kept.removeFirst();
+      }
+      kept.addLast(vote);
+    }
+  }
+
+  /**
+   * Whether more than half of a group's voters agree on a checksum at this index that is not this
+   * node's. One other node's word does not show which of the two is wrong.
+   */
+  public boolean isOutvoted(GroupChecksum at, int voters) {
+    ArrayDeque<Vote> kept = votes.getOrDefault(at.group(), new ArrayDeque<>());
+    return kept.stream()
+        .map(Vote::checksum)
+        .filter(theirs -> theirs.isOfSameState(at) && differs(theirs))
+        .anyMatch(
+            theirs -> kept.stream().filter(v -> v.checksum().equals(theirs)).count() > voters / 2);
+  }
+
   /** This node has taken one. */
   public void taken(GroupChecksum checksum) {
     ArrayDeque<GroupChecksum> kept =

@@ -22,6 +22,7 @@ final class LaneFrames {
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
   private final ReplyOutbox replies;
+  private final Quarantine quarantine;
   private final ClientBatch batch = new ClientBatch();
 
   /** By group, at most one each: Appends of which not all has come. */
@@ -32,6 +33,7 @@ final class LaneFrames {
     this.replicas = lane.replicas();
     this.replies = lane.replies();
     this.snapshots = snapshots;
+    this.quarantine = lane.parts().nodeMessageHandler().quarantine();
   }
 
   /** A frame, or a part of one, that another lane has read; its body is released here. */
@@ -96,12 +98,28 @@ final class LaneFrames {
     }
   }
 
+  /** A group's replica; null when there is none here, or when it is quarantined. */
+  private Replica serving(int group) {
+    Replica replica = replicas.find(group);
+    return replica == null || quarantine.halts(lane, replica) ? null : replica;
+  }
+
+  private void deliver(Replica replica, Message message) {
+    replica.onMessage(message);
+    if (replica.conflictIndex() > 0) {
+      quarantine.conflict(
+          replica.group(),
+          replica.replica(),
+          "its leader has committed another entry at index " + replica.conflictIndex());
+    }
+  }
+
   /** A router's commands. */
   private void onClientFrame(ByteBuf body, ReplyOutbox.Router router) {
     lane.readClock();
     while (!lane.isClosed() && batch.next(body)) {
       int end = body.readerIndex() + batch.length();
-      Replica replica = replicas.find(batch.group());
+      Replica replica = serving(batch.group());
       if (replica != null) {
         lane.prepare(replica);
         replica.onClientBatch(batch, body, router);
@@ -144,7 +162,7 @@ final class LaneFrames {
 
   private void onBackupRequest(ByteBuf body, ReplyOutbox.Router router) {
     lane.readClock();
-    Replica replica = replicas.find(body.readInt());
+    Replica replica = serving(body.readInt());
     BackupRequest request = Frame.message(BackupRequest.class, body);
     snapshots.backups().onRequest(replica, request, router.channel(), lane.now());
     lane.wake();
@@ -154,7 +172,7 @@ final class LaneFrames {
   private void onRaftFrame(ByteBuf body) {
     lane.readClock();
     while (!lane.isClosed() && body.isReadable()) {
-      Replica replica = replicas.find(RaftWire.group(body));
+      Replica replica = serving(RaftWire.group(body));
       if (replica == null) {
         RaftWire.skip(body);
       } else {
@@ -163,14 +181,14 @@ final class LaneFrames {
           arriving.remove(replica.group()); // its end was lost: entries come in order
         }
         lane.prepare(replica);
-        replica.onMessage(message);
+        deliver(replica, message);
       }
     }
     lane.wake();
   }
 
   private void onRaftPiece(ByteBuf body) {
-    Replica replica = replicas.find(RaftWire.group(body));
+    Replica replica = serving(RaftWire.group(body));
     if (replica == null) {
       return;
     }
@@ -180,7 +198,7 @@ final class LaneFrames {
       arriving.remove(replica.group());
       lane.readClock();
       lane.prepare(replica);
-      replica.onMessage(whole);
+      deliver(replica, whole);
       lane.wake();
     } else if (append != null) {
       arriving.put(replica.group(), append);
@@ -189,7 +207,7 @@ final class LaneFrames {
 
   private void onSlotFrame(byte kind, ByteBuf body) {
     lane.readClock();
-    Replica replica = replicas.find(SlotMessages.group(body));
+    Replica replica = serving(SlotMessages.group(body));
     if (replica != null) {
       lane.prepare(replica);
       SlotMessages.take(replica, kind, body);
@@ -200,7 +218,7 @@ final class LaneFrames {
   private void onSnapshotChunk(ByteBuf body) {
     lane.readClock();
     SnapshotChunk chunk = SnapshotChunk.read(body);
-    Replica replica = replicas.find(chunk.id().group());
+    Replica replica = serving(chunk.id().group());
     if (replica != null) {
       snapshots.onChunk(replica, chunk, lane.now());
     }

@@ -82,6 +82,8 @@ public final class NodeHeartbeat {
   private final ByteBufAllocator allocator;
   private final PeerLinks links;
   private final Metrics metrics;
+  private final Quarantine quarantine;
+  private ClusterMap followed;
   private final SingleWriterHistogram roundTrip;
   private final SingleWriterCounter mismatches;
   private final ChecksumComparison checksums = new ChecksumComparison();
@@ -122,7 +124,9 @@ public final class NodeHeartbeat {
       Clock clock,
       ByteBufAllocator allocator,
       PeerLinks links,
+      Quarantine quarantine,
       Metrics metrics) {
+    this.quarantine = quarantine;
     this.self = self;
     this.settings = settings;
     this.clock = clock;
@@ -168,6 +172,7 @@ public final class NodeHeartbeat {
 
   /** The map has changed, and with it perhaps the nodes that this one shares groups with. */
   void follow(ClusterMap map, long now) {
+    followed = map;
     TreeSet<Integer> changed = new TreeSet<>();
     for (GroupInfo group : map.groups()) {
       if (group.replicaOn(self) != null) {
@@ -234,6 +239,7 @@ public final class NodeHeartbeat {
     failureDetector.tick(now);
     for (GroupChecksum own = taken.poll(); own != null; own = taken.poll()) {
       checksums.taken(own);
+      quarantineIfOutvoted(own);
     }
     for (Arrival arrival = arrived.poll(); arrival != null; arrival = arrived.poll()) {
       if (arrival.message == null) {
@@ -339,6 +345,28 @@ public final class NodeHeartbeat {
           told.group(),
           node,
           told.index());
+    }
+    GroupInfo group = hosted(told.group());
+    GroupInfo.ReplicaInfo theirs = group == null ? null : group.replicaOn(node);
+    if (theirs != null && theirs.role() != GroupInfo.Role.JOINING) {
+      checksums.voted(node, told);
+      quarantineIfOutvoted(told);
+    }
+  }
+
+  /** A group with a replica on this node; null for any other. */
+  private GroupInfo hosted(int id) {
+    GroupInfo group = followed == null || id < 0 ? null : followed.group(id);
+    return group == null || group.replicaOn(self) == null ? null : group;
+  }
+
+  private void quarantineIfOutvoted(GroupChecksum at) {
+    GroupInfo group = hosted(at.group());
+    if (group != null && checksums.isOutvoted(at, group.replicas().size())) {
+      quarantine.conflict(
+          group.id(),
+          group.replicaOn(self).id(),
+          "a majority of its group has another checksum at index " + at.index());
     }
   }
 

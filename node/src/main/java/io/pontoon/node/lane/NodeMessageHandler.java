@@ -17,6 +17,9 @@ public interface NodeMessageHandler {
    */
   boolean isListenedTo(PeerChannel node);
 
+  /** The replicas of this node that must not take part in their groups. */
+  Quarantine quarantine();
+
   /** A connection to or from another node was established. */
   void onUp(PeerChannel node);
 

@@ -72,10 +72,13 @@ final class ReplicaLifecycle {
       end(replica);
     } else if (replica != null) {
       replica.info(group);
+      parts.nodeMessageHandler().quarantine().halts(lane, replica);
     } else if (here != null && hosts && !leaving.contains(group.id())) {
       log.info("group {}: replica {} was created on this node", group.id(), here.id());
       belongs(group.id(), here.id());
-      lane.add(parts.opener().begin(group, lane));
+      Replica begun = parts.opener().begin(group, lane);
+      lane.add(begun);
+      parts.nodeMessageHandler().quarantine().halts(lane, begun);
     }
   }
 

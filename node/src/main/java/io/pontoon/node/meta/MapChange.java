@@ -32,6 +32,9 @@ public sealed interface MapChange {
    */
   record Rejoin(int node, long lost, long store) implements MapChange {}
 
+  /** One replica has lost its memory, and is to be replaced by one with a new id on its node. */
+  record Replace(int group, int replica, int node) implements MapChange {}
+
   /**
    * A group's replica on one node is to be replaced by a new one on another, that has none of this
    * group. Only while the group is steady: one replacement at a time. But one that is only joining
@@ -150,6 +153,7 @@ public sealed interface MapChange {
     return switch (change) {
       case StoreKnown known -> NodeChanges.storeKnown(map, known);
       case Rejoin rejoin -> NodeChanges.rejoin(map, rejoin);
+      case Replace replace -> NodeChanges.replace(map, replace);
       case Joined joined -> NodeChanges.joined(map, joined);
       case Relocated relocated -> NodeChanges.relocated(map, relocated);
       case Intended intended -> NodeChanges.intended(map, intended);

@@ -40,6 +40,17 @@ public final class NodeChanges {
     return map.next(with(map.nodes(), node.with(rejoin.store())), groups);
   }
 
+  static ClusterMap replace(ClusterMap map, MapChange.Replace replace) {
+    GroupInfo group = map.group(replace.group());
+    ReplicaInfo lost = group == null ? null : group.replicaOn(replace.node());
+    if (lost == null || lost.id() != replace.replica()) {
+      return map;
+    }
+    List<GroupInfo> groups = new ArrayList<>(map.groups());
+    groups.set(groups.indexOf(group), replaced(group, replace.node()));
+    return map.next(map.nodes(), groups);
+  }
+
   private static GroupInfo replaced(GroupInfo group, int node) {
     List<ReplicaInfo> replicas = new ArrayList<>();
     boolean stays = false;

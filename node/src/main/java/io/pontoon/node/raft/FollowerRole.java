@@ -24,6 +24,7 @@ final class FollowerRole {
   private long ackedRound;
 
   private Ready.Snapshot install;
+  private long conflictIndex;
 
   FollowerRole(
       RaftConfig config,
@@ -44,6 +45,13 @@ final class FollowerRole {
     long previous = append.previousIndex();
     List<Entry> entries = append.entries();
     long last = previous + entries.size();
+    long differs = firstCommittedThatDiffers(append);
+    if (differs > 0) {
+      // Only an entry that the leader has committed is proof: it may be a deposed leader whose
+      // successor's term this replica forgot in a crash. Either way nothing is acknowledged.
+      conflictIndex = differs <= append.commit() ? differs : 0;
+      return;
+    }
     if (last <= log.commit()) {
       // A late message. The log up to the commit index equals the leader's (leader completeness,
       // thesis 3.6.3).
@@ -59,6 +67,35 @@ final class FollowerRole {
       outbox.markDirty();
     }
     accept(Math.max(taken, log.commit()), append.round());
+  }
+
+  /**
+   * The first index at which an Append contradicts the committed log; 0 when there is none. That
+   * can happen only after a majority has lost data.
+   */
+  private long firstCommittedThatDiffers(Message.Append append) {
+    if (contradictsCommitted(append.previousIndex(), append.previousTerm())) {
+      return append.previousIndex();
+    }
+    List<Entry> entries = append.entries();
+    for (int i = 0; i < entries.size() && entries.get(i).index() <= log.commit(); i++) {
+      if (contradictsCommitted(entries.get(i).index(), entries.get(i).term())) {
+        return entries.get(i).index();
+      }
+    }
+    return 0;
+  }
+
+  /** Of entries that are no longer in memory it is known only that terms never fall. */
+  private boolean contradictsCommitted(long index, long term) {
+    if (index <= 0 || index > log.commit()) {
+      return false;
+    }
+    return index < log.floor() ? term > log.term(log.floor()) : term != log.term(index);
+  }
+
+  long conflictIndex() {
+    return conflictIndex;
   }
 
   /**
@@ -124,6 +161,10 @@ final class FollowerRole {
   }
 
   void onInstallSnapshot(Message.InstallSnapshot arrived) {
+    if (contradictsCommitted(arrived.index(), arrived.indexTerm())) {
+      conflictIndex = arrived.index();
+      return;
+    }
     if (arrived.index() > log.commit()) {
       if (log.matches(arrived.index(), arrived.indexTerm())) {
         // The entries are in the log already: the snapshot only shows that they are committed.

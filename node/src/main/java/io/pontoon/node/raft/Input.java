@@ -85,4 +85,10 @@ public sealed interface Input {
    * Proposals are refused until it leads or an election timeout has passed.
    */
   record TransferLeadership(int to) implements Input {}
+
+  /**
+   * This replica must not take part in its group any more. A leader hands over; after that every
+   * message is ignored and no election is started.
+   */
+  record Halt() implements Input {}
 }

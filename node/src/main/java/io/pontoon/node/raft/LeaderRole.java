@@ -154,6 +154,10 @@ final class LeaderRole {
   /** Returns whether the reply confirmed a round. */
   boolean onReply(Message.AppendReply reply) {
     Progress follower = progressTracker.find(reply.from());
+    if (follower != null && reply.commit() > log.last()) {
+      // It has committed entries that this log lacks. The probe is repeated, and shows it that.
+      follower.paused = false;
+    }
     if (follower == null
         || reply.index() < 0
         || reply.index() > log.last()
@@ -167,11 +171,15 @@ final class LeaderRole {
     if (reply.accepted()) {
       long before = follower.match;
       if (follower.accepted(reply.index(), stored.previousTerm(follower) >= 0)) {
+        follower.matchRound = heartbeatRounds.current();
         batching.acknowledged(follower, before);
         commitReached();
       }
       transferIfCaughtUp(follower);
     } else {
+      if (reply.index() < follower.match && reply.round() > follower.matchRound) {
+        follower.lostEntries();
+      }
       follower.rejected(stored.probeAfter(follower, reply));
     }
     outbox.markDirty();

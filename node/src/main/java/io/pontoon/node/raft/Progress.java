@@ -23,9 +23,12 @@ final class Progress {
 
   /**
    * The follower's log is known to equal the leader's, durably, up to here. Only grows within a
-   * term.
+   * term, except by {@link #lostEntries}.
    */
   long match;
+
+  /** The leader's round when match last grew: an Append of a later round was sent after that. */
+  long matchRound;
 
   /** The next entry to send; always above match. */
   long next;
@@ -209,6 +212,14 @@ final class Progress {
     if (index >= match && index < next - 1 && state != State.SNAPSHOT) {
       probeFrom(index + 1);
     }
+  }
+
+  /**
+   * The follower no longer has entries that it has acknowledged, as after a power failure without
+   * {@code wal.fsync: always}. It could never catch up if probing stopped at the old match.
+   */
+  void lostEntries() {
+    match = 0;
   }
 
   /** {@code index}: of the snapshot that was sent, which may be newer than the one asked for. */

@@ -26,6 +26,7 @@ public final class RaftCore {
   private final Election election;
 
   private boolean started;
+  private boolean halted;
   private long now;
 
   /**
@@ -113,6 +114,7 @@ public final class RaftCore {
       case Input.Heard(int replica, boolean heard) -> heard(replica, heard);
       case Input.ClockTrusted(int replica, boolean trusted) -> clockTrusted(replica, trusted);
       case Input.TransferLeadership(int to) -> transferLeadership(to);
+      case Input.Halt() -> halt();
     }
   }
 
@@ -120,7 +122,7 @@ public final class RaftCore {
     if (hibernation.isAsleep()) {
       return;
     }
-    if (counts) {
+    if (counts && !halted) {
       election.tick(now);
     }
     if (raftState.isLeader()) {
@@ -146,6 +148,16 @@ public final class RaftCore {
       leaderRole.wake(now);
     } else {
       election.wake(now, leaderHeard);
+    }
+  }
+
+  private void halt() {
+    halted = true;
+    hibernation.wake();
+    if (raftState.isLeader()) {
+      election.stepDown();
+    } else {
+      election.becomeFollower(raftState.term, HardState.NOBODY);
     }
   }
 
@@ -239,6 +251,9 @@ public final class RaftCore {
    * pre-vote or its reply, which change no term.
    */
   private void receive(Message message) {
+    if (halted) {
+      return;
+    }
     if (message.to() != config.self() || message.from() == config.self() || message.term() < 0) {
       return;
     }
@@ -282,6 +297,9 @@ public final class RaftCore {
       return;
     }
     dispatch(message);
+    if (followerRole.conflictIndex() > 0) {
+      halt();
+    }
   }
 
   private void wakeFor(Message message) {
@@ -440,6 +458,16 @@ public final class RaftCore {
   public boolean isVoterAsOf(long applied) {
     return log.configHistory().latestIndex() <= applied
         && log.configHistory().latest().isVoter(config.self());
+  }
+
+  /** Whether it has left its group: by {@link Input.Halt}, or at a {@link #conflictIndex}. */
+  public boolean isHalted() {
+    return halted;
+  }
+
+  /** An index at which this replica and its leader have committed different entries; 0: none. */
+  public long conflictIndex() {
+    return followerRole.conflictIndex();
   }
 
   public boolean leads() {

@@ -196,6 +196,20 @@ public final class Replica {
     return raft.isAsleep();
   }
 
+  /** Stops taking part in the group, until the node restarts. The data stays. */
+  public void halt() {
+    raft.step(now, new Input.Halt());
+  }
+
+  public boolean isHalted() {
+    return raft.isHalted();
+  }
+
+  /** See {@link RaftCore#conflictIndex}. */
+  public long conflictIndex() {
+    return raft.conflictIndex();
+  }
+
   public boolean leads() {
     return softState != null && softState.role() == Ready.Role.LEADER;
   }

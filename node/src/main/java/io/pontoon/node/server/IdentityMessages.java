@@ -10,6 +10,8 @@ import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.MapPatch;
 import io.pontoon.node.lane.ConfigReached;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.server.RunHistory.Mark;
+import java.util.List;
 
 /**
  * What the {@link NodeIdentity}s of two nodes say to each other, as the bodies of frames. Who
@@ -34,8 +36,12 @@ final class IdentityMessages {
    * Body of {@link Frame#ANNOUNCE}, every second and when a connection is made. A node that is no
    * member is answered {@link Noted}; one whose map is older is sent the newer, and one whose map
    * is newer is asked for it.
+   *
+   * @param own the sender's mark, or none; see {@link OldCopyCheck}
+   * @param yours the receiver's mark as the sender has stored it, when a connection is made
    */
-  record Announce(boolean member, long epoch, ClientPorts clients) {}
+  record Announce(
+      boolean member, long epoch, ClientPorts clients, List<Mark> own, List<Mark> yours) {}
 
   /**
    * Body of {@link Frame#NOTED}: what is noted of the node that announced itself, durably.
@@ -74,12 +80,23 @@ final class IdentityMessages {
       nodeIdentity.standing().read(from, kind, body);
       return;
     }
+    if (kind == Frame.REFILL || kind == Frame.REFILL_REPLY) {
+      if (nodeIdentity.isListenedTo(from)) {
+        nodeIdentity.refill().read(from, kind, body);
+      }
+      return;
+    }
     byte[] bytes = new byte[body.readableBytes()];
     body.readBytes(bytes);
     switch (kind) {
       case Frame.ANNOUNCE -> {
         Announce said = MessageCodec.decode(Announce.class, bytes);
-        thread.execute(() -> nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients));
+        said.yours.forEach(mark -> nodeIdentity.oldCopies().check((int) from.hello().id(), mark));
+        thread.execute(
+            () -> {
+              nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
+              nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty());
+            });
       }
       case Frame.NOTED -> {
         Noted said = MessageCodec.decode(Noted.class, bytes);

@@ -31,6 +31,7 @@ import io.pontoon.node.lane.NodeFitness;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.PeerLinks;
 import io.pontoon.node.lane.ProgressBoard;
+import io.pontoon.node.lane.Quarantine;
 import io.pontoon.node.lane.ReplicaDiskSpace;
 import io.pontoon.node.lane.SnapshotMemory;
 import io.pontoon.node.lane.SnapshotRateLimiter;
@@ -80,6 +81,7 @@ public final class NodeCore {
   private final ClusterJoin clusterJoin;
   private final GroupStanding standing;
   private final Seeds seeds;
+  private final Refill refill;
   private final ReplicaLoader replicaLoader;
   private final CompletableFuture<Exception> failure = new CompletableFuture<>();
   private PeerNetwork.Listener listener;
@@ -106,6 +108,7 @@ public final class NodeCore {
     ClusterMap first = NodeSettings.firstMap(config);
     maps = new CurrentMap(files, ports.files(), first, this::fail);
     nodeIdentity = identity(files);
+    refill = new Refill(id(), files, maps, leaderBroadcast, ports.files(), this::fail);
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
     maps.onChange(this::mapChanged);
     membership.finder().follow(maps.map().nodes());
@@ -116,6 +119,7 @@ public final class NodeCore {
     wal = openLog(start);
     boolean opened = false;
     try {
+      nodeIdentity.guardWith(oldCopyCheck(files), refill);
       List<PeerLinks> links = makeLinks();
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
@@ -155,6 +159,11 @@ public final class NodeCore {
     GroupMeters.gauges(metrics, lanes, config.get(NodeConfig.METRICS_GROUPS_MAX));
   }
 
+  private OldCopyCheck oldCopyCheck(NodeFiles files) throws IOException {
+    long runId = ports.randomness().nextLong();
+    return new OldCopyCheck(id(), nodeIdentity.store(), runId, files, maps, wal, refill);
+  }
+
   private NodeIdentity identity(NodeFiles files) throws IOException {
     String cluster = config.get(NodeConfig.CLUSTER_NAME);
     return new NodeIdentity(
@@ -188,6 +197,7 @@ public final class NodeCore {
     walMaintenance.start();
     membership.join(maps);
     maps.start();
+    refill.start(lanes);
     nodeIdentity.start();
     controllerEndpoint.start();
     clusterJoin.start(ports.loops().getFirst());
@@ -316,6 +326,7 @@ public final class NodeCore {
         ports.clock(),
         ports.allocator(),
         links,
+        refill.quarantine(),
         metrics);
   }
 
@@ -419,6 +430,7 @@ public final class NodeCore {
       controllerEndpoint.stop();
       clusterJoin.stop();
       seeds.stop();
+      refill.stop();
       standing.stop();
     }
   }
@@ -466,6 +478,11 @@ public final class NodeCore {
     return info != null && info.store() == nodeIdentity.store();
   }
 
+  /** The replicas of this node that neither vote nor serve. */
+  public Quarantine.State quarantined() {
+    return refill.quarantine().state();
+  }
+
   /** What this node's groups say of it. */
   GroupStanding standing() {
     return standing;
@@ -482,6 +499,7 @@ public final class NodeCore {
     walMaintenance.stop();
     nodeIdentity.stop();
     standing.stop();
+    refill.stop();
     membership.leave();
     if (listener != null) {
       listener.close();

@@ -191,7 +191,7 @@ public final class NodeFiles {
   }
 
   /** Null when there is no such file yet. */
-  private <T extends Record> T read(String name, Class<T> type) throws IOException {
+  <T extends Record> T read(String name, Class<T> type) throws IOException {
     if (!disk.exists(name)) {
       return null;
     }
@@ -214,6 +214,10 @@ public final class NodeFiles {
     } catch (IllegalArgumentException damaged) {
       throw new IOException(disk.describe() + "/" + name + ": " + damaged.getMessage(), damaged);
     }
+  }
+
+  void write(String name, Record content) throws IOException {
+    write(name, MessageCodec.encode(content));
   }
 
   private void write(String name, byte[] bytes) throws IOException {

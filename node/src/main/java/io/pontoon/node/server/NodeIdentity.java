@@ -16,7 +16,9 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.lane.Lanes;
 import io.pontoon.node.lane.NodeMessageHandler;
+import io.pontoon.node.lane.Quarantine;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.server.RunHistory.Mark;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,6 +65,8 @@ final class NodeIdentity implements NodeMessageHandler {
   private ControllerEndpoint controllerEndpoint;
   private Relocations relocations;
   private GroupStanding standing;
+  private OldCopyCheck oldCopies;
+  private Refill refill;
   private ClusterMap announced;
   private long lost = NodeInfo.UNKNOWN;
   private boolean toldInUse;
@@ -154,6 +158,25 @@ final class NodeIdentity implements NodeMessageHandler {
     return controllerEndpoint;
   }
 
+  /** Sets what recognizes and refills an old copy of this directory; before the lanes are made. */
+  void guardWith(OldCopyCheck check, Refill replicas) {
+    oldCopies = check;
+    refill = replicas;
+  }
+
+  OldCopyCheck oldCopies() {
+    return oldCopies;
+  }
+
+  Refill refill() {
+    return refill;
+  }
+
+  @Override
+  public Quarantine quarantine() {
+    return refill.quarantine();
+  }
+
   GroupStanding standing() {
     return standing;
   }
@@ -204,6 +227,11 @@ final class NodeIdentity implements NodeMessageHandler {
     }
     announce();
     askToRejoin();
+    try {
+      oldCopies.savePeers();
+    } catch (IOException failed) {
+      stop(failed);
+    }
     if (member) {
       pendingMapUpdates.heard(self, store, clients);
       relocations.tell();
@@ -213,11 +241,30 @@ final class NodeIdentity implements NodeMessageHandler {
 
   private void announce() {
     announced = maps.map();
-    lanes.sendAll(Frame.ANNOUNCE, announcement());
+    lanes.sendAll(Frame.ANNOUNCE, announcement(ownMark(), List.of()));
   }
 
-  private byte[] announcement() {
-    return MessageCodec.encode(new IdentityMessages.Announce(member, maps.agreedEpoch(), clients));
+  private byte[] announcement(List<Mark> own, List<Mark> yours) {
+    return MessageCodec.encode(
+        new IdentityMessages.Announce(member, maps.agreedEpoch(), clients, own, yours));
+  }
+
+  /** A new mark replaces a peer's proof of an old copy, so the quarantine must be stored first. */
+  private List<Mark> ownMark() {
+    refill.save();
+    return member && refill.isSaved() ? oldCopies.own() : List.of();
+  }
+
+  /** {@code checked}: the peer has just returned this node's mark, and gets the new one at once. */
+  void onMarks(PeerChannel from, List<Mark> theirs, boolean checked) {
+    for (Mark mark : theirs) {
+      if (mark.node() == from.hello().id() && mark.store() == expected(mark.node())) {
+        oldCopies.remember(mark);
+      }
+    }
+    if (checked && !stopped) {
+      IdentityMessages.send(from, Frame.ANNOUNCE, announcement(ownMark(), List.of()));
+    }
   }
 
   private void askToRejoin() {
@@ -252,7 +299,8 @@ final class NodeIdentity implements NodeMessageHandler {
   public void onUp(PeerChannel node) {
     Hello hello = node.hello();
     if (hello.role() == Hello.Role.NODE) {
-      IdentityMessages.send(node, Frame.ANNOUNCE, announcement());
+      List<Mark> theirs = oldCopies.of((int) hello.id());
+      IdentityMessages.send(node, Frame.ANNOUNCE, announcement(List.of(), theirs));
       thread.execute(() -> connectedNodes.up(hello, clock.monotonicNanos()));
     }
   }

@@ -108,6 +108,7 @@ final class NodeMeters {
   static void gauges(Metrics metrics, NodeIdentity nodeIdentity) {
     metrics.gauge(MetricName.NODE_MEMBER, () -> nodeIdentity.isMember() ? 1 : 0);
     metrics.gauge(MetricName.REPLICAS_JOINING, nodeIdentity::joining);
+    metrics.gauge(MetricName.REPLICAS_QUARANTINED, nodeIdentity.refill()::count);
   }
 
   /** What the node's machine has for it. */

@@ -14,6 +14,8 @@ final class Segments {
   private final Randomness randomness;
   private final WalListener listener;
   private volatile long lastSyncNanos;
+  private volatile long syncedEnd;
+  private long recoveredEnd;
   private final GroupTable groups;
   private final SpareSegments spareSegments;
   private final RecordWriter writer;
@@ -48,6 +50,7 @@ final class Segments {
   void start(Recovery recovered) throws IOException {
     segments.addAll(recovered.segments());
     long number = segments.isEmpty() ? 1 : segments.getLast().number + 1;
+    recoveredEnd = number == 1 ? 0 : position(number - 1, recovered.end());
     SpareSegments.Spare first = spareSegments.take(bytesFor(0), true);
     if (first == null) {
       throw new Disk.NoSpaceException(disk.describe());
@@ -116,6 +119,19 @@ final class Segments {
     return synced == writer.end();
   }
 
+  /** A place in the log as one number, which grows as the log is written. */
+  private static long position(long segment, long offset) {
+    return segment << Integer.SIZE | offset;
+  }
+
+  long syncedEnd() {
+    return syncedEnd;
+  }
+
+  long recoveredEnd() {
+    return recoveredEnd;
+  }
+
   /** How long the last sync took. */
   long lastSyncNanos() {
     return lastSyncNanos;
@@ -130,6 +146,7 @@ final class Segments {
     long before = clock.monotonicNanos();
     current.file.sync();
     synced = writer.end();
+    syncedEnd = position(current.number, synced);
     lastSyncNanos = clock.monotonicNanos() - before;
     syncs++;
     listener.synced(lastSyncNanos);
@@ -204,6 +221,7 @@ final class Segments {
     current = segment;
     segments.addLast(segment);
     synced = writer.end();
+    syncedEnd = position(number, synced);
   }
 
   private void putCheckpoint() throws IOException {

@@ -265,6 +265,16 @@ public final class Wal implements Closeable {
     return submittedBytes.get() - takenBytes.get();
   }
 
+  /** The position up to which the log is synced. No later start finds less. Any thread. */
+  public long syncedEnd() {
+    return segments.syncedEnd();
+  }
+
+  /** The position at which the log ended when it was opened; 0 for a new log. */
+  public long recoveredEnd() {
+    return segments.recoveredEnd();
+  }
+
   /** Bytes submitted since the log was opened. Any thread. */
   public long submittedBytes() {
     return submittedBytes.get();

@@ -41,4 +41,19 @@ class ChecksumComparisonTest {
     assertEquals(List.of(sum(ChecksumComparison.TOLD_MAX + 1, 1, 5)), comparison.next());
     assertEquals(List.of(), comparison.next());
   }
+
+  @Test
+  void onlyAMajorityThatAgreesOutvotesThisNode() {
+    comparison.voted(2, sum(1, 10, 6));
+    comparison.voted(2, sum(1, 10, 6));
+    comparison.taken(sum(1, 10, 5));
+    assertFalse(comparison.isOutvoted(sum(1, 10, 5), 3), "one node, heard twice");
+    comparison.voted(3, sum(1, 10, 7));
+    assertFalse(comparison.isOutvoted(sum(1, 10, 5), 3), "all three differ");
+    comparison.voted(4, sum(1, 10, 6));
+    assertFalse(comparison.isOutvoted(sum(1, 10, 5), 5), "two of five");
+    comparison.voted(5, sum(1, 10, 6));
+    assertTrue(comparison.isOutvoted(sum(1, 10, 5), 5));
+    assertFalse(comparison.isOutvoted(sum(1, 11, 5), 5), "another index");
+  }
 }

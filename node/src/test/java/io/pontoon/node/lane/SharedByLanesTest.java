@@ -47,6 +47,7 @@ class SharedByLanesTest {
           clock,
           UnpooledByteBufAllocator.DEFAULT,
           null,
+          null,
           new Metrics(MetricName.Of.NODE, "1"));
 
   @Test

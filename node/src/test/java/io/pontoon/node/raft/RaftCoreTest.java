@@ -162,4 +162,23 @@ final class RaftCoreTest {
       assertTrue(receive(core, new Message.TimeoutNow(2, 1, 1)).send().isEmpty());
     }
   }
+
+  @Test
+  void aFollowerHaltsOnlyWhenItsLeaderHasCommittedAnotherEntry() {
+    RaftCore core = core(0, RestoredState.fresh(GROUP));
+    List<Entry> own = List.of(new Entry(1, 1, Entry.Kind.NO_OP, new byte[0]));
+    List<Entry> other = List.of(new Entry(2, 1, Entry.Kind.NO_OP, new byte[0]));
+    receive(core, new Message.Append(2, 1, 1, 0, 0, own, 1, 1));
+    receive(core, new Message.Append(2, 1, 1, 0, 0, own, 1, 1));
+    Ready unproven = receive(core, new Message.Append(3, 1, 2, 0, 0, other, 0, 1));
+    assertEquals(List.of(), unproven.persist().thenSend(), "the entry is not acknowledged");
+    assertEquals(0, core.conflictIndex());
+    receive(core, new Message.Append(3, 1, 2, 1, 2, List.of(), 1, 2));
+    assertEquals(1, core.conflictIndex());
+    assertEquals(List.of(), receive(core, new Message.PreVote(3, 1, 9, 9, 9)).send());
+    for (int tick = 0; tick < 100; tick++) {
+      core.step(now, new Input.Tick());
+    }
+    assertEquals(List.of(), core.takeReady().send(), "it starts no election");
+  }
 }

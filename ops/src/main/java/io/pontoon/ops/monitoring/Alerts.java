@@ -266,6 +266,11 @@ final class Alerts {
         "No node of cluster "
             + NAME
             + " has room for {{ $value }} replicas and slots that have to move.");
+    critical(
+        "ReplicaQuarantined",
+        1,
+        Condition.of(Q.gauge(MetricName.REPLICAS_QUARANTINED), "> 0"),
+        "Replicas on " + OF_NODE + " have stopped serving: their data is old or conflicting.");
     String moved =
         sum(CLUSTER, Q.increase(MetricName.SLOTS_MIGRATED, window(30)))
             + " + "

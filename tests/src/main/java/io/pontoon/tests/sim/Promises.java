@@ -33,7 +33,9 @@ final class Promises {
   private final Map<ReplicaKey, Said> said = new HashMap<>();
 
   /** With disks that lie nobody can keep what was promised, and what comes of it is to be seen. */
-  private final boolean inVain;
+  private boolean inVain;
+
+  private boolean broken;
 
   Promises(SimWorld world) {
     this.world = world;
@@ -41,8 +43,26 @@ final class Promises {
         world.plan().faults().stream().anyMatch(fault -> fault.kind() == FaultKind.LYING_DISK);
   }
 
+  /** Whether disks keep what they have promised, so that a sound node has nothing to fear. */
+  boolean areBinding() {
+    return !inVain;
+  }
+
+  /** A scenario makes a majority lose data on purpose: Raft's invariants are not checked. */
+  void breakOnPurpose() {
+    inVain = true;
+    broken = true;
+  }
+
+  boolean areBroken() {
+    return broken;
+  }
+
   /** A frame of raft messages leaves a node. */
   void leaves(SimNode node, byte[] frame) {
+    if (broken) {
+      return;
+    }
     ByteBuf body = Unpooled.wrappedBuffer(frame).skipBytes(Frame.HEADER);
     while (body.isReadable()) {
       int group = RaftWire.group(body);

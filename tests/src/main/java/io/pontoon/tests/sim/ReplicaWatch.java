@@ -36,7 +36,7 @@ final class ReplicaWatch {
     this.node = node;
     this.replica = replica;
     this.truth = truth;
-    if (replica.appliedIndex() > 0) {
+    if (replica.appliedIndex() > 0 && !world.promises().areBroken()) {
       startAt(replica.appliedIndex(), replica.appliedTerm());
     }
   }

@@ -212,6 +212,21 @@ final class SimNode extends SimProcess {
     }
   }
 
+  /**
+   * Puts back files from a copy of its disk, while it is down.
+   *
+   * @param directories which ones; the empty name stands for the files at the top
+   */
+  void restore(SimDisk copy, List<String> directories) {
+    damaged = true;
+    for (String name : directories) {
+      SimDisk from = name.isEmpty() ? copy : (SimDisk) copy.directory(name);
+      SimDisk to = name.isEmpty() ? disk : (SimDisk) disk.directory(name);
+      to.list().forEach(to::delete);
+      from.list().forEach(file -> to.put(file, from.contents(file)));
+    }
+  }
+
   /** How many disks it has had before this one. */
   int disksBefore() {
     return disksBefore;
@@ -336,6 +351,9 @@ final class SimNode extends SimProcess {
     if (core != null) {
       log.askIfWaiting();
       world.watch().worked(this);
+      if (!damaged && world.promises().areBinding() && !core.quarantined().isEmpty()) {
+        throw new SimFailure("wrongly quarantined", name() + ": " + core.quarantined());
+      }
     }
   }
 

@@ -95,7 +95,7 @@ final class Watch {
     List<ReplicaWatch> watched = replicas.get(node);
     if (watched != null) {
       follow(node, watched);
-      for (int i = 0; i < watched.size(); i++) {
+      for (int i = 0; i < watched.size() && !world.promises().areBroken(); i++) {
         if (!node.isStalled(watched.get(i).shard().group())) {
           watched.get(i).look();
         }

@@ -83,6 +83,8 @@ final class FrameBodies {
     all.put(Frame.DISK_SPACE, message(named(LANE + "DiskSpace$Told")));
     all.put(Frame.RAFT_PIECE, method(RaftWire.class, "readPiece"));
     all.put(Frame.STOPPING, body -> {});
+    all.put(Frame.REFILL, message(named("io.pontoon.node.server.Refill$Request")));
+    all.put(Frame.REFILL_REPLY, message(named("io.pontoon.node.server.Refill$Reply")));
     all.put(Frame.TRANSACTION, behind(8, message(Inquiry.class)));
     all.put(Frame.RULE_PIECE, behind(8, message(RuleStep.Piece.class)));
     all.put(Frame.RULE_REPLY, behind(8, message(RuleReply.class)));

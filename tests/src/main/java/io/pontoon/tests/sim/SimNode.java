@@ -7,6 +7,7 @@ import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClientPorts;
+import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.server.NodeCore;
@@ -119,16 +120,32 @@ final class SimNode extends SimProcess {
   }
 
   /**
-   * Whether it can find nobody: it has no replicas yet, so that the others do not look for it, and
-   * all that its settings named at its start have moved since.
+   * Whether it can find nobody and nobody can find it. All nodes that its settings named at its
+   * start have moved since. The others do not look for it because it has no replicas yet, or they
+   * and it have only outdated addresses of each other.
    */
   boolean isStranded() {
-    if (core == null || core.isMember() || told == null) {
+    if (core == null || told == null || (core.isMember() && sharesAnAddress())) {
       return false;
     }
     return told.get(NodeConfig.CLUSTER_SEEDS).stream().noneMatch(seed -> isAt(seed.port()))
         && told.get(NodeConfig.CLUSTER_NODES).stream()
             .noneMatch(node -> node.id() != id && isAt(node.port()));
+  }
+
+  /** Whether a map, or another node's settings, can still bring it and another node together. */
+  private boolean sharesAnAddress() {
+    NodeInfo inMap = world.watch().map().node(id);
+    return inMap == null
+        || inMap.port() == port()
+        || core.map().nodes().stream().anyMatch(node -> node.id() != id && isAt(node.port()))
+        || world.nodes().stream().anyMatch(other -> other != this && other.wasToldOf(port()));
+  }
+
+  private boolean wasToldOf(int port) {
+    return told != null
+        && (told.get(NodeConfig.CLUSTER_SEEDS).stream().anyMatch(seed -> seed.port() == port)
+            || told.get(NodeConfig.CLUSTER_NODES).stream().anyMatch(node -> node.port() == port));
   }
 
   /** Whether a node of the cluster is there. */

@@ -1,0 +1,56 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every node of a cluster gets a new address, including one that is in no other's settings. */
+@Tag("integration")
+final class AllAddressesChangeTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final int FOUNDERS = 3;
+
+  private final SimWorld world =
+      new SimWorld(
+          Plan.draw(1, new Settings(FOUNDERS, 1, 1, 2, 8 * SECOND, Set.of())), new Trace(false));
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  /**
+   * If the founders move after the joined node has started again, neither side has an address of
+   * the other, and only a restart with current seeds helps.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theClusterBecomesSteady(boolean foundersMoveLast) {
+    world.at(SECOND, world::joins);
+    world.at(
+        4 * SECOND,
+        () -> {
+          SimNode joined = world.nodes().get(FOUNDERS);
+          assertTrue(joined.core().isInMap());
+          founders().forEach(founder -> stop(founder, 2 * SECOND));
+          stop(joined, SECOND / 2);
+          joined.moves();
+        });
+    world.at((foundersMoveLast ? 5 : 4) * SECOND + 1, () -> founders().forEach(SimNode::moves));
+    world.run();
+  }
+
+  private List<SimNode> founders() {
+    return world.nodes().subList(0, FOUNDERS);
+  }
+
+  private static void stop(SimNode node, long nanos) {
+    node.downFor(nanos);
+    node.die(SimProcess.End.KILLED);
+  }
+}

@@ -12,6 +12,14 @@ import java.util.zip.CRC32C;
  */
 final class RecordReader {
   private static final int WINDOW = 4 << 20;
+
+  /** A read of small records fetches this much, which stays in the processor's cache. */
+  private static final int READ_AHEAD = 256 << 10;
+
+  /** Where records average this much, a system call for each is cheaper than copying all of them. */
+  private static final int LARGE_RECORD = 4 << 10;
+
+  private static final int NEXT_HEADERS = 8 * Record.HEADER;
   private static final int MENDED_MAX = 1 << 20;
 
   private final DiskFile file;
@@ -22,6 +30,9 @@ final class RecordReader {
   private long windowAt;
   private int windowLength;
   private int salt;
+
+  /** A moving average of the records' lengths. */
+  private int usualLength;
 
   // the record read last
   byte type;
@@ -111,6 +122,7 @@ final class RecordReader {
     b = window.getLong(base + 24);
     payloadAt = at + Record.HEADER;
     longPayload = null;
+    usualLength += (Math.min(length, READ_AHEAD) - usualLength) / 8;
     return Record.sizeOf(length);
   }
 
@@ -255,7 +267,8 @@ final class RecordReader {
       return true;
     }
     windowAt = at;
-    windowLength = file.read(window.clear(), at);
+    int wanted = usualLength < LARGE_RECORD ? Math.max(bytes, READ_AHEAD) : bytes + NEXT_HEADERS;
+    windowLength = file.read(window.clear().limit(Math.min(wanted, window.capacity())), at);
     window.clear();
     return windowLength >= bytes;
   }

@@ -16,7 +16,9 @@ final class RecordReader {
   /** A read of small records fetches this much, which stays in the processor's cache. */
   private static final int READ_AHEAD = 256 << 10;
 
-  /** Where records average this much, a system call for each is cheaper than copying all of them. */
+  /**
+   * Where records average this much, a system call for each is cheaper than copying all of them.
+   */
   private static final int LARGE_RECORD = 4 << 10;
 
   private static final int NEXT_HEADERS = 8 * Record.HEADER;

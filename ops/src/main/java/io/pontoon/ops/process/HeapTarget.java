@@ -20,6 +20,9 @@ final class HeapTarget {
   /** Room for short-lived objects. */
   private static final long YOUNG_BYTES = 96 << 20;
 
+  /** More room while a node loads its data, which allocates gigabytes a second. */
+  private static final long LOADING_BYTES = 100 << 20;
+
   private final HotSpotDiagnosticMXBean vm =
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
   private final List<MemoryPoolMXBean> old =
@@ -36,12 +39,13 @@ final class HeapTarget {
     return Math.min(YOUNG_BYTES + live + live / 2, heapMax / 10 * 9);
   }
 
-  void update() {
+  void update(boolean loading) {
     MemoryUsage survived = old.isEmpty() ? null : old.getFirst().getCollectionUsage();
     if (survived == null || setByUser) {
       return;
     }
-    long next = of(survived.getUsed(), Runtime.getRuntime().maxMemory());
+    long live = survived.getUsed() + (loading ? LOADING_BYTES : 0);
+    long next = of(live, Runtime.getRuntime().maxMemory());
     if (next != current) {
       current = next;
       vm.setVMOption(OPTION, Long.toString(next));

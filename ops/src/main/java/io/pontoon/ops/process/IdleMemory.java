@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -46,10 +47,15 @@ public final class IdleMemory {
 
   /** Begins to watch this process, on a thread that ends with it. */
   public static void start() {
-    Thread.ofPlatform().name("idle-memory").daemon().start(IdleMemory::watch);
+    start(() -> false);
   }
 
-  private static void watch() {
+  /** As {@link #start()}; {@code loading}: whether a node is still reading its data. */
+  static void start(BooleanSupplier loading) {
+    Thread.ofPlatform().name("idle-memory").daemon().start(() -> watch(loading));
+  }
+
+  private static void watch(BooleanSupplier loading) {
     // Any other collector would stop the lanes while it collects.
     boolean concurrent =
         ManagementFactory.getGarbageCollectorMXBeans().getFirst().getName().startsWith("ZGC");
@@ -58,7 +64,7 @@ public final class IdleMemory {
       IdleMemory memory = new IdleMemory(IdleMemory::collect, () -> trim.accept(0));
       HeapTarget target = new HeapTarget();
       while (true) {
-        target.update();
+        target.update(loading.getAsBoolean());
         memory.tick(threads.getTotalThreadAllocatedBytes());
         LockSupport.parkNanos(TICK_NANOS);
       }

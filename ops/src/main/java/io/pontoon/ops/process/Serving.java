@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -33,10 +34,12 @@ public enum Serving {
       Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));
+      AtomicBoolean loading = new AtomicBoolean(true);
+      IdleMemory.start(loading::get);
       Components.RunningNode node = shutdown.closing(Components.node(config, tls, shutdown::fail));
       NodeDeparture departure = new NodeDeparture(config, tls, node.node(), pod, shutdown);
       departure.stayIfLeaving();
-      IdleMemory.start();
+      loading.set(false);
       return new Started(
           node,
           tls,

@@ -112,6 +112,7 @@ public final class NodeCore {
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
     maps.onChange(this::mapChanged);
     membership.finder().follow(maps.map().nodes());
+    start.users(maps.map().users());
     new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =

@@ -1,11 +1,13 @@
 package io.pontoon.node.server;
 
+import io.pontoon.common.acl.Users;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.NodeProgress;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a starting node has come: it checks its WAL, then loads its snapshots and replays the
@@ -25,9 +27,19 @@ public final class StartProgress {
   private volatile int segments;
   private volatile long totalBytes;
   private volatile boolean finished;
+  private volatile @Nullable Users users;
 
   public StartProgress(int node) {
     this.node = node;
+  }
+
+  void users(Users stored) {
+    users = stored;
+  }
+
+  /** The users of the node's stored map, who decide who may see this; empty until that is read. */
+  public Optional<Users> users() {
+    return Optional.ofNullable(users);
   }
 
   void checked(int done, int all) {

@@ -216,7 +216,8 @@ public final class Components {
     Router.checkStartValues(config.ofClientPort());
     StartProgress progress = new StartProgress(config.get(NodeConfig.NODE_ID));
     Node node;
-    try (LoadingEndpoint _ = new LoadingEndpoint(config, progress)) {
+    try (LoadingEndpoint _ =
+        new LoadingEndpoint(config, progress, loadingReaders(config, progress))) {
       node = Node.start(config, tls, progress);
     }
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
@@ -229,6 +230,21 @@ public final class Components {
       node.close();
       throw refused;
     }
+  }
+
+  /**
+   * Configured users that are not in the stored map yet are unknown, so nobody is admitted then.
+   */
+  static MetricsServer.Readers loadingReaders(NodeConfig config, StartProgress progress) {
+    boolean configured = StartValues.areGiven(config.ofClientPort());
+    return readers(
+        config.get(AuthConfig.METRICS_AUTH),
+        name ->
+            progress
+                .users()
+                .filter(users -> !configured || users.revision() > 0)
+                .map(users -> Account.find(users, name))
+                .orElse(null));
   }
 
   private static MetricsServer.Readers readers(Switch auth, Function<String, Account> accounts) {

@@ -1,9 +1,7 @@
 package io.pontoon.ops.process;
 
-import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.config.Switch;
 import io.pontoon.common.metrics.MetricsServer;
 import io.pontoon.node.server.StartProgress;
 import java.util.List;
@@ -16,8 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the metrics port during a long start: {@code /health} succeeds, and {@code /ready} and
- * {@code /metrics} show the progress. With {@code metrics.auth} they show nothing, because the
- * users are not known yet.
+ * {@code /metrics} show the progress.
  */
 @NullMarked
 final class LoadingEndpoint implements AutoCloseable {
@@ -28,15 +25,14 @@ final class LoadingEndpoint implements AutoCloseable {
   private volatile @Nullable MetricsServer server;
 
   /** Listens after a second, so that a short start opens the port only once. */
-  LoadingEndpoint(NodeConfig config, StartProgress progress) {
+  LoadingEndpoint(NodeConfig config, StartProgress progress, MetricsServer.Readers readers) {
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     if (config.get(NodeConfig.METRICS_PORT) > 0) {
-      var _ = timer.schedule(() -> listen(config, progress), 1, TimeUnit.SECONDS);
+      var _ = timer.schedule(() -> listen(config, progress, readers), 1, TimeUnit.SECONDS);
     }
   }
 
-  private void listen(NodeConfig config, StartProgress progress) {
-    boolean open = config.get(AuthConfig.METRICS_AUTH) != Switch.ON;
+  private void listen(NodeConfig config, StartProgress progress, MetricsServer.Readers readers) {
     try {
       server =
           MetricsServer.start(
@@ -44,7 +40,7 @@ final class LoadingEndpoint implements AutoCloseable {
               config.get(NodeConfig.METRICS_PORT),
               List.of(progress.metrics(config.get(NodeConfig.CLUSTER_NAME))),
               progress::describe,
-              (_, _) -> open);
+              readers);
     } catch (StartupException taken) {
       log.warn("cannot show the progress of this start: {}", taken.getMessage());
     }

@@ -13,6 +13,14 @@ public interface Clock {
     return wallMillis() * 1000;
   }
 
+  /**
+   * The processor time of the calling thread, in nanoseconds from an arbitrary origin. It costs a
+   * system call. A clock that does not know it counts all time.
+   */
+  default long threadNanos() {
+    return monotonicNanos();
+  }
+
   /** The machine's own clocks. */
   static Clock system() {
     return SystemClock.INSTANCE;

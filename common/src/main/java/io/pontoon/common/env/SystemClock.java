@@ -1,5 +1,6 @@
 package io.pontoon.common.env;
 
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 
 /** The machine's clocks: the one place in Pontoon that reads them. */
@@ -20,5 +21,11 @@ enum SystemClock implements Clock {
   public long wallMicros() {
     Instant now = Instant.now();
     return now.getEpochSecond() * 1_000_000 + now.getNano() / 1000;
+  }
+
+  @Override
+  public long threadNanos() {
+    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    return nanos < 0 ? monotonicNanos() : nanos;
   }
 }

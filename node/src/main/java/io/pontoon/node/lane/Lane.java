@@ -307,6 +307,11 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
+  public long threadNanos() {
+    return parts.clock().threadNanos();
+  }
+
+  @Override
   public boolean awaitsPause(Replica replica) {
     PeerPauses pauses = parts.heartbeat().pauses();
     return !pauses.isEmpty()

@@ -15,6 +15,9 @@ final class ReplayCost {
   /** Fast entries offset slow ones by at most this, which absorbs pauses of the lane's thread. */
   private static final long CREDIT_NANOS = 100_000_000;
 
+  /** The most that one entry counts while its time may include that of other threads. */
+  private static final long UNCONFIRMED_NANOS = 20_000_000;
+
   /** The replicas of a lane share this allowance, within the two bounds below. */
   private static final long LANE_NANOS = 2_000_000_000;
 
@@ -49,9 +52,21 @@ final class ReplayCost {
     this.bytes = bytes;
   }
 
+  /**
+   * Whether the next entry is to be timed by the thread's processor time. The cheaper monotonic
+   * clock serves until entries seem slow, which on a busy machine they may only seem to be.
+   */
+  boolean needsThreadTime() {
+    return nanos > 0;
+  }
+
   void applied(int entryBytes, long entryNanos) {
+    long excess = entryNanos - entryBytes * USUAL_NANOS_PER_BYTE;
     bytes += entryBytes;
-    nanos = Math.max(-CREDIT_NANOS, nanos + entryNanos - entryBytes * USUAL_NANOS_PER_BYTE);
+    nanos =
+        needsThreadTime()
+            ? nanos + excess
+            : Math.clamp(nanos + excess, -CREDIT_NANOS, UNCONFIRMED_NANOS);
   }
 
   void reset() {

@@ -527,14 +527,14 @@ public final class Replica {
     switch (entry.kind()) {
       case NO_OP, CONFIG -> {}
       case COMMANDS -> {
-        long began = host.monotonicNanos();
+        long began = snapshots.applyClock();
         boolean asksChecksum =
             machine.apply(
                 entry.index(),
                 entry.payload(),
                 proposals.applied(entry, now, host.meters().commit()));
         checksums.applied(entry.index(), asksChecksum);
-        snapshots.logged(entry.payload().length, host.monotonicNanos() - began);
+        snapshots.logged(entry.payload().length, began);
       }
     }
     tail.applied(entry);

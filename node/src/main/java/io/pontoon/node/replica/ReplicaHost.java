@@ -133,6 +133,11 @@ public interface ReplicaHost {
     return 0;
   }
 
+  /** See {@link io.pontoon.common.env.Clock#threadNanos}. */
+  default long threadNanos() {
+    return monotonicNanos();
+  }
+
   /** The metrics of this lane's replicas. */
   ReplicaMeters meters();
 

@@ -81,9 +81,14 @@ public final class ReplicaSnapshots {
     return newest;
   }
 
-  /** An entry of so many bytes was applied in so much time; a restart would repeat that. */
-  void logged(int bytes, long nanos) {
-    cost.applied(bytes, nanos);
+  /** Reads the clock by which the next entry is timed. */
+  long applyClock() {
+    return cost.needsThreadTime() ? host.threadNanos() : host.monotonicNanos();
+  }
+
+  /** An entry of so many bytes was applied since {@link #applyClock} showed {@code began}. */
+  void logged(int bytes, long began) {
+    cost.applied(bytes, applyClock() - began);
     if (postponed && replica.machine().maySnapshot()) {
       tick(); // by the next tick it may be too late again
     }

@@ -111,16 +111,18 @@ final class NodeSettings {
   }
 
   static DiskSpace diskSpace(NodeConfig config, long diskBytes) {
-    return new DiskSpace(logBytesMax(config, 0), segmentBytes(config, diskBytes));
+    return new DiskSpace(logBytesMax(config, 0, 0), segmentBytes(config, diskBytes));
   }
 
   /**
    * The WAL's bound on a node with so much data. Reaching it makes every group take a snapshot, so
    * a fixed bound would make the bytes written for each byte grow with the data.
+   *
+   * @param roomBytes the disk space that snapshots of all the data would leave to the WAL
    */
-  static long logBytesMax(NodeConfig config, long dataBytes) {
+  static long logBytesMax(NodeConfig config, long dataBytes, long roomBytes) {
     long set = config.get(NodeConfig.WAL_BYTES_MAX);
-    return set > 0 ? set : Math.max(LOG_BYTES_LEAST, 2 * dataBytes);
+    return set > 0 ? set : Math.max(LOG_BYTES_LEAST, Math.min(2 * dataBytes, roomBytes / 2));
   }
 
   static long bufferBytes(NodeConfig config) {

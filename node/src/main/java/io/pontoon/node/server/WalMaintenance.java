@@ -145,7 +145,8 @@ final class WalMaintenance {
             status.holders().length > 0,
             largestSnapshot());
     long now = ports.clock().monotonicNanos();
-    long logBytesMax = NodeSettings.logBytesMax(config, dataBytes());
+    long logBytesMax =
+        logBytesMax(Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes());
     diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
       sayWhetherShort(free);
@@ -162,8 +163,20 @@ final class WalMaintenance {
     }
   }
 
-  private long dataBytes() {
-    return lanes.all().stream().mapToLong(lane -> lane.report().dataBytes()).sum();
+  /** {@code available}: the disk's bytes that are free or the log's. */
+  private long logBytesMax(long available) {
+    long data = 0;
+    long withoutSnapshot = 0;
+    for (Lane lane : lanes.all()) {
+      for (ReplicaStatus replica : lane.report().replicas()) {
+        data += replica.dataBytes();
+        // The size is negative until it has been looked up, just after a snapshot.
+        if (replica.snapshotBytes() >= 0) {
+          withoutSnapshot += Math.max(0, replica.dataBytes() - replica.snapshotBytes());
+        }
+      }
+    }
+    return NodeSettings.logBytesMax(config, data, available - withoutSnapshot);
   }
 
   private long largestSnapshot() {

@@ -30,6 +30,15 @@ final class ReplayCostTest {
   }
 
   @Test
+  void aPauseOfTheThreadMakesNoSnapshotDue() {
+    apply(1, 100, 5_000 * MILLI);
+    assertFalse(cost.isSlow(SMALL, 256));
+    assertTrue(cost.needsThreadTime());
+    apply(1_000, 1_000, 1_000);
+    assertFalse(cost.needsThreadTime());
+  }
+
+  @Test
   void manyReplicasShareTheAllowance() {
     apply(60, 100, MILLI);
     assertFalse(cost.isSlow(SMALL, 7));

@@ -38,6 +38,7 @@ public final class SparseLongs {
     return pages[index >>> PAGE_SHIFT][index & PAGE_MASK];
   }
 
+  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
   public void set(int index, long value) {
     long[] page = pages[index >>> PAGE_SHIFT];
     if (page == blank) {

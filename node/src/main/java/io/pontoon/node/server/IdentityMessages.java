@@ -89,15 +89,7 @@ final class IdentityMessages {
     byte[] bytes = new byte[body.readableBytes()];
     body.readBytes(bytes);
     switch (kind) {
-      case Frame.ANNOUNCE -> {
-        Announce said = MessageCodec.decode(Announce.class, bytes);
-        said.yours.forEach(mark -> nodeIdentity.oldCopies().check((int) from.hello().id(), mark));
-        thread.execute(
-            () -> {
-              nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
-              nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty());
-            });
-      }
+      case Frame.ANNOUNCE -> announced(from, MessageCodec.decode(Announce.class, bytes));
       case Frame.NOTED -> {
         Noted said = MessageCodec.decode(Noted.class, bytes);
         thread.execute(() -> nodeIdentity.onNoted((int) from.hello().id(), said.store, said.inUse));
@@ -133,6 +125,15 @@ final class IdentityMessages {
       default ->
           throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     }
+  }
+
+  private void announced(PeerChannel from, Announce said) {
+    said.yours.forEach(mark -> nodeIdentity.oldCopies().check((int) from.hello().id(), mark));
+    thread.execute(
+        () -> {
+          nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
+          nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty());
+        });
   }
 
   private void follow(PeerChannel from, MapPatch patch) {

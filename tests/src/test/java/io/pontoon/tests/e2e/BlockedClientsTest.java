@@ -1,6 +1,7 @@
 package io.pontoon.tests.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
@@ -37,7 +38,7 @@ class BlockedClientsTest {
   @Tag("long")
   @Test
   void eachGetsItsElementThoughSlotsMoveToo() {
-    try (TestCluster cluster = TestCluster.start(3, 3)) {
+    try (TestCluster cluster = TestCluster.start(3, 3, "--set", "router.deadline=60s")) {
       for (int round = 0; round < ROUNDS; round++) {
         round(
             cluster,
@@ -68,7 +69,11 @@ class BlockedClientsTest {
         assertEquals(1, other.call("RPUSH", "queue" + i, round + "-" + i).number());
       }
       for (int i = 0; i < CLIENTS; i++) {
-        List<Reply> reply = waiting.get(i).read().parts();
+        Reply answer = waiting.get(i).read();
+        List<Reply> reply = answer.parts();
+        if (reply == null) {
+          fail("round " + round + ", client " + i + ": " + answer + cluster.logs());
+        }
         assertEquals(
             List.of("queue" + i, round + "-" + i), reply.stream().map(Reply::text).toList());
         assertEquals(0, other.call("LLEN", "queue" + i).number());

@@ -29,6 +29,9 @@ final class IncomingSnapshots {
   /** A transfer is given up when its leader has sent nothing for this long. */
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
+  /** Receiving gets this multiple of the disk share, since a group lacks a replica meanwhile. */
+  private static final int RECEIVED_PRIORITY = 3;
+
   /** Loaded in one go; other tasks of the disk thread run in between. */
   private static final int SLICE_BYTES = 256 << 10;
 
@@ -48,6 +51,9 @@ final class IncomingSnapshots {
 
   /** {@code bytes}: the least that the group is known to need; {@code at}: the last FAILED. */
   private record Refusal(long bytes, long at) {}
+
+  /** Whether this node leads any group. Otherwise no client waits for its disk alone. */
+  private boolean servesClients = true;
 
   /** Sends replies to a leader. */
   interface Replies {
@@ -260,7 +266,7 @@ final class IncomingSnapshots {
     }
     switch (stored.state()) {
       case GOING_ON -> {
-        parts.share().draw(stored.bytes());
+        parts.share().draw(servesClients ? stored.bytes() / RECEIVED_PRIORITY : 0);
         unacknowledged.add(stored);
         pump(now);
       }
@@ -286,7 +292,7 @@ final class IncomingSnapshots {
    * that.
    */
   void pump(long now) {
-    while (!unacknowledged.isEmpty() && parts.share().mayDraw(now)) {
+    while (!unacknowledged.isEmpty() && (!servesClients || parts.share().mayDraw(now))) {
       LaneMessage.ChunkStored stored = unacknowledged.poll();
       if (streams.get(stored.stream().replica.group()) == stored.stream()) {
         replies.send(stored.stream(), stored.position(), State.GOING_ON);
@@ -369,7 +375,8 @@ final class IncomingSnapshots {
   }
 
   /** Gives up transfers whose leader has stopped sending; the part received stays on disk. */
-  void tick(long now) {
+  void tick(long now, int node) {
+    servesClients = streams.isEmpty() || parts.leaderBroadcast().leadsAny(node);
     refusals.values().removeIf(refusal -> now - refusal.at > TIMEOUT_NANOS);
     for (Stream stream : java.util.List.copyOf(streams.values())) {
       if (!stream.loading && now - stream.heardAt > TIMEOUT_NANOS) {

@@ -20,6 +20,7 @@ final class LaneSnapshots {
   private static final Logger log = LoggerFactory.getLogger(LaneSnapshots.class);
 
   private final LaneContext parts;
+  private final int nodeId;
   private final SnapshotTaker here;
   private final OutgoingSnapshots out;
   private final IncomingSnapshots in;
@@ -27,6 +28,7 @@ final class LaneSnapshots {
 
   LaneSnapshots(LaneContext parts, int nodeId, Consumer<LaneMessage> tell) {
     this.parts = parts;
+    this.nodeId = nodeId;
     this.here = new SnapshotTaker(parts, tell);
     this.out = new OutgoingSnapshots(parts, tell);
     this.in = new IncomingSnapshots(parts, tell, this::reply);
@@ -35,7 +37,7 @@ final class LaneSnapshots {
 
   void tick(long now) {
     out.tick(now);
-    in.tick(now);
+    in.tick(now, nodeId);
     backups.tick(now);
   }
 

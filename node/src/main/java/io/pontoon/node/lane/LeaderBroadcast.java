@@ -51,6 +51,10 @@ public final class LeaderBroadcast {
     return leaderInfo == null ? 0 : leaderInfo.leader();
   }
 
+  boolean leadsAny(int node) {
+    return byGroup.values().stream().anyMatch(group -> group.leader() == node);
+  }
+
   public Map<Integer, LeaderInfo> all() {
     return Map.copyOf(byGroup);
   }

@@ -38,6 +38,10 @@ final class LocalReads implements BatchOrigin.Position {
   private long lastHeld = HELD;
   private long steppedHeld = HELD;
   private long heldBytes;
+
+  /** The heap of all queues; -1 when it has changed. It is read far more often than it changes. */
+  private long queueBytes;
+
   private long countedRequests;
   private long rounds;
 
@@ -112,6 +116,7 @@ final class LocalReads implements BatchOrigin.Position {
       replyWhenDurable(terms.atLeast(), replica.origin(batch, sink));
       return;
     }
+    queueBytes = -1;
     ReadKind kind = kind(terms, batch.epoch());
     BatchOrigin batchOrigin = replica.origin(batch, sink);
     Status refusal = refusal(terms, kind, batch.length());
@@ -138,14 +143,17 @@ final class LocalReads implements BatchOrigin.Position {
 
   /** The heap that waiting reads, delayed replies and their buffers take. */
   long heapBytes() {
-    long bytes = heldBytes;
-    for (ReadQueue queue : queues) {
-      bytes += queue.heapBytes();
+    if (queueBytes < 0) {
+      queueBytes = 0;
+      for (ReadQueue queue : queues) {
+        queueBytes += queue.heapBytes();
+      }
     }
-    return bytes;
+    return heldBytes + queueBytes;
   }
 
   void shrink() {
+    queueBytes = -1;
     for (ReadQueue queue : queues) {
       queue.shrink();
     }
@@ -250,6 +258,7 @@ final class LocalReads implements BatchOrigin.Position {
   }
 
   private void serve(ReadKind kind, ReadQueue queue, ReadQueue.Set set) {
+    queueBytes = -1;
     boolean hold = kind == ReadKind.ALL && replica.appliedIndex() > raft.indexOfAllVoters();
     if (hold && heldBytes > HELD_MAX) {
       queue.refuse(set, Status.BUSY, replica.leaderNode());
@@ -302,6 +311,7 @@ final class LocalReads implements BatchOrigin.Position {
 
   /** The core has refused a ticket. */
   void refused(Ready.Refused refused) {
+    queueBytes = -1;
     ReadKind kind = ReadKind.of(refused.ticket());
     Status status = status(kind, refused.reason());
     int hint =

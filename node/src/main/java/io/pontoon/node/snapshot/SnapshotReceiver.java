@@ -18,7 +18,7 @@ public final class SnapshotReceiver implements Closeable {
   private static final int RECHECK_BYTES = 256 << 10;
 
   /** Little by little: the log waits for the same disk. */
-  private static final long SYNC_BYTES = 256 << 10;
+  private static final long SYNC_BYTES = 1 << 20;
 
   private final Disk disk;
   private final long clusterId;

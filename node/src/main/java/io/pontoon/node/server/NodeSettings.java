@@ -28,7 +28,6 @@ final class NodeSettings {
   private static final int WAL_QUEUE_BATCHES = 4096;
   private static final int SEGMENT_BYTES_SMALL = 1 << 20;
   private static final int SEGMENTS_ON_DISK = 32;
-  private static final long LOG_BYTES_LEAST = 1L << 30;
   private static final int READS_MAX = 16_384;
   private static final int ENTRY_BYTES = 1 << 20;
 
@@ -111,18 +110,8 @@ final class NodeSettings {
   }
 
   static DiskSpace diskSpace(NodeConfig config, long diskBytes) {
-    return new DiskSpace(logBytesMax(config, 0, 0), segmentBytes(config, diskBytes));
-  }
-
-  /**
-   * The WAL's bound on a node with so much data. Reaching it makes every group take a snapshot, so
-   * a fixed bound would make the bytes written for each byte grow with the data.
-   *
-   * @param roomBytes the disk space that snapshots of all the data would leave to the WAL
-   */
-  static long logBytesMax(NodeConfig config, long dataBytes, long roomBytes) {
-    long set = config.get(NodeConfig.WAL_BYTES_MAX);
-    return set > 0 ? set : Math.max(LOG_BYTES_LEAST, Math.min(2 * dataBytes, roomBytes / 2));
+    return new DiskSpace(
+        LogRoom.EMPTY.bound(config.get(NodeConfig.WAL_BYTES_MAX)), segmentBytes(config, diskBytes));
   }
 
   static long bufferBytes(NodeConfig config) {

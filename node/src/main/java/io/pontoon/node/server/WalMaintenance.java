@@ -32,7 +32,7 @@ final class WalMaintenance {
 
   private static final long TOLD_NANOS = 1_000_000_000;
 
-  /** A log so many times its bound can no longer wait for lagging followers or paced snapshots. */
+  /** A log so many times its bound can no longer wait for snapshots that spare the disk. */
   private static final int URGENT = 2;
 
   /** A log so many times as large as the snapshots that it waits for is worth taking them. */
@@ -51,6 +51,7 @@ final class WalMaintenance {
   private final SnapshotRateLimiter share;
   private final Lanes lanes;
   private final Consumer<Exception> fatal;
+  private LogRoom room = LogRoom.EMPTY;
   private WalStatus last;
   private byte told;
   private long toldAt;
@@ -89,9 +90,10 @@ final class WalMaintenance {
       wal.maintain();
       WalStatus status = wal.status();
       measure(status);
-      boolean urgent = diskSpace.isShort() || status.bytes() > URGENT * diskSpace.logBound();
-      share.urgent(urgent);
+      share.urgent(diskSpace.isShort() || status.bytes() > URGENT * diskSpace.logBound());
       if (status.bytes() > diskSpace.logBound()) {
+        boolean urgent =
+            diskSpace.isShort() || status.bytes() > room.boundDuringCatchUp(diskSpace.logBound());
         releaseOldest(status, urgent ? Pressure.URGENT : Pressure.BOUND);
       } else if (isWorthReleasing(status)) {
         releaseOldest(status, Pressure.WORTHWHILE);
@@ -145,8 +147,9 @@ final class WalMaintenance {
             status.holders().length > 0,
             largestSnapshot());
     long now = ports.clock().monotonicNanos();
-    long logBytesMax =
-        logBytesMax(Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes());
+    long available = Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes();
+    room = LogRoom.measure(lanes, available);
+    long logBytesMax = room.bound(config.get(NodeConfig.WAL_BYTES_MAX));
     diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
       sayWhetherShort(free);
@@ -161,22 +164,6 @@ final class WalMaintenance {
       toldAt = now;
       lanes.sendAll(Frame.DISK_SPACE, MessageCodec.encode(new DiskSpace.Told(told)));
     }
-  }
-
-  /** {@code available}: the disk's bytes that are free or the log's. */
-  private long logBytesMax(long available) {
-    long data = 0;
-    long withoutSnapshot = 0;
-    for (Lane lane : lanes.all()) {
-      for (ReplicaStatus replica : lane.report().replicas()) {
-        data += replica.dataBytes();
-        // The size is negative until it has been looked up, just after a snapshot.
-        if (replica.snapshotBytes() >= 0) {
-          withoutSnapshot += Math.max(0, replica.dataBytes() - replica.snapshotBytes());
-        }
-      }
-    }
-    return NodeSettings.logBytesMax(config, data, available - withoutSnapshot);
   }
 
   private long largestSnapshot() {

@@ -1,0 +1,51 @@
+package io.pontoon.node.server;
+
+import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.node.lane.Lane;
+import io.pontoon.node.lane.Lanes;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How large a node's WAL may grow, given its data and its disk.
+ *
+ * @param dataBytes the data of all replicas
+ * @param roomBytes the disk space that snapshots of all the data would leave to the WAL
+ */
+@NullMarked
+record LogRoom(long dataBytes, long roomBytes) {
+  static final LogRoom EMPTY = new LogRoom(0, 0);
+
+  private static final long BOUND_MIN = 1L << 30;
+
+  /** {@code availableBytes}: the disk's bytes that are free or the WAL's. */
+  static LogRoom measure(Lanes lanes, long availableBytes) {
+    long data = 0;
+    long withoutSnapshot = 0;
+    for (Lane lane : lanes.all()) {
+      for (ReplicaStatus replica : lane.report().replicas()) {
+        data += replica.dataBytes();
+        // The size is negative until it has been looked up, just after a snapshot.
+        if (replica.snapshotBytes() >= 0) {
+          withoutSnapshot += Math.max(0, replica.dataBytes() - replica.snapshotBytes());
+        }
+      }
+    }
+    return new LogRoom(data, availableBytes - withoutSnapshot);
+  }
+
+  /**
+   * The bound for a setting of {@code wal.bytes-max}. Reaching it makes every group take a
+   * snapshot, so a fixed default would make the bytes written for each byte grow with the data.
+   */
+  long bound(long setting) {
+    return setting > 0 ? setting : Math.max(BOUND_MIN, Math.min(2 * dataBytes, roomBytes / 2));
+  }
+
+  /**
+   * How far the WAL may exceed its bound for a follower that is catching up. The writes that arrive
+   * during a snapshot transfer grow with the data, so a low bound alone must not decide.
+   */
+  long boundDuringCatchUp(long bound) {
+    return Math.max(bound + bound / 2, Math.min(2 * Math.max(bound, dataBytes), roomBytes / 2));
+  }
+}

@@ -465,6 +465,17 @@ public final class RaftCore {
     return halted;
   }
 
+  /**
+   * Writes a halted replica's uncommitted entries again, which frees their old place on disk. No
+   * other replica may do that: a crash during the write loses entries that it has acknowledged.
+   */
+  public void rewriteUncommitted() {
+    if (halted) {
+      log.rewriteUncommitted();
+      outbox.markDirty();
+    }
+  }
+
   /** An index at which this replica and its leader have committed different entries; 0: none. */
   public long conflictIndex() {
     return followerRole.conflictIndex();

@@ -304,6 +304,14 @@ final class RaftLog {
     return fresh;
   }
 
+  /** Hands the uncommitted entries to the disk once more, unless a write is under way. */
+  void rewriteUncommitted() {
+    if (durable == last) {
+      handed = commit;
+      durable = commit;
+    }
+  }
+
   /** The committed entries not yet returned by this method; marks them as applied. */
   List<Entry> takeCommitted() {
     List<Entry> fresh = slice(applied + 1, commit);

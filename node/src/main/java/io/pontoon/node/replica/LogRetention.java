@@ -94,6 +94,9 @@ public final class LogRetention {
    * a snapshot if none covers them.
    */
   public void release(long index, Pressure pressure) {
+    if (raft.isHalted() && index > replica.appliedIndex()) {
+      raft.rewriteUncommitted(); // No snapshot will ever cover them.
+    }
     while (truncated < index && !pending.isEmpty()) {
       Holder holder = holder(pending.element().id().index());
       if (pressure == Pressure.WORTHWHILE

@@ -251,6 +251,13 @@ final class OldCopyTest extends Scenario {
     }
   }
 
+  private void corrupt(SimNode faulty) {
+    world.promises().breakOnPurpose();
+    byte[] stray = key(GROUP).getBytes(StandardCharsets.US_ASCII);
+    Keyspace keys = ((KeyspaceStateMachine) replicaOn(faulty).machine()).keyspace();
+    keys.putString(stray, 0, stray.length, stray, 0, stray.length, Keyspace.NO_EXPIRY);
+  }
+
   private static Set<Integer> conflicts(SimNode node) {
     return node.core().quarantined().byGroup().keySet();
   }
@@ -260,10 +267,7 @@ final class OldCopyTest extends Scenario {
   void aReplicaWhoseChecksumIsOutvotedStopsAndTheOthersGoOn(boolean leads) {
     begin(config -> config);
     SimNode faulty = leads ? first : third;
-    world.promises().breakOnPurpose();
-    byte[] stray = key(GROUP).getBytes(StandardCharsets.US_ASCII);
-    Keyspace keys = ((KeyspaceStateMachine) replicaOn(faulty).machine()).keyspace();
-    keys.putString(stray, 0, stray.length, stray, 0, stray.length, Keyspace.NO_EXPIRY);
+    corrupt(faulty);
     first.core().lanes().wantChecksums();
     await("the quarantine", () -> replicaOn(faulty).isHalted());
     writeAndWait();
@@ -272,5 +276,33 @@ final class OldCopyTest extends Scenario {
     for (SimNode node : world.nodes()) {
       assertFalse(!node.equals(faulty) && !node.core().quarantined().isEmpty(), node.name());
     }
+  }
+
+  @Test
+  void aQuarantinedReplicaWithUncommittedEntriesDoesNotKeepTheWal() {
+    long bound = 256 << 10;
+    begin(
+        config ->
+            config
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 64L << 10)
+                .with(NodeConfig.WAL_BYTES_MAX, bound));
+    corrupt(first);
+    first.core().lanes().wantChecksums();
+    long deadline = world.time() + 10 * SECOND;
+    while (!replicaOn(first).isHalted() && world.time() < deadline) {
+      ask(router(2), "SET " + key + " busy", null);
+      pass(MILLI / 2);
+    }
+    long last = replicaOn(first).lastIndex();
+    assertTrue(replicaOn(first).isHalted() && replicaOn(first).appliedIndex() < last);
+    String other = key(GROUP + 1);
+    for (int i = 0; i < 80; i++) {
+      check("SET " + other + " " + "v".repeat(12_000), "+OK");
+    }
+    await("a truncated WAL", () -> first.core().wal().status().bytes() <= bound);
+    stayDown(first);
+    bringUp(first);
+    await("the replica", () -> replicaOn(first) != null);
+    assertEquals(last, replicaOn(first).lastIndex(), "the log is kept for recovery");
   }
 }

@@ -33,6 +33,19 @@ public final class ChecksumComparison {
 
   private final TreeMap<Integer, ArrayDeque<Vote>> votes = new TreeMap<>();
 
+  /** By group: the id of this node's replica. */
+  private final TreeMap<Integer, Integer> replicas = new TreeMap<>();
+
+  /**
+   * Notes this node's replica of a group. A new one is not judged by its predecessor's checksums.
+   */
+  public void hosts(int group, int replica) {
+    Integer before = replicas.put(group, replica);
+    if (before != null && before != replica) {
+      own.remove(group);
+    }
+  }
+
   /** Notes the checksum of another voter of a group that this node has a replica of. */
   public void voted(int node, GroupChecksum checksum) {
     ArrayDeque<Vote> kept = votes.computeIfAbsent(checksum.group(), group -> new ArrayDeque<>());

@@ -176,6 +176,7 @@ public final class NodeHeartbeat {
     TreeSet<Integer> changed = new TreeSet<>();
     for (GroupInfo group : map.groups()) {
       if (group.replicaOn(self) != null) {
+        checksums.hosts(group.id(), group.replicaOn(self).id());
         group.replicas().forEach(replica -> changed.add(replica.node()));
       }
     }

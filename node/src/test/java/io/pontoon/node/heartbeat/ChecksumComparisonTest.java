@@ -43,6 +43,19 @@ class ChecksumComparisonTest {
   }
 
   @Test
+  void aNewReplicaIsNotOutvotedForItsPredecessorsChecksum() {
+    comparison.hosts(1, 3);
+    comparison.taken(sum(1, 10, 5));
+    comparison.voted(2, sum(1, 10, 6));
+    comparison.voted(3, sum(1, 10, 6));
+    comparison.hosts(1, 3);
+    assertTrue(comparison.isOutvoted(sum(1, 10, 5), 3));
+    comparison.hosts(1, 4);
+    comparison.taken(sum(1, 10, 6)); // It has replayed the entry that asked for the checksum.
+    assertFalse(comparison.isOutvoted(sum(1, 10, 6), 3));
+  }
+
+  @Test
   void onlyAMajorityThatAgreesOutvotesThisNode() {
     comparison.voted(2, sum(1, 10, 6));
     comparison.voted(2, sum(1, 10, 6));

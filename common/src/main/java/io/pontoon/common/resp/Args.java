@@ -11,6 +11,9 @@ import java.util.List;
  * <p>Not thread-safe; owned by the thread of the connection or lane that fills it.
  */
 public final class Args {
+  private static final byte[] NONE = {};
+  private static final int KEPT_MAX = 256;
+
   private byte[] array;
   private int[] offsets;
   private int[] lengths;
@@ -63,9 +66,11 @@ public final class Args {
 
   /** Forgets all arguments, and frees the memory that a large command has taken. */
   public void forget() {
-    reset(new byte[0]);
-    offsets = new int[16];
-    lengths = new int[16];
+    reset(NONE);
+    if (offsets.length > KEPT_MAX) {
+      offsets = new int[16];
+      lengths = new int[16];
+    }
   }
 
   public void add(int offset, int length) {

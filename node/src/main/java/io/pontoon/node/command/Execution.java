@@ -181,6 +181,20 @@ public final class Execution {
     return large != null && large.isValue(args, i);
   }
 
+  /** Drops the last command's arguments, which would keep their whole entry or batch alive. */
+  public void forgetArguments() {
+    args.forget();
+    blocking.reset();
+    if (nested != null) {
+      nested.forgetArguments();
+    }
+  }
+
+  /** By how many bytes the scratch buffers have grown. */
+  public long scratchBytes() {
+    return scratch.grownBytes() + (nested == null ? 0 : nested.scratchBytes());
+  }
+
   /** Drops all references to a large array of arguments. */
   void forgetArguments(byte[] array) {
     if (args.array() == array) {

@@ -14,9 +14,12 @@ public final class Scratch {
 
   private static final int FOUND_KEPT = 8 << 10;
 
-  private byte[] scratch = new byte[1024];
+  private static final int FIRST_BYTES = 1024;
+  private static final int FIRST_FOUND = 64;
 
-  private long[] found = new long[64];
+  private byte[] scratch = new byte[FIRST_BYTES];
+
+  private long[] found = new long[FIRST_FOUND];
 
   private int foundCount;
 
@@ -36,10 +39,14 @@ public final class Scratch {
     return larger;
   }
 
+  long grownBytes() {
+    return scratch.length - FIRST_BYTES + (long) Long.BYTES * (found.length - FIRST_FOUND);
+  }
+
   public void forgetFound() {
     foundCount = 0;
     if (found.length > FOUND_KEPT) {
-      found = new long[64];
+      found = new long[FIRST_FOUND];
     }
   }
 

@@ -21,6 +21,15 @@ final class BatchCheck {
   }
 
   void check(EncodedCommands commands) {
+    try {
+      checkEach(commands);
+    } finally {
+      checked.forget();
+      checkedWithin.forget();
+    }
+  }
+
+  private void checkEach(EncodedCommands commands) {
     byte[] bytes = commands.bytes();
     int to = commands.to();
     int at = commands.from();
@@ -47,14 +56,14 @@ final class BatchCheck {
 
   boolean grows(EncodedCommands commands) {
     int at = commands.from();
-    for (int i = 0; i < commands.count(); i++) {
+    boolean grows = false;
+    for (int i = 0; i < commands.count() && !grows; i++) {
       CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
       at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), checked);
-      if (grows(compound, spec, checked)) {
-        return true;
-      }
+      grows = grows(compound, spec, checked);
     }
-    return false;
+    checked.forget();
+    return grows;
   }
 
   /** Whether the command, or one that it holds, may need more memory. */

@@ -209,16 +209,20 @@ final class BatchExecutor {
     execution.script.slots(slots.table());
   }
 
-  /** By how many bytes the buffers for replies have grown. */
+  /** By how many bytes the buffers for commands and replies have grown. */
   long bufferBytes() {
-    return (long) reply.array().length - REPLY_BYTES + replies.grownBytes() + notices.grownBytes();
+    return executionBytes() + replies.grownBytes() + notices.grownBytes();
   }
 
-  /** Frees the buffers for replies; between batches only. */
+  private long executionBytes() {
+    return execution.scratchBytes() + reply.array().length - REPLY_BYTES;
+  }
+
+  /** Frees those buffers; between batches only. */
   void shrinkBuffers() {
     replies.shrink();
     notices.shrink();
-    if (reply.array().length > REPLY_BYTES) {
+    if (executionBytes() > 0) {
       freshReply();
     }
   }
@@ -700,6 +704,7 @@ final class BatchExecutor {
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;
     run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, waits);
+    execution.forgetArguments();
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.

@@ -155,6 +155,8 @@ public final class KeyspaceStateMachine implements StateMachine {
     state.allow(Allowance.UNLIMITED);
     executor.notices.send(null);
     executor.lateReplies.send();
+    executor.execution().forgetArguments();
+    reader.forget();
     return asksDigest;
   }
 
@@ -208,12 +210,13 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public long bufferBytes() {
-    return executor.bufferBytes();
+    return executor.bufferBytes() + keyspace.bufferBytes();
   }
 
   @Override
   public void shrinkBuffers() {
     executor.shrinkBuffers();
+    keyspace.shrinkBuffers();
   }
 
   @Override

@@ -337,6 +337,11 @@ final class LogPayload {
       last = gathered.length;
     }
 
+    /** Drops the payload, which an idle group would otherwise keep outside the node's budget. */
+    void forget() {
+      payload = null;
+    }
+
     boolean extendedCommands() {
       return (payload[1] & EXTENDED_COMMANDS) != 0;
     }

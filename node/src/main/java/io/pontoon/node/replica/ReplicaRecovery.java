@@ -164,6 +164,9 @@ public final class ReplicaRecovery {
     Entry entry = entry(settled);
     if (entry.kind() == Entry.Kind.COMMANDS) {
       machine.apply(entry.index(), entry.payload(), null);
+      if (machine.bufferBytes() > tailBytesMax) {
+        machine.shrinkBuffers(); // The lanes, which enforce the node's budget, do not run yet.
+      }
     }
     appliedIndex = entry.index();
     appliedTerm = entry.term();

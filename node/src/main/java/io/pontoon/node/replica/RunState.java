@@ -104,6 +104,7 @@ final class RunState {
         }
       }
     }
+    args.forget();
   }
 
   private void addLocksOfSections() {
@@ -112,6 +113,7 @@ final class RunState {
         addLocks(reader.commands());
       }
     }
+    reader.forget();
   }
 
   /** The keys collected since {@link #beginLocks}; null when any key may be locked. */
@@ -121,14 +123,14 @@ final class RunState {
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {
     int at = commands.from();
-    for (int i = 0; i < commands.count(); i++) {
+    boolean found = false;
+    for (int i = 0; i < commands.count() && !found; i++) {
       CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
       int flags = CommandCodec.flags(commands.bytes(), at);
       at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
-      if (test.test(footprint.of(spec, flags, args))) {
-        return true;
-      }
+      found = test.test(footprint.of(spec, flags, args));
     }
-    return false;
+    args.forget();
+    return found;
   }
 }

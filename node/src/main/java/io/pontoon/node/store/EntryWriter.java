@@ -10,6 +10,8 @@ import java.util.function.Supplier;
  * has seen to it that handles and places are right.
  */
 final class EntryWriter {
+  private static final int SCRATCH_BYTES = 64;
+
   /** In place of a number of bytes that change. */
   private static final int ALL = -1;
 
@@ -29,7 +31,7 @@ final class EntryWriter {
   private int keySlot;
   private long keyHash;
 
-  private byte[] keyScratch = new byte[64];
+  private byte[] keyScratch = new byte[SCRATCH_BYTES];
 
   private SnapshotCursor snapshot;
   private int epoch;
@@ -339,6 +341,16 @@ final class EntryWriter {
             ? rules.get().slot(keyScratch, 0, length)
             : Pages.part(Pages.slot(keyScratch, 0));
     place(entry, slot, KeyHash.of(keyScratch, 0, length, seed));
+  }
+
+  int grownBytes() {
+    return keyScratch.length - SCRATCH_BYTES;
+  }
+
+  void shrink() {
+    if (grownBytes() > 0) {
+      keyScratch = new byte[SCRATCH_BYTES];
+    }
   }
 
   private void leaving(long entry, int slot, long hash) {

@@ -38,12 +38,13 @@ final class FieldExpiry {
   private final Hashes hashes;
   private final ScoredMembers members = new ScoredMembers();
   private final ScoreTree tree;
-  private final PackedBuffer buffer = new PackedBuffer();
+  private final PackedBuffer buffer;
 
   FieldExpiry(Keyspace keyspace, Hashes hashes) {
     this.keyspace = keyspace;
     this.hashes = hashes;
     this.tree = new ScoreTree(keyspace, members, Hashes.PAGED_HEAD, false);
+    this.buffer = new PackedBuffer(keyspace.buffers);
   }
 
   /** The length of what stands before the fields of a hash in a cell. */

@@ -60,7 +60,7 @@ public final class Hashes {
 
   private final Keyspace keyspace;
   private final ValueType type;
-  private final PackedBuffer buffer = new PackedBuffer();
+  private final PackedBuffer buffer;
 
   /** Null for what has no fields that expire. */
   private final FieldExpiry expiry;
@@ -87,6 +87,7 @@ public final class Hashes {
     this.keyspace = keyspace;
     this.type = type;
     this.expiry = type == ValueType.HASH ? new FieldExpiry(keyspace, this) : null;
+    this.buffer = new PackedBuffer(keyspace.buffers);
   }
 
   /** See {@link Keyspace#clock}. */

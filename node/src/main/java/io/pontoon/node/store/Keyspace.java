@@ -87,6 +87,7 @@ public final class Keyspace implements AutoCloseable {
   private UndoJournal current = journal;
 
   private LongPredicate spared = id -> false;
+  final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
   private final Sets sets = new Sets(this);
@@ -779,6 +780,17 @@ public final class Keyspace implements AutoCloseable {
   /** Keys that have an expiry, or fields with one. */
   public long expiring() {
     return index.expiring();
+  }
+
+  /** By how many bytes the heap buffers that commands reuse have grown. */
+  public long bufferBytes() {
+    return buffers.grownBytes() + writer.grownBytes();
+  }
+
+  /** Frees those buffers; between commands only. */
+  public void shrinkBuffers() {
+    buffers.shrink();
+    writer.shrink();
   }
 
   /** Removes all keys. Quick: the memory goes back to the system by and by, see {@link #tidy}. */

@@ -60,7 +60,7 @@ public final class Lists {
   }
 
   private final Keyspace keyspace;
-  private final PackedBuffer buffer = new PackedBuffer();
+  private final PackedBuffer buffer;
 
   // The element sought or visited last: good until the next change.
   private long elementAt;
@@ -79,6 +79,7 @@ public final class Lists {
 
   Lists(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.buffer = new PackedBuffer(keyspace.buffers);
   }
 
   /** Makes a key an empty list; it must get an element at once. Returns its handle. */

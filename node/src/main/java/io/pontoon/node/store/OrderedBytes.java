@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Values one after another in bytes that are ordered as the values are, and of which none begins
@@ -11,9 +12,34 @@ final class OrderedBytes {
   /** A number below this is one byte; a larger one says in its first how many follow. */
   private static final int SHORT = 0xf8;
 
-  private byte[] bytes = new byte[64];
+  private static final int FIRST_BYTES = 64;
+
+  private final @Nullable ReusedBuffers owner;
+  private byte[] bytes = new byte[FIRST_BYTES];
   private int length;
   private int at;
+
+  /** A buffer for one use. */
+  OrderedBytes() {
+    owner = null;
+  }
+
+  /** A buffer that lives as long as its keyspace. */
+  OrderedBytes(ReusedBuffers owner) {
+    this.owner = owner;
+    owner.add(this::shrink);
+  }
+
+  private void shrink() {
+    length = 0;
+    if (bytes.length > FIRST_BYTES) {
+      replace(new byte[FIRST_BYTES]);
+    }
+  }
+
+  private void replace(byte[] next) {
+    bytes = owner == null ? next : owner.replace(bytes, next);
+  }
 
   byte[] array() {
     return bytes;
@@ -41,7 +67,7 @@ final class OrderedBytes {
   private void reserve(int more) {
     int wanted = Math.addExact(length, more);
     if (wanted > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(wanted, 2 * Math.min(bytes.length, 1 << 29)));
+      replace(Arrays.copyOf(bytes, Math.max(wanted, 2 * Math.min(bytes.length, 1 << 29))));
     }
   }
 

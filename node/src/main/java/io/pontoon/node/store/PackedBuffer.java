@@ -3,6 +3,7 @@ package io.pontoon.node.store;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Strings one after another, as they lie in the values of collections: each with its length in
@@ -20,14 +21,39 @@ final class PackedBuffer {
   private static final int EXPIRING = 1 << 31;
   private static final int KEPT = 64 << 10;
 
-  private byte[] bytes = new byte[256];
+  private static final int FIRST_BYTES = 256;
+
+  private final @Nullable ReusedBuffers owner;
+  private byte[] bytes = new byte[FIRST_BYTES];
   private int length;
+
+  /** A buffer for one use. */
+  PackedBuffer() {
+    owner = null;
+  }
+
+  /** A buffer that lives as long as its keyspace. */
+  PackedBuffer(ReusedBuffers owner) {
+    this.owner = owner;
+    owner.add(this::shrink);
+  }
+
+  private void shrink() {
+    length = 0;
+    if (bytes.length > FIRST_BYTES) {
+      replace(new byte[FIRST_BYTES]);
+    }
+  }
+
+  private void replace(byte[] next) {
+    bytes = owner == null ? next : owner.replace(bytes, next);
+  }
 
   /** Empties it; what was long is left to the collector. */
   void clear() {
     length = 0;
     if (bytes.length > KEPT) {
-      bytes = new byte[256];
+      shrink();
     }
   }
 
@@ -140,7 +166,7 @@ final class PackedBuffer {
   private void reserve(int more) {
     int wanted = Math.addExact(length, more);
     if (wanted > bytes.length) {
-      bytes = Arrays.copyOf(bytes, ByteWriter.grownLength(bytes.length, wanted));
+      replace(Arrays.copyOf(bytes, ByteWriter.grownLength(bytes.length, wanted)));
     }
   }
 }

@@ -48,8 +48,8 @@ final class ScoreTree {
   private final ScoredMembers members;
   private final int head;
   private final boolean grows;
-  private final PackedBuffer buffer = new PackedBuffer();
-  private final PackedBuffer bound = new PackedBuffer();
+  private final PackedBuffer buffer;
+  private final PackedBuffer bound;
 
   // The way down: of each node its entry and where the entry gone through begins, then the page.
   private final long[] nodes = new long[HEIGHT_MAX];
@@ -81,6 +81,8 @@ final class ScoreTree {
     this.members = members;
     this.head = head;
     this.grows = grows;
+    this.buffer = new PackedBuffer(keyspace.buffers);
+    this.bound = new PackedBuffer(keyspace.buffers);
   }
 
   /** All pages have lower numbers. */

@@ -28,7 +28,7 @@ public final class Sets {
 
   private final Keyspace keyspace;
   private final Hashes members;
-  private final PackedBuffer buffer = new PackedBuffer();
+  private final PackedBuffer buffer;
   private boolean found;
 
   // The member found or visited last, when it is a number in an INTSET.
@@ -39,6 +39,7 @@ public final class Sets {
   Sets(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.members = new Hashes(keyspace, ValueType.SET);
+    this.buffer = new PackedBuffer(keyspace.buffers);
   }
 
   /** Makes a key an empty set; it must get a member at once. Returns its handle. */

@@ -40,7 +40,7 @@ public final class SortedSets {
   private final Hashes scores;
   private final ScoredMembers members = new ScoredMembers();
   private final ScoreTree tree;
-  private final PackedBuffer buffer = new PackedBuffer();
+  private final PackedBuffer buffer;
   private final byte[] scoreBytes = new byte[Scores.BYTES_MAX];
   private boolean found;
 
@@ -51,6 +51,7 @@ public final class SortedSets {
     this.keyspace = keyspace;
     this.scores = new Hashes(keyspace, ValueType.SORTED_SET);
     this.tree = new ScoreTree(keyspace, members, Hashes.PAGED_HEAD, false);
+    this.buffer = new PackedBuffer(keyspace.buffers);
   }
 
   /** Makes a key an empty sorted set; it must get a member at once. Returns its handle. */

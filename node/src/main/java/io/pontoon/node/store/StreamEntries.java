@@ -31,20 +31,30 @@ public final class StreamEntries {
   /** No part holds ids that are so many milliseconds apart. */
   private static final long SPAN = 1L << 60;
 
+  private static final int FIRST_BYTES = 1024;
+  private static final int FIRST_STRINGS = 16;
+
   /** Where strings begin in the part. */
-  private static final class Strings {
-    private int[] starts = new int[16];
+  private final class Strings {
+    private int[] starts = new int[FIRST_STRINGS];
     private int count;
 
     void add(int start) {
       if (count == starts.length) {
+        buffers.count((long) Integer.BYTES * count);
         starts = Arrays.copyOf(starts, 2 * count);
       }
       starts[count++] = start;
     }
+
+    void shrink() {
+      buffers.count((long) Integer.BYTES * (FIRST_STRINGS - starts.length));
+      starts = new int[FIRST_STRINGS];
+    }
   }
 
-  private byte[] part = new byte[1024];
+  private final ReusedBuffers buffers;
+  private byte[] part = new byte[FIRST_BYTES];
   private int end;
   private int at;
   private long firstMillis;
@@ -63,9 +73,23 @@ public final class StreamEntries {
   private Strings names = common;
 
   // The entry to be added.
-  private final PackedBuffer newNames = new PackedBuffer();
-  private final PackedBuffer newValues = new PackedBuffer();
+  private final PackedBuffer newNames;
+  private final PackedBuffer newValues;
   private int given;
+
+  StreamEntries(ReusedBuffers buffers) {
+    this.buffers = buffers;
+    this.newNames = new PackedBuffer(buffers);
+    this.newValues = new PackedBuffer(buffers);
+    buffers.add(this::shrink);
+  }
+
+  private void shrink() {
+    part = buffers.replace(part, new byte[FIRST_BYTES]);
+    common.shrink();
+    own.shrink();
+    values.shrink();
+  }
 
   public StreamId id() {
     return new StreamId(millis, sequence);
@@ -140,7 +164,7 @@ public final class StreamEntries {
   /** Takes a copy of a part; {@link #next} reads its first entry. */
   void take(long address, int count) {
     if (count > part.length || part.length > 64 << 10) {
-      part = new byte[Math.max(1024, count)];
+      part = buffers.replace(part, new byte[Math.max(FIRST_BYTES, count)]);
     }
     NativeMemory.copyOut(address, part, 0, count);
     end = count;

@@ -11,11 +11,12 @@ import java.util.function.Predicate;
 public final class StreamGroups {
   private final Streams stream;
   private final StreamRecords records;
-  private final OrderedBytes key = new OrderedBytes();
+  private final OrderedBytes key;
 
   StreamGroups(Streams stream, StreamRecords records) {
     this.stream = stream;
     this.records = records;
+    this.key = new OrderedBytes(records.buffers());
   }
 
   private long rank(int kind, OrderedBytes of) {

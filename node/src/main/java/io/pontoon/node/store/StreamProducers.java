@@ -45,11 +45,12 @@ public final class StreamProducers {
 
   private final Streams stream;
   private final StreamRecords records;
-  private final OrderedBytes key = new OrderedBytes();
+  private final OrderedBytes key;
 
   StreamProducers(Streams stream, StreamRecords records) {
     this.stream = stream;
     this.records = records;
+    this.key = new OrderedBytes(records.buffers());
   }
 
   /** Whether the stream has had an idempotent producer, or limits of its own. */

@@ -42,12 +42,18 @@ final class StreamRecords {
   private final Keyspace keyspace;
   private final ScoredMembers members = new ScoredMembers();
   private final ScoreTree tree;
-  private final PackedBuffer buffer = new PackedBuffer();
-  private final OrderedBytes record = new OrderedBytes();
+  private final PackedBuffer buffer;
+  private final OrderedBytes record;
 
   StreamRecords(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.tree = new ScoreTree(keyspace, members, Streams.PAGED_HEAD, true);
+    this.buffer = new PackedBuffer(keyspace.buffers);
+    this.record = new OrderedBytes(keyspace.buffers);
+  }
+
+  ReusedBuffers buffers() {
+    return keyspace.buffers;
   }
 
   private boolean isPaged(long stream) {

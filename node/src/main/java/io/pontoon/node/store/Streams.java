@@ -56,12 +56,12 @@ public final class Streams {
   }
 
   private final Keyspace keyspace;
-  private final StreamEntries entries = new StreamEntries();
+  private final StreamEntries entries;
   private final StreamRecords records;
   private final StreamGroups groups;
   private final StreamProducers producers;
-  private final PackedBuffer buffer = new PackedBuffer();
-  private final OrderedBytes key = new OrderedBytes();
+  private final PackedBuffer buffer;
+  private final OrderedBytes key;
   private long stream;
 
   Streams(Keyspace keyspace) {
@@ -69,6 +69,9 @@ public final class Streams {
     this.records = new StreamRecords(keyspace);
     this.groups = new StreamGroups(this, records);
     this.producers = new StreamProducers(this, records);
+    this.entries = new StreamEntries(keyspace.buffers);
+    this.buffer = new PackedBuffer(keyspace.buffers);
+    this.key = new OrderedBytes(keyspace.buffers);
   }
 
   /** Opens the stream that a key holds. */

@@ -159,6 +159,7 @@ class ReplicaRecoveryTest {
     }
     wal.replay().run(recoveries::containsKey, (id, entry) -> recoveries.get(id).take(entry));
     recoveries.forEach((id, read) -> check(groups[id], read));
+    recoveries.forEach((id, read) -> assertTrue(read.machine().bufferBytes() <= kept));
   }
 
   private void check(Model group, ReplicaRecovery read) {
@@ -224,6 +225,7 @@ class ReplicaRecoveryTest {
     }
 
     long state;
+    private long bufferBytes;
 
     static long after(long state, byte[] payload) {
       return state * 31 + java.util.Arrays.hashCode(payload) + 7;
@@ -232,7 +234,18 @@ class ReplicaRecoveryTest {
     @Override
     public boolean apply(long index, byte[] payload, BatchOrigin[] origins) {
       state = after(state, payload);
+      bufferBytes += payload.length;
       return false;
+    }
+
+    @Override
+    public long bufferBytes() {
+      return bufferBytes;
+    }
+
+    @Override
+    public void shrinkBuffers() {
+      bufferBytes = 0;
     }
 
     @Override

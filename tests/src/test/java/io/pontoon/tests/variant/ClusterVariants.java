@@ -32,6 +32,16 @@ final class ClusterVariants {
                   SAFETY + "|^refuses to start: .*no intact record")
               .under("blackout", 10),
           Variant.of(
+                  "an entry that is read from the WAL repeats its predecessor",
+                  NODE + "lane/LogFetches.java",
+                  "KINDS[each.kind()], each.payload()));",
+                  "KINDS[each.kind()], !entries.isEmpty()"
+                      + " && entries.getLast().kind() == KINDS[each.kind()]"
+                      + " ? entries.getLast().payload() : each.payload()));",
+                  25,
+                  SAFETY)
+              .under("partition,kill", 10),
+          Variant.of(
                   "a follower answers before its disk has it",
                   NODE + "raft/FollowerRole.java",
                   "outbox.sendWhenDurable(accepted(ackIndex));",

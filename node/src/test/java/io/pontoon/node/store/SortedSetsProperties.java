@@ -166,6 +166,8 @@ class SortedSetsProperties {
     while (!order.isEmpty()) {
       removeRange(random);
     }
+    // The last range may be a whole set in pages, which are freed by the sweep.
+    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
     assertEquals(0, keyspace.cellBytes(), "all memory is free again");
   }
 

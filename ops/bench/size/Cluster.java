@@ -68,7 +68,12 @@ final class Cluster implements AutoCloseable {
     process.destroyForcibly();
     Path threads = Path.of("/proc/" + process.pid() + "/task");
     // A process whose parent does not collect it keeps one entry.
-    Run.await(60, 20, () -> !(threads.toFile().list() instanceof String[] all && all.length > 1));
+    Run.await(60, 20, () -> entries(threads) <= 1);
+  }
+
+  private static int entries(Path directory) {
+    String[] names = directory.toFile().list();
+    return names == null ? 0 : names.length;
   }
 
   /** Returns when the node has loaded its data and listens. */

@@ -20,6 +20,9 @@ import java.util.BitSet;
 public final class ReplicaSnapshots {
   private static final long COVERED = Long.MIN_VALUE;
 
+  /** A smaller state is mostly its index, so its size says little about its snapshot's. */
+  private static final long SMALL_BYTES = 4 << 20;
+
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -163,8 +166,9 @@ public final class ReplicaSnapshots {
 
   /** Snapshots that are due by size take turns on the node, which bounds what they write. */
   private boolean hasTurn() {
-    return (!wanted && isDueByTime())
-        || host.takeSnapshotTurn(replica.machine().usedBytes(), wanted);
+    long bytes = replica.machine().usedBytes();
+    boolean isFree = isDueByTime() || (bytes < SMALL_BYTES && cost.isLong(state()));
+    return (isFree && !wanted) || host.takeSnapshotTurn(bytes, wanted);
   }
 
   private boolean isLogOld() {

@@ -127,6 +127,6 @@ final class StoredEntries {
     long index = log.lastNotAbove(rejection.index(), rejection.hintTerm());
     return index >= log.floor() || index < follower.match
         ? index
-        : Math.clamp(rejection.commit(), follower.match, index);
+        : Math.max(rejection.commit(), follower.match);
   }
 }

@@ -11,6 +11,9 @@ final class ClusterVariants {
       "^(election safety|leader completeness|state-machine safety|log matching|lost"
           + "|vote given twice|term forgotten|answered entries gone):";
 
+  /** Peers notice that a node has lost what it had synced, before the loss can do harm. */
+  private static final String LOSS_NOTICED = "|^wrongly quarantined";
+
   private ClusterVariants() {}
 
   static final List<Variant> ALL =
@@ -29,7 +32,7 @@ final class ClusterVariants {
                   "    current.file.sync();\n    synced = writer.end();",
                   "    synced = writer.end();",
                   12,
-                  SAFETY + "|^refuses to start: .*no intact record")
+                  SAFETY + LOSS_NOTICED + "|^refuses to start: .*no intact record")
               .under("blackout", 10),
           Variant.of(
                   "an entry that is read from the WAL repeats its predecessor",
@@ -188,7 +191,7 @@ final class ClusterVariants {
                       + "    }\n"
                       + "    synced = writer.end();",
                   20,
-                  SAFETY + "|^refuses to start: .*no intact record")
+                  SAFETY + LOSS_NOTICED + "|^refuses to start: .*no intact record")
               .under("fsync-failure,blackout", 10),
           Variant.of(
                   "the checksum of a record of the log is not looked at",
@@ -247,7 +250,7 @@ final class ClusterVariants {
                   "this.store = identity.store();",
                   "this.store = self;",
                   20,
-                  SAFETY + "|^replica identity")
+                  SAFETY + LOSS_NOTICED + "|^replica identity")
               .under("wipe", 5),
           Variant.of(
                   "a former replica's log stays for the next",

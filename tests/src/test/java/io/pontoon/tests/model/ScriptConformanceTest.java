@@ -140,6 +140,7 @@ class ScriptConformanceTest {
       EVAL | #!lua flags=no-writes¶return redis.call('del', 'a') | 0
       EVAL | return redis.call('mset', 'a', 1, 'b') | 0
       EVAL | return redis.call('blmpop', 0, 3, 'a', 'b', 'c', 'left') | 0
+      EVAL | redis.call('dbsize') redis.call('xrange', 'x', 'bad', '+') return 1 | 0
       EVAL | return redis.call('multi') | 0
       EVAL | return redis.call('xread', 'block', 0, 'streams', 's', '$') | 0
       EVAL | return redis.call('eval', 'return 1', 0) | 0

@@ -217,7 +217,7 @@ final class Plan {
 
   /** Adds a call; its reply may still be on its way. */
   void add(Call call) {
-    if (!isKept(call)) {
+    if (!keeps(call.spec)) {
       return;
     }
     call.position = calls++;
@@ -245,8 +245,9 @@ final class Plan {
     writesAllKeys |= call.spec.isOfAllKeys() && isWrite;
   }
 
-  private boolean isKept(Call call) {
-    return !isLocked || call.spec.isWrite() || call.spec.changesReadKeys();
+  /** Whether such a call is executed again when the plan is prepared, which shows its errors. */
+  boolean keeps(CommandSpec spec) {
+    return !isLocked || spec.isWrite() || spec.changesReadKeys();
   }
 
   /** Whether the groups should execute its calls now. A flush of all keys waits for the commit. */

@@ -126,7 +126,7 @@ public final class Planner {
     if (routes.hasKeyspaceEvents()) {
       plan.eventOrder().add(call.spec, call.args, routes.rules());
     }
-    boolean isAssumed = !isReplyUsed && attempt.mayAssume(call.spec);
+    boolean isAssumed = !isReplyUsed && maySkipTrial(call.spec);
     if (isAssumed) {
       assume(call);
     }
@@ -138,6 +138,11 @@ public final class Planner {
     } else {
       checkpoint(call, () -> tryOne(call, then));
     }
+  }
+
+  /** A call that the plan does not keep needs its trial, because nothing else would fail. */
+  private boolean maySkipTrial(CommandSpec spec) {
+    return attempt.mayAssume(spec) && plan.keeps(spec);
   }
 
   private void assume(Call call) {
@@ -169,7 +174,7 @@ public final class Planner {
       finish(
           parts,
           flags,
-          !isReplyUsed && !spec.isOfAllKeys() && attempt.mayAssume(spec) ? OK : null,
+          !isReplyUsed && !spec.isOfAllKeys() && maySkipTrial(spec) ? OK : null,
           then);
     } else {
       ask(transfer(spec, flags, args, parts), parts, flags, then);

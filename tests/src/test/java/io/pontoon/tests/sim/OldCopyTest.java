@@ -41,7 +41,12 @@ final class OldCopyTest extends Scenario {
   private SimNode third;
 
   private void begin(UnaryOperator<NodeConfig> settings) {
-    start(TestSeed.FIRST_WORLD, settings);
+    begin(TestSeed.FIRST_WORLD, settings);
+  }
+
+  private void begin(long seed, UnaryOperator<NodeConfig> settings) {
+    count = 0;
+    start(seed, settings);
     key = key(GROUP);
     write();
     first = leader(GROUP);
@@ -278,10 +283,10 @@ final class OldCopyTest extends Scenario {
     }
   }
 
-  @Test
-  void aQuarantinedReplicaWithUncommittedEntriesDoesNotKeepTheWal() {
-    long bound = 256 << 10;
+  /** Quarantines the leader under load; returns whether it had uncommitted entries just then. */
+  private boolean haltsWithUncommittedEntries(long seed, long bound) {
     begin(
+        seed,
         config ->
             config
                 .with(NodeConfig.WAL_SEGMENT_BYTES, 64L << 10)
@@ -293,8 +298,20 @@ final class OldCopyTest extends Scenario {
       ask(router(2), "SET " + key + " busy", null);
       pass(MILLI / 2);
     }
+    assertTrue(replicaOn(first).isHalted());
+    return replicaOn(first).appliedIndex() < replicaOn(first).lastIndex();
+  }
+
+  @Test
+  void aQuarantinedReplicaWithUncommittedEntriesDoesNotKeepTheWal() {
+    long bound = 256 << 10;
+    for (int tries = 0;
+        !haltsWithUncommittedEntries(TestSeed.FIRST_WORLD + tries, bound);
+        tries++) {
+      assertTrue(tries < 20, "no world halts the leader between a proposal and its commit");
+      world.close();
+    }
     long last = replicaOn(first).lastIndex();
-    assertTrue(replicaOn(first).isHalted() && replicaOn(first).appliedIndex() < last);
     String other = key(GROUP + 1);
     for (int i = 0; i < 80; i++) {
       check("SET " + other + " " + "v".repeat(12_000), "+OK");

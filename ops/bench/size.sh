@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Clusters at production size: gigabytes, hundreds of groups, several lanes, lost zones and full disks.
-#   ops/bench/size.sh [OPTION]… [WORKLOAD]…     all workloads unless some are named; together they take about 45 minutes
+#   ops/bench/size.sh [OPTION]… [WORKLOAD]…     all workloads unless some are named
 #     --list              print the workloads
 #     --scale X           multiplies amounts of data and durations (1)
 #     --set NAME=VALUE    a setting of the clusters, which otherwise have the defaults

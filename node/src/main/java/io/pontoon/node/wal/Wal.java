@@ -399,6 +399,7 @@ public final class Wal implements Closeable {
       case Record.ENTRY -> {
         GroupState group = groups.findOrAdd(id);
         refuse(group.refuseEntry(a));
+        released |= a <= group.lastIndex; // Superseded entries may have held the oldest segment.
         group.entry(a, segments.current());
       }
       case Record.HARD_STATE -> {

@@ -344,4 +344,16 @@ class WalTest {
     rig.reopen();
     assertEquals(6, rig.ops.size());
   }
+
+  @Test
+  void supersededEntriesFreeTheirSegmentAtOnce() throws IOException {
+    WalRig rig = rig();
+    rig.write(rig.entry(1, 1, 1, 2_500));
+    rig.write(rig.entry(2, 1, 1, 2_500));
+    assertEquals(2, rig.wal.status().segments());
+
+    rig.write(rig.entry(1, 1, 2, 10));
+
+    assertEquals(1, rig.wal.status().segments());
+  }
 }

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * Reads back what the disk holds of a node's groups before any lane turns, several groups at a
@@ -35,8 +38,12 @@ final class GroupRecovery {
       List<StartupWorkers.Piece> pieces = new ArrayList<>();
       List<Share> shares = shares(groups, workers.size());
       progress.expect(shares.stream().mapToLong(share -> share.bytes).sum());
+      Map<Integer, Share> owners = new HashMap<>();
+      shares.forEach(share -> share.groups.forEach(group -> owners.put(group.info().id(), share)));
       for (Share share : shares) {
-        pieces.add(() -> read(share, log, progress));
+        // The first share also verifies the entries of groups that are no longer here.
+        IntPredicate wanted = id -> owners.getOrDefault(id, shares.getFirst()) == share;
+        pieces.add(() -> read(share, wanted, log, progress));
       }
       workers.work(pieces);
       done = true;
@@ -68,7 +75,8 @@ final class GroupRecovery {
     return List.of(shares);
   }
 
-  private static void read(Share share, WalReplay log, StartProgress progress) throws IOException {
+  private static void read(Share share, IntPredicate wanted, WalReplay log, StartProgress progress)
+      throws IOException {
     int highest = 0;
     for (ReplicaRecovery group : share.groups) {
       highest = Math.max(highest, group.info().id());
@@ -79,10 +87,12 @@ final class GroupRecovery {
       byId[group.info().id()] = group.hasLog() ? group : null;
     }
     log.run(
-        id -> id < byId.length && byId[id] != null,
+        wanted,
         (id, entry) -> {
-          byId[id].take(entry);
-          progress.replayed(entry.payload().length);
+          if (id < byId.length && byId[id] != null) {
+            byId[id].take(entry);
+            progress.replayed(entry.payload().length);
+          }
         });
   }
 }

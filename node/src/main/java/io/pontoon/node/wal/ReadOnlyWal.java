@@ -17,7 +17,7 @@ public record ReadOnlyWal(List<WalGroup> groups, WalReplay replay) {
    * @throws IOException as {@link Wal#open}
    */
   public static ReadOnlyWal open(Disk disk, WalConfig config) throws IOException {
-    Recovery recovery = new Recovery(disk, config, new GroupTable());
+    Recovery recovery = new Recovery(disk, config, new GroupTable(), false);
     List<WalGroup> groups = recovery.run();
     return new ReadOnlyWal(groups, recovery.replay(0));
   }

@@ -102,8 +102,8 @@ final class RecordReader {
   }
 
   /**
-   * As {@link #read}, but looks at the record's head only, whose checksum somebody has found right
-   * before. Nothing may be asked of its payload.
+   * As {@link #read}, but reads only the record's header and verifies no checksum. The payload is
+   * not available afterwards.
    */
   int peek(long at, long limit) throws IOException {
     if (at + Record.HEADER > limit || !hold(at, Record.HEADER)) {
@@ -126,6 +126,16 @@ final class RecordReader {
     longPayload = null;
     usualLength += (Math.min(length, READ_AHEAD) - usualLength) / 8;
     return Record.sizeOf(length);
+  }
+
+  /** As {@link #peek} for a large entry, and as {@link #read} for any other record. */
+  int skim(long at, long limit) throws IOException {
+    int whole = peek(at, limit);
+    return whole == 0 || isLargeEntry() ? whole : read(at, limit);
+  }
+
+  boolean isLargeEntry() {
+    return type == Record.ENTRY && length >= LARGE_RECORD;
   }
 
   /** Bytes of the payload of the record read last. */

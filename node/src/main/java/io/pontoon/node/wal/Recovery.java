@@ -28,6 +28,13 @@ final class Recovery {
   private final List<Segment> segments = new ArrayList<>();
   private final List<WalReplay.Part> parts = new ArrayList<>();
   private final RecoveredLog found;
+
+  /**
+   * Whether the payloads of large entries are skipped in all segments but the last. {@link
+   * WalReplay} verifies their checksums, on several threads and without reading them twice.
+   */
+  private final boolean skipsPayloads;
+
   private ByteBuffer window;
   private long longest;
   private long end = -1;
@@ -35,7 +42,8 @@ final class Recovery {
   /** The offset up to which the segment read last is known to have been synced. */
   private long proven;
 
-  Recovery(Disk disk, WalConfig config, GroupTable groups) {
+  Recovery(Disk disk, WalConfig config, GroupTable groups, boolean skipsPayloads) {
+    this.skipsPayloads = skipsPayloads;
     this.disk = disk;
     this.config = config;
     this.groups = groups;
@@ -58,6 +66,18 @@ final class Recovery {
 
   /** As {@link #run()}, and tells {@code listener} of each segment. */
   List<WalGroup> run(WalListener listener) throws IOException {
+    try {
+      return read(listener);
+    } catch (IOException refused) {
+      // A damaged header is noticed at a later record. Only a full check names the right offset.
+      if (skipsPayloads) {
+        new Recovery(disk, config, new GroupTable(), false).read(listener);
+      }
+      throw refused;
+    }
+  }
+
+  private List<WalGroup> read(WalListener listener) throws IOException {
     List<String> names = new ArrayList<>();
     for (String name : disk.list()) {
       if (name.matches("\\d{19}\\" + Segment.SUFFIX)) {
@@ -154,7 +174,7 @@ final class Recovery {
           throw damaged(name, at, refused);
         }
         at += size;
-        size = reader.read(at, limit);
+        size = skipsPayloads && next != null ? reader.skim(at, limit) : reader.read(at, limit);
       }
       if (next != null && at != limit) {
         throw damaged(name, at, "no intact record");
@@ -297,7 +317,7 @@ final class Recovery {
         segment = place.segment();
       }
       if (reader.read(place.at(), reader.size()) == 0) {
-        throw damaged(file.name(), place.at(), "it changed while it was read");
+        throw damaged(file.name(), place.at(), "no intact record");
       }
       return reader.payload();
     }

@@ -99,7 +99,8 @@ public final class Wal implements Closeable {
    * Reads what is there, cuts a torn tail, and begins a new segment.
    *
    * @param disk a directory of its own, held exclusively by the caller
-   * @throws WalDamagedException when bytes that had been synced are not what was written
+   * @throws WalDamagedException when bytes that had been synced are not what was written; for large
+   *     entries, {@link #replay} may throw it instead
    * @throws IOException also when the log belongs to another cluster or node, or a segment is
    *     missing; the message is one line
    */
@@ -107,7 +108,7 @@ public final class Wal implements Closeable {
       Disk disk, WalConfig config, Clock clock, Randomness randomness, WalListener listener)
       throws IOException {
     GroupTable groups = new GroupTable();
-    Recovery recovery = new Recovery(disk, config, groups);
+    Recovery recovery = new Recovery(disk, config, groups, true);
     List<WalGroup> recovered = recovery.run(listener);
     recovery.sealTail();
     SpareSegments spareSegments = new SpareSegments(disk, config.segmentBytes());

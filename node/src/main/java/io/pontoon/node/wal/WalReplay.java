@@ -10,7 +10,8 @@ import java.util.function.IntPredicate;
 
 /**
  * The settled entries of a log that has just been opened, read once more: whoever builds a state
- * from them need not hold them all at once. The log itself was checked when it was opened.
+ * from them need not hold them all at once. {@link Recovery} skips large entries, so every group,
+ * even one that is not replayed, must be wanted by one reader before the log is trusted.
  *
  * <p>Several threads may read at the same time, each for groups of its own: skipping what is
  * another's costs next to nothing. Not after the log was first maintained, which takes files away.
@@ -45,7 +46,7 @@ public final class WalReplay {
 
   /**
    * Gives all settled entries of these groups behind their marks to {@code receiver}: each group's
-   * in order, one superseded never.
+   * in order, one superseded never. Verifies the checksums of all their entries.
    */
   public void run(IntPredicate wanted, Receiver receiver) throws IOException {
     Reading[] byGroup = new Reading[1 + ranges.stream().mapToInt(Range::group).max().orElse(0)];
@@ -58,7 +59,7 @@ public final class WalReplay {
     }
     ByteBuffer window = RecordReader.window(longest);
     for (Part part : parts) {
-      read(part, window, byGroup, receiver);
+      read(part, window, wanted, byGroup, receiver);
     }
     for (Reading reading : byGroup) {
       if (reading != null && reading.told != reading.range.settled) {
@@ -91,7 +92,8 @@ public final class WalReplay {
     }
   }
 
-  private void read(Part part, ByteBuffer window, Reading[] byGroup, Receiver receiver)
+  private void read(
+      Part part, ByteBuffer window, IntPredicate wanted, Reading[] byGroup, Receiver receiver)
       throws IOException {
     try (DiskFile file = disk.open(Segment.nameOf(part.number))) {
       RecordReader record = new RecordReader(file, maxRecordBytes, window);
@@ -100,12 +102,11 @@ public final class WalReplay {
       while (at < part.end) {
         int size = record.peek(at, part.end);
         Reading reading = size == 0 ? null : concerned(record, byGroup, part, at);
-        if (reading != null) {
+        if (reading != null || (size > 0 && record.isLargeEntry() && wanted.test(record.group))) {
           size = record.read(at, part.end);
         }
         if (size == 0) {
-          throw new WalDamagedException(
-              disk.describe(), file.name(), at, "it changed while it was read");
+          throw new WalDamagedException(disk.describe(), file.name(), at, "no intact record");
         }
         if (reading != null) {
           take(record, reading, receiver);

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param segments from old to new
  * @param groups ascending
- * @param damages in the order of the log; any of them makes {@link Wal#open} refuse the log
+ * @param damages in the order of the log; any of them makes a starting node refuse the log
  * @param tail how the newest segment ends; null when there is none, or its header is damaged
  */
 public record WalReport(

@@ -2,7 +2,9 @@ package io.pontoon.common.codec;
 
 import io.protostuff.ByteBufferInput;
 import io.protostuff.Input;
+import io.protostuff.LinkedBuffer;
 import io.protostuff.Output;
+import io.protostuff.ProtobufOutput;
 import io.protostuff.Schema;
 import io.protostuff.WireFormat;
 import java.io.IOException;
@@ -13,9 +15,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The Protostuff schema of a record, which is filled as an array of its components' values and then
@@ -184,6 +188,11 @@ final class RecordSchema implements Schema<Object[]> {
 
   /** Writes a record as a field. */
   void write(Output out, int number, Object message) throws IOException {
+    out.writeObject(number, values(message), this, false);
+  }
+
+  /** The values of a record's components, in a new array. */
+  Object[] values(Object message) {
     Object[] values = new Object[forms.length];
     for (int i = 0; i < values.length; i++) {
       try {
@@ -192,7 +201,47 @@ final class RecordSchema implements Schema<Object[]> {
         throw new IllegalStateException(never);
       }
     }
-    out.writeObject(number, values, this, false);
+    return values;
+  }
+
+  /**
+   * The record with these components.
+   *
+   * @throws IllegalArgumentException when its constructor refuses them
+   */
+  Object make(Object[] values) {
+    try {
+      return make(constructor, values);
+    } catch (IOException refused) {
+      throw new IllegalArgumentException(refused.getMessage(), refused);
+    }
+  }
+
+  /** Encodes a value of the component with this index. */
+  byte[] encode(int component, Object value) {
+    ProtobufOutput out = new ProtobufOutput(LinkedBuffer.allocate());
+    try {
+      forms[component].writer.write(out, component + 1, value);
+    } catch (IOException never) {
+      throw new IllegalStateException(never); // it is written to memory
+    }
+    return out.toByteArray();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException when it is damaged
+   */
+  Object decode(int component, byte[] bytes) {
+    Object[] values = newMessage();
+    try {
+      mergeFrom(new ByteBufferInput(ByteBuffer.wrap(bytes), false), values);
+      return Objects.requireNonNull(values[component], "no value");
+    } catch (IOException | RuntimeException damaged) {
+      throw new IllegalArgumentException(
+          "damaged " + accessors[component].getName() + ": " + damaged.getMessage(), damaged);
+    }
   }
 
   /** Reads a record that is a field. */

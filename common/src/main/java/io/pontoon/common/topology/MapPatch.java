@@ -1,12 +1,16 @@
 package io.pontoon.common.topology;
 
+import io.pontoon.common.codec.RecordEdits;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What makes one ClusterMap of an earlier one when only slots have moved: some hundred bytes where
- * a map has thousands. While slots move there are dozens of maps a second. The meta group's log
- * holds it too.
+ * The difference between a cluster map and a later one: about a hundred bytes, where a map has up
+ * to a megabyte. It is sent to nodes and routers, and stored in the meta group's log.
+ *
+ * <p>A patch has one of two forms. Every cluster version understands {@code slotsEpoch}, {@code
+ * owners} and {@code moves}, which describe slot moves only. From {@link MapPatch.EDITS_VERSION}
+ * on, {@code edits} can describe any change, and those three are then unused.
  *
  * @param base the epoch of the map that it follows
  * @param epoch of the map that it makes
@@ -18,7 +22,14 @@ public record MapPatch(
     long epoch,
     long slotsEpoch,
     List<Owner> owners,
-    List<SlotMove> moves) {
+    List<SlotMove> moves,
+    List<RecordEdits.Edit> edits) {
+  /** The first cluster version that understands edits. */
+  public static final int EDITS_VERSION = 7;
+
+  /** The first form repeats all moves, so edits are shorter when there are more than this. */
+  private static final int MOVES_REPEATED_MAX = 8;
+
   /** Which group owns a slot now. */
   public record Owner(int slot, int group) {
     public Owner {
@@ -34,22 +45,42 @@ public record MapPatch(
     }
   }
 
-  /** Null when more than slots is other than it was: then nothing less than the map will do. */
+  /** A patch that moves slots only. */
+  public MapPatch(
+      long clusterId,
+      long base,
+      long epoch,
+      long slotsEpoch,
+      List<Owner> owners,
+      List<SlotMove> moves) {
+    this(clusterId, base, epoch, slotsEpoch, owners, moves, List.of());
+  }
+
+  /**
+   * Null when the whole map must be sent: {@code after} is no later map of the same cluster, or the
+   * cluster's version has no patch for this change.
+   */
   public static MapPatch between(ClusterMap before, ClusterMap after) {
-    boolean onlySlots =
-        after.epoch() > before.epoch()
-            && after.cluster().equals(before.cluster())
-            && after.clusterId() == before.clusterId()
-            && after.ring().equals(before.ring())
-            && after.nextGroup() == before.nextGroup()
-            && after.version() == before.version()
-            && after.settings().equals(before.settings())
-            && after.users().equals(before.users())
-            && after.rules().equals(before.rules())
-            && after.hasSamePlaces(before);
-    if (!onlySlots) {
+    if (after.epoch() <= before.epoch() || after.clusterId() != before.clusterId()) {
       return null;
     }
+    // Until the cluster has its ID, a receiver's map may be one that a node's settings produced.
+    boolean editable = before.version() >= EDITS_VERSION && before.clusterId() != 0;
+    if (!editable || after.moves().size() <= MOVES_REPEATED_MAX) {
+      MapPatch slots = ofSlots(before, after);
+      if (after.hasSamePlaces(before) && slots.on(before).equals(after)) {
+        return slots;
+      }
+    }
+    if (!editable) {
+      return null;
+    }
+    List<RecordEdits.Edit> edits = RecordEdits.between(before, after);
+    return new MapPatch(
+        after.clusterId(), before.epoch(), after.epoch(), 0, List.of(), List.of(), edits);
+  }
+
+  private static MapPatch ofSlots(ClusterMap before, ClusterMap after) {
     List<Owner> owners = new ArrayList<>();
     for (int slot : after.slots().differentFrom(before.slots())) {
       owners.add(new Owner(slot, after.slots().of(slot)));
@@ -68,9 +99,16 @@ public record MapPatch(
     return map.epoch() == base && map.clusterId() == clusterId;
   }
 
-  /** The map that follows {@code map}. */
+  /**
+   * The map that follows {@code map}.
+   *
+   * @throws IllegalArgumentException when the edits are damaged
+   */
   public ClusterMap on(ClusterMap map) {
     assert follows(map) : "a patch for epoch " + base + " on " + map.epoch();
+    if (!edits.isEmpty()) {
+      return RecordEdits.apply(ClusterMap.class, map, edits);
+    }
     return new ClusterMap(
         epoch,
         map.cluster(),

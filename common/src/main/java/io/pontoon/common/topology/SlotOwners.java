@@ -1,7 +1,8 @@
 package io.pontoon.common.topology;
 
-import io.pontoon.common.codec.Packed;
+import io.pontoon.common.codec.Patchable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -9,13 +10,14 @@ import java.util.List;
  * Which group owns each of the 16,384 slots; never changed. Kept in pieces which those that follow
  * share: dozens follow each other in a second while slots move, each kept by several.
  */
-public final class SlotOwners implements Packed {
+public final class SlotOwners implements Patchable {
   public static final int SLOTS = 16_384;
 
   private static final int PIECE_BITS = 7;
   private static final int PIECE = 1 << PIECE_BITS;
 
   private static final int RUN_BYTES = 2 + 2;
+  private static final int CHANGE_BYTES = 2 + 2;
 
   private final char[][] pieces;
 
@@ -115,6 +117,29 @@ public final class SlotOwners implements Packed {
       throw new IllegalArgumentException("owners of " + slot + " slots");
     }
     return owners;
+  }
+
+  /** Slot (2) and owner (2) of each slot that has another owner. */
+  @Override
+  public byte[] changesSince(Patchable before) {
+    int[] changed = differentFrom((SlotOwners) before);
+    ByteBuffer out = ByteBuffer.allocate(changed.length * CHANGE_BYTES);
+    for (int slot : changed) {
+      out.putChar((char) slot).putChar((char) of(slot));
+    }
+    return out.array();
+  }
+
+  @Override
+  public SlotOwners withChanges(byte[] changes) {
+    if (changes.length % CHANGE_BYTES != 0) {
+      throw new IllegalArgumentException("changes of slots in " + changes.length + " bytes");
+    }
+    List<MapPatch.Owner> owners = new ArrayList<>();
+    for (ByteBuffer in = ByteBuffer.wrap(changes); in.hasRemaining(); ) {
+      owners.add(new MapPatch.Owner(in.getChar(), in.getChar()));
+    }
+    return with(owners);
   }
 
   /** The owner of each slot. */

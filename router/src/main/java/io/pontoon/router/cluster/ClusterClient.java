@@ -202,8 +202,8 @@ public final class ClusterClient implements NodeSender {
   /** Bytes of commands without a reply, over all groups. */
   public long waitingBytes() {
     long bytes = reads.waitingBytes();
-    for (GroupLink link : groups.all()) {
-      bytes += link.waitingBytes();
+    for (int i = 0; i < groups.busy().size(); i++) {
+      bytes += groups.busy().get(i).waitingBytes();
     }
     return bytes;
   }
@@ -386,14 +386,15 @@ public final class ClusterClient implements NodeSender {
 
   /** At the end of a tick: sends all batches, one frame to each node. */
   public void flush(long now) {
-    for (GroupLink link : groups.all()) {
-      link.flush(now);
-    }
+    groups.flush(now);
     reads.flush(now);
     slotBarrier.release();
-    for (NodeLink node : nodes.all()) {
-      node.flush();
-    }
+    nodes.flush();
+  }
+
+  @Override
+  public void hasWork(GroupLink link) {
+    groups.busy().add(link);
   }
 
   /** After the replies of the tick have been written: frees their memory. */
@@ -409,7 +410,8 @@ public final class ClusterClient implements NodeSender {
       waits = true;
       wake.run();
     }
-    for (GroupLink link : groups.all()) {
+    for (int i = 0; i < groups.busy().size(); i++) {
+      GroupLink link = groups.busy().get(i);
       if (!link.idle()) {
         if (!pauses.isEmpty() && link.hasReplica(node -> isPaused(node, now))) {
           link.postpone(now - timedAt, now);
@@ -422,9 +424,7 @@ public final class ClusterClient implements NodeSender {
     waits |= !slotBarrier.isEmpty() || !later.isEmpty();
     slotBarrier.release();
     runLater();
-    for (NodeLink node : nodes.all()) {
-      node.flush();
-    }
+    nodes.flush();
     if (now - mapAskedAt > (table == null ? MAP_PAUSE_NANOS : MAP_AGE_NANOS)) {
       askForMap();
     }
@@ -587,7 +587,7 @@ public final class ClusterClient implements NodeSender {
     if (table == null) {
       node.askForMap();
     }
-    for (GroupLink link : groups.all()) {
+    for (GroupLink link : List.copyOf(groups.busy())) {
       link.onNodeUp(node.node(), clock.monotonicNanos());
     }
   }
@@ -631,7 +631,7 @@ public final class ClusterClient implements NodeSender {
     early.clear();
     mapListener.run();
     long now = clock.monotonicNanos();
-    for (GroupLink link : groups.all()) {
+    for (GroupLink link : List.copyOf(groups.busy())) {
       link.resubmitMoved(now);
     }
     reads.sendOn(now);

@@ -44,6 +44,7 @@ public final class GroupLink {
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
   private long lastHeard = Long.MIN_VALUE;
   private int gaps;
+  private boolean busy;
 
   /** Commands that wait at the group for a transaction. */
   private int waiting;
@@ -222,13 +223,28 @@ public final class GroupLink {
    */
   public boolean add(
       int id, int flags, boolean ordered, ClientReads client, Args args, ReplySink sink, long now) {
+    becomeBusy();
     return groupQueue.add(id, flags, ordered, client, args, sink, now, now + settings.deadline());
   }
 
   /** Adds a command that was sent to another group before; it keeps its deadline. */
   public boolean addMoved(
       int id, int flags, boolean ordered, Args args, ReplySink sink, long now, long deadline) {
+    becomeBusy();
     return groupQueue.add(id, flags, ordered, null, args, sink, now, deadline);
+  }
+
+  private void becomeBusy() {
+    if (!busy) {
+      busy = true;
+      nodeSender.hasWork(this);
+    }
+  }
+
+  /** Returns whether the link is idle; its next command is then reported to the sender again. */
+  boolean restIfIdle() {
+    busy = !idle();
+    return !busy;
   }
 
   /**

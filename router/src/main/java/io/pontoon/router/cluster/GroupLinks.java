@@ -2,6 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ final class GroupLinks {
   private GroupLink[] reservedById = {};
 
   private GroupLink[] all = {};
+  private final List<GroupLink> busy = new ArrayList<>();
   private int[][] replicas = {};
   private List<GroupInfo> followed = List.of();
 
@@ -53,6 +55,19 @@ final class GroupLinks {
   /** Must not be modified; replaced by {@link #follow}. */
   GroupLink[] all() {
     return all;
+  }
+
+  /** Includes every link that is not idle. It may grow while its links are called. */
+  List<GroupLink> busy() {
+    return busy;
+  }
+
+  /** Flushes the links that have work, and drops those that are idle from {@link #busy}. */
+  void flush(long now) {
+    for (int i = 0; i < busy.size(); i++) {
+      busy.get(i).flush(now);
+    }
+    busy.removeIf(GroupLink::restIfIdle);
   }
 
   /** Follows a new map: creates links to new groups and drops those to removed groups once idle. */

@@ -120,6 +120,7 @@ final class NodeLink implements PeerHandler {
     if (frame == null) {
       int room = Math.max(frameBytes, ClientBatch.HEADER + length);
       frame = Frame.begin(allocator, Frame.CLIENT, room);
+      clusterClient.nodes().hasFrame(this);
     }
     return NodeSender.Sent.YES;
   }

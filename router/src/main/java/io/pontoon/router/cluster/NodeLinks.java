@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.topology.NodeInfo;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -12,6 +13,7 @@ public final class NodeLinks {
 
   private NodeLink[] byId = {};
   private NodeLink[] all = {};
+  private final ArrayDeque<NodeLink> unflushed = new ArrayDeque<>();
   private int askNext;
 
   NodeLinks(IntFunction<NodeLink> maker) {
@@ -40,6 +42,18 @@ public final class NodeLinks {
   /** Must not be modified; replaced by {@link #connect}. */
   NodeLink[] all() {
     return all;
+  }
+
+  /** The link has begun a frame. */
+  void hasFrame(NodeLink link) {
+    unflushed.add(link);
+  }
+
+  /** Sends the frames of this tick. */
+  void flush() {
+    for (NodeLink link = unflushed.poll(); link != null; link = unflushed.poll()) {
+      link.flush();
+    }
   }
 
   /** Number of connected nodes. */

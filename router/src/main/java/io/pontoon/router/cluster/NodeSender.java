@@ -24,6 +24,9 @@ interface NodeSender {
     return false;
   }
 
+  /** The link was idle and has got a command: it must be flushed until it is idle again. */
+  default void hasWork(GroupLink link) {}
+
   /** A node refused a request because this loop's map is outdated. */
   void mapIsStale();
 

@@ -73,10 +73,10 @@
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
     <lint.skip>false</lint.skip>
-    <variants.turns>24</variants.turns>
+    <variants.turns>40</variants.turns>
     <!-- The share of their tries that the classes named *Properties run, and the numbers of simulated clusters and Raft groups. Each build draws new ones. -->
     <properties.percent>10</properties.percent>
-    <sim.cluster.worlds>27</sim.cluster.worlds>
+    <sim.cluster.worlds>14</sim.cluster.worlds>
     <sim.raft.worlds>250</sim.raft.worlds>
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->

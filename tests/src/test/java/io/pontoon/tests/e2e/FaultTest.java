@@ -51,6 +51,7 @@ class FaultTest {
     }
   }
 
+  @Tag("long")
   @Test
   void theRouterIsKilledAndRestarted(TestCluster cluster) {
     try (Workload workload = new Workload(cluster, 103).start(CLIENTS)) {

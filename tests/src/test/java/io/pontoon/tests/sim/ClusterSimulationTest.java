@@ -139,7 +139,7 @@ final class ClusterSimulationTest {
     run(seed, Settings.narrow("address,kill", 4));
   }
 
-  /** Two in a build, and six with -Plong. */
+  /** One in a build, and six with -Plong. */
   static LongStream fixedSeeds() {
     return LongStream.rangeClosed(1, Math.max(1, WORLDS / 13));
   }

@@ -22,7 +22,12 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 final class MessageSimulationTest {
   private static final long FIRST = Long.getLong("sim.seed", TestSeed.FIRST_WORLD);
-  private static final int WORLDS = Integer.getInteger("sim.worlds", 3);
+
+  /** One in each build, and three with -Plong. */
+  private static final int WORLDS =
+      Integer.getInteger(
+          "sim.worlds", Math.max(1, Integer.getInteger("sim.cluster.worlds", 80) / 26));
+
   private static final int SECONDS = Integer.getInteger("sim.seconds", 5);
 
   private static ch.qos.logback.classic.Level level;

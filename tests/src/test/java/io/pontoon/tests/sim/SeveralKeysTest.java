@@ -22,7 +22,11 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("integration")
 final class SeveralKeysTest {
-  private static final int WORLDS = Integer.getInteger("sim.worlds", 10);
+  /** Four in each build, and ten with -Plong. */
+  private static final int WORLDS =
+      Integer.getInteger(
+          "sim.worlds", Math.max(4, Integer.getInteger("sim.cluster.worlds", 80) / 8));
+
   private static final Settings SETTINGS = SeveralKeysSimulation.settings();
 
   private static ch.qos.logback.classic.Level level;

@@ -48,7 +48,7 @@ class VariantsTest {
   private static final String ONLY = System.getProperty("variant", "");
   private static final boolean WRITE = Boolean.getBoolean("variants.report");
   private static final int TURNS =
-      WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 24);
+      WRITE || !ONLY.isEmpty() ? 1 : Integer.getInteger("variants.turns", 40);
 
   /** The scenarios test the product and are cheap, so their turn comes more often. */
   private static final int SCENARIO_TURNS = 12;

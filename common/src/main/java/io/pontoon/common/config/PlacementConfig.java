@@ -32,9 +32,9 @@ public final class PlacementConfig {
   public static final Setting<Integer> REPLICA_MOVES =
       Setting.of(
           "placement.replica-moves",
-          integer("groups", 1, 1_000),
-          "16",
-          "maximum concurrent replica changes in the cluster");
+          integer("groups", 0, 1_000),
+          "0",
+          "maximum concurrent replica changes in the cluster; 0: only the limit per node applies");
   public static final Setting<Integer> REPLICA_MOVES_PER_NODE =
       Setting.of(
           "placement.replica-moves-per-node",
@@ -51,21 +51,28 @@ public final class PlacementConfig {
   public static final Setting<Integer> SLOT_MOVES =
       Setting.of(
           "rebalance.slots",
+          integer("slots", 0, 1_000),
+          "0",
+          "maximum concurrent slot moves in the cluster; 0: only the limits per node and group"
+              + " apply");
+  public static final Setting<Integer> SLOT_MOVES_PER_NODE =
+      Setting.of(
+          "rebalance.slots-per-node",
           integer("slots", 1, 1_000),
-          "12",
-          "maximum concurrent slot moves in the cluster");
+          "64",
+          "maximum concurrent slot moves out of the groups that one node leads, and into them");
   public static final Setting<Integer> SLOT_MOVES_PER_GROUP =
       Setting.of(
           "rebalance.slots-per-group",
           integer("slots", 1, 100),
-          "2",
+          "32",
           "maximum concurrent slot moves out of one group");
   public static final Setting<Integer> SLOTS_PER_SECOND =
       Setting.of(
           "rebalance.slots-per-second",
-          integer("slots", 1, 100_000),
-          "80",
-          "maximum slot moves started per second");
+          integer("slots", 0, 100_000),
+          "0",
+          "maximum slot moves started per second in the cluster; 0: 150 for each active node");
   public static final Setting<Integer> GROUP_LINGERS =
       Setting.of(
           "rebalance.group-lingers",
@@ -82,6 +89,7 @@ public final class PlacementConfig {
           REPLICA_MOVES_PER_NODE,
           PINS,
           SLOT_MOVES,
+          SLOT_MOVES_PER_NODE,
           SLOT_MOVES_PER_GROUP,
           SLOTS_PER_SECOND,
           GROUP_LINGERS);

@@ -2,8 +2,10 @@ package io.pontoon.common.ring;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * The consistent-hash ring. Its places are the slots, which are what keys are hashed to; each group
@@ -49,11 +51,19 @@ public final class HashRing {
    * @param virtualNodes into so many parts the share of a new group is divided at most
    */
   public static int[] next(int[] before, List<Member> members, int virtualNodes) {
+    return next(before, members, virtualNodes, true);
+  }
+
+  /**
+   * As {@link #next(int[], List, int)}. Without {@code exact}, each share is rounded by itself, as
+   * in the builds before cluster version 7; among hundreds of groups, some then get no slot.
+   */
+  public static int[] next(int[] before, List<Member> members, int virtualNodes, boolean exact) {
     if (members.isEmpty() || virtualNodes < 1) {
       throw new IllegalArgumentException(
           "a ring of " + members.size() + " groups with " + virtualNodes + " virtual nodes");
     }
-    return new Change(before, members, virtualNodes).carryOut();
+    return new Change(before, members, virtualNodes, exact).carryOut();
   }
 
   /** One ring on its way to the next. */
@@ -71,7 +81,7 @@ public final class HashRing {
 
     private final TreeMap<Integer, List<Run>> runs = new TreeMap<>();
 
-    Change(int[] before, List<Member> unordered, int virtualNodes) {
+    Change(int[] before, List<Member> unordered, int virtualNodes, boolean exact) {
       owners = before.clone();
       members = new ArrayList<>(unordered);
       members.sort((one, other) -> Integer.compare(one.group(), other.group()));
@@ -82,13 +92,40 @@ public final class HashRing {
         for (end = first + 1; end < SLOTS && owners[end] == owners[first]; end++) {}
         runsOf(owners[first]).add(new Run(first, end));
       }
+      int roundingError = -SLOTS;
       for (int i = 0; i < lacks.length; i++) {
         Member member = members.get(i);
         int share = (int) ((SLOTS * (long) member.weight() + weights / 2) / weights);
-        lacks[i] = share - runsOf(member.group()).stream().mapToInt(Run::length).sum();
+        lacks[i] = share - held(i);
+        roundingError += share;
         // Of one slot too many or too few, rounding may be the reason.
         part[i] = Math.max(Math.clamp(share, 1, 2), (share + virtualNodes - 1) / virtualNodes);
       }
+      if (exact && Math.abs(roundingError) >= Arrays.stream(part).min().orElseThrow()) {
+        apportion(weights, virtualNodes);
+      }
+    }
+
+    /**
+     * Rounds every share down, and gives the remaining slots to the largest remainders. Among equal
+     * remainders the groups that hold the most come first, so that no slot moves for rounding.
+     */
+    private void apportion(long weights, int virtualNodes) {
+      int[] held = IntStream.range(0, lacks.length).map(this::held).toArray();
+      long[] exact = members.stream().mapToLong(each -> (long) SLOTS * each.weight()).toArray();
+      long left = SLOTS - Arrays.stream(exact).map(share -> share / weights).sum();
+      Comparator<Integer> order =
+          Comparator.<Integer>comparingLong(i -> -(exact[i] % weights))
+              .thenComparingInt(i -> -held[i]);
+      for (int i : IntStream.range(0, lacks.length).boxed().sorted(order).toList()) {
+        int share = (int) (exact[i] / weights) + (left-- > 0 ? 1 : 0);
+        lacks[i] = share - held[i];
+        part[i] = Math.max(1, Math.ceilDiv(share, virtualNodes));
+      }
+    }
+
+    private int held(int member) {
+      return runsOf(members.get(member).group()).stream().mapToInt(Run::length).sum();
     }
 
     private List<Run> runsOf(int group) {

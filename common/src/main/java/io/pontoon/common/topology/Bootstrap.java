@@ -32,6 +32,17 @@ public final class Bootstrap {
    */
   public static ClusterMap map(
       String cluster, List<NodeInfo> members, int shards, int replicas, int virtualNodes) {
+    return map(cluster, members, shards, replicas, virtualNodes, ClusterVersion.CURRENT);
+  }
+
+  /** The first map as every build computes it that supports this cluster version. */
+  public static ClusterMap map(
+      String cluster,
+      List<NodeInfo> members,
+      int shards,
+      int replicas,
+      int virtualNodes,
+      int version) {
     List<NodeInfo> nodes = members.stream().sorted(Comparator.comparingInt(NodeInfo::id)).toList();
     int copies = Math.min(replicas, nodes.size());
     List<GroupInfo> groups = new ArrayList<>();
@@ -40,9 +51,10 @@ public final class Bootstrap {
     }
     SlotOwners nobody = new SlotOwners(new int[SlotOwners.SLOTS]);
     ClusterMap.Ring ring =
-        ClusterMap.ring(new ClusterMap.Ring(virtualNodes, replicas, true, nobody), groups);
+        ClusterMap.ring(new ClusterMap.Ring(virtualNodes, replicas, true, nobody), groups, version);
     return new ClusterMap(
-        1, cluster, 0, ring, nodes, groups, ring.wanted(), List.of(), 1, shards + 1);
+            1, cluster, 0, ring, nodes, groups, ring.wanted(), List.of(), 1, shards + 1)
+        .founded(version);
   }
 
   /** Each group begins one node further, so that leaders and replicas come out even. */

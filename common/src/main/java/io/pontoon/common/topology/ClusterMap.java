@@ -7,6 +7,7 @@ import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /**
  * Where everything lives. The state machine of the meta group; a change of anything makes a new map
@@ -111,8 +112,10 @@ public record ClusterMap(
   }
 
   /** The ring on which other groups stand. */
-  static Ring ring(Ring before, List<GroupInfo> groups) {
-    int[] wanted = HashRing.next(before.wanted.toArray(), members(groups), before.virtualNodes);
+  static Ring ring(Ring before, List<GroupInfo> groups, int version) {
+    boolean exact = version >= ClusterVersion.LOAD_REPORTS;
+    int[] wanted =
+        HashRing.next(before.wanted.toArray(), members(groups), before.virtualNodes, exact);
     return new Ring(
         before.virtualNodes,
         before.replication,
@@ -263,8 +266,7 @@ public record ClusterMap(
   /** The next map, in which nodes and groups are others and every slot is where it was. */
   public ClusterMap next(List<NodeInfo> changedNodes, List<GroupInfo> changedGroups) {
     int next = Math.max(nextGroup, changedGroups.getLast().id() + 1);
-    boolean sameRing = members(groups).equals(members(changedGroups));
-    Ring changed = sameRing ? ring : ring(ring, changedGroups);
+    Ring changed = hasSameMembers(changedGroups) ? ring : ring(ring, changedGroups, version);
     if (!ring.manualLeaders.isEmpty() && !replicaSets(groups).equals(replicaSets(changedGroups))) {
       changed = changed.withManualLeaders(List.of()); // a new layout needs balanced leaders
     }
@@ -283,6 +285,17 @@ public record ClusterMap(
         settings,
         users,
         rules);
+  }
+
+  /** The loop spares the usual change of one group's replicas two lists of all groups. */
+  private boolean hasSameMembers(List<GroupInfo> others) {
+    boolean same = groups.size() == others.size();
+    for (int i = 0; same && i < groups.size(); i++) {
+      GroupInfo group = groups.get(i);
+      GroupInfo other = others.get(i);
+      same = group.id() == other.id() && group.weight() == other.weight();
+    }
+    return same || members(groups).equals(members(others));
   }
 
   private static List<List<GroupInfo.ReplicaInfo>> replicaSets(List<GroupInfo> groups) {
@@ -437,29 +450,32 @@ public record ClusterMap(
 
   /** The node with this id; null when there is none. */
   public NodeInfo node(int id) {
-    for (NodeInfo node : nodes) {
-      if (node.id() == id) {
-        return node;
-      }
-    }
-    return null;
+    return find(nodes, NodeInfo::id, id);
   }
 
   /** The group with this id; null when there is none. */
   public GroupInfo group(int id) {
-    for (GroupInfo group : groups) {
-      if (group.id() == id) {
-        return group;
-      }
-    }
-    return null;
+    return find(groups, GroupInfo::id, id);
   }
 
   /** The move of this slot; null when it stays where it is. */
   public SlotMove move(int slot) {
-    for (SlotMove move : moves) {
-      if (move.slot() == slot) {
-        return move;
+    return find(moves, SlotMove::slot, slot);
+  }
+
+  /** A binary search in a list that is sorted by {@code key}. */
+  private static <T> T find(List<T> sorted, ToIntFunction<T> key, int wanted) {
+    int low = 0;
+    int high = sorted.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int found = key.applyAsInt(sorted.get(middle));
+      if (found == wanted) {
+        return sorted.get(middle);
+      } else if (found < wanted) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
       }
     }
     return null;

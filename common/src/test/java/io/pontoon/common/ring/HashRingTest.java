@@ -180,4 +180,29 @@ class HashRingTest {
     assertEquals(-5203694579023425835L, HashRing.hash("slot:0"));
     assertEquals(20874868581416564L, HashRing.hash("group:12:150"));
   }
+
+  @Test
+  void amongThousandsOfGroupsEachHasItsShare() {
+    for (int count : new int[] {300, 3_000, 10_000}) {
+      int[] owners = HashRing.owners(groups(count), SHIPPED);
+      for (int share : shares(owners, count)) {
+        assertEquals(16_384.0 / count, share, 1 + 16_384.0 / count / SHIPPED, count + " groups");
+        assertTrue(share > 0);
+      }
+      int[] grown = HashRing.next(owners, groups(count + 1), SHIPPED);
+      assertTrue(share(grown, count + 1) > 0);
+      for (int slot = 0; slot < owners.length; slot++) {
+        assertTrue(grown[slot] == owners[slot] || grown[slot] == count + 1, "slot " + slot);
+      }
+    }
+  }
+
+  /** Nodes of different builds that found a cluster together must compute the same first map. */
+  @Test
+  void theRoundingOfEarlierBuildsIsKept() {
+    int[] none = new int[16_384];
+    assertEquals(0, share(HashRing.next(none, groups(300), SHIPPED, false), 300));
+    assertArrayEquals(
+        HashRing.next(none, groups(6), SHIPPED, false), HashRing.owners(groups(6), SHIPPED));
+  }
 }

@@ -19,6 +19,7 @@ import io.pontoon.node.placement.Plan;
 import io.pontoon.node.placement.Planner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
@@ -44,6 +45,9 @@ public final class Controller {
 
   private static final long ANSWER_NANOS = 10_000_000_000L;
   private static final long MILLI = 1_000_000;
+
+  /** The slot moves that start in a second for each active node, unless a rate is configured. */
+  private static final int SLOTS_PER_NODE_SECOND = 150;
 
   /** A plan is made anew after so long though nothing is known to have changed: who leads may. */
   private static final long ANEW_NANOS = 3_000_000_000L;
@@ -78,7 +82,8 @@ public final class Controller {
   private final Planner planner = new Planner();
   private final RebalanceProgress rebalanceProgress = new RebalanceProgress();
   private final RuleChangeTimer ruleChangeTimer = new RuleChangeTimer();
-  private MoveRateLimiter moveRateLimiter = new MoveRateLimiter(Integer.MAX_VALUE);
+  private final MoveRateLimiter moveRateLimiter = new MoveRateLimiter(Integer.MAX_VALUE);
+  private int slotsPerSecond = Integer.MAX_VALUE;
   private final TreeMap<Integer, Long> deadSince = new TreeMap<>();
   private final TreeMap<Integer, Long> emptySince = new TreeMap<>();
   private final TreeSet<Integer> drained = new TreeSet<>();
@@ -147,9 +152,9 @@ public final class Controller {
     pins = new PinControl(on, clock::monotonicNanos);
   }
 
-  /** How many slots may set out in a second; before the first tick. */
+  /** Sets {@code rebalance.slots-per-second}; before the first tick. */
   public void slotsPerSecond(int most) {
-    moveRateLimiter = new MoveRateLimiter(most);
+    slotsPerSecond = most;
   }
 
   private int leader() {
@@ -180,6 +185,9 @@ public final class Controller {
     rebalanceProgress.tick(now);
     ruleChangeTimer.tick(map, now).ifPresent(around::request);
     look(map);
+    long active = map.nodes().stream().filter(NodeInfo::isActive).count();
+    moveRateLimiter.rate(
+        slotsPerSecond > 0 ? slotsPerSecond : (int) active * SLOTS_PER_NODE_SECOND);
     silentZones.postpone(map, deadSince, now);
     reports.tick(map, this::deadMillis, now);
     if (map.clusterId() == 0) {
@@ -274,14 +282,15 @@ public final class Controller {
   private void look(ClusterMap map) {
     deadSince.keySet().removeIf(id -> map.node(id) == null);
     emptySince.keySet().removeIf(id -> map.group(id) == null);
+    BitSet holders = new BitSet();
+    map.groups().forEach(group -> group.replicas().forEach(each -> holders.set(each.node())));
     for (NodeInfo node : map.nodes()) {
       if (node.id() == self || alive.test(node.id())) {
         settled &= deadSince.remove(node.id()) == null;
       } else {
         deadSince.putIfAbsent(node.id(), now);
       }
-      boolean holds = map.groups().stream().anyMatch(group -> group.replicaOn(node.id()) != null);
-      if (node.isActive() || holds) {
+      if (node.isActive() || holders.get(node.id())) {
         drained.remove(node.id());
       } else if (drained.add(node.id())) {
         log.info("node {} has no replicas left: it can be stopped and removed", node.id());

@@ -13,13 +13,17 @@ final class MoveRateLimiter {
 
   private static final double NANOS = 1e9;
 
-  private final int perSecond;
-  private final double savedMax;
+  private int perSecond;
+  private double savedMax;
   private double saved;
   private long at;
   private boolean begun;
 
   MoveRateLimiter(int perSecond) {
+    rate(perSecond);
+  }
+
+  void rate(int perSecond) {
     this.perSecond = perSecond;
     this.savedMax = Math.max(TOGETHER, perSecond * SAVED_SECONDS);
   }

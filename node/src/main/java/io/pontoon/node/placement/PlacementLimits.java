@@ -6,10 +6,12 @@ package io.pontoon.node.placement;
  * @param deadAfterMillis a node that has been dead for longer than this is given up
  * @param replicaMoves groups of the cluster whose replicas change at the same time
  * @param replicaMovesPerNode replicas that one node receives at the same time
- * @param leadMoves groups of the cluster whose lead is handed over at the same time
+ * @param leadMoves leaders that are handed over at the same time, for every eight nodes
  * @param slotMoves slots of the cluster that are in motion at the same time
  * @param slotMovesPerGroup of them, those that leave the same group
  * @param removeAfterMillis a leaving group is forgotten when it has been empty for as long as this
+ * @param slotMovesPerNode slots that leave the groups of one leader at the same time, and those
+ *     that arrive there
  */
 public record PlacementLimits(
     long deadAfterMillis,
@@ -18,9 +20,13 @@ public record PlacementLimits(
     int leadMoves,
     int slotMoves,
     int slotMovesPerGroup,
-    long removeAfterMillis) {
+    long removeAfterMillis,
+    int slotMovesPerNode) {
+  /** Stands for no limit. */
+  public static final int UNLIMITED = Integer.MAX_VALUE;
+
   public static final PlacementLimits DEFAULT =
-      new PlacementLimits(60_000, 16, 2, 8, 32, 4, 10_000);
+      new PlacementLimits(60_000, UNLIMITED, 2, 8, UNLIMITED, 32, 10_000, 64);
 
   public PlacementLimits {
     if (deadAfterMillis < 1
@@ -29,8 +35,29 @@ public record PlacementLimits(
         || replicaMovesPerNode < 1
         || leadMoves < 1
         || slotMoves < 1
+        || slotMovesPerNode < 1
         || slotMovesPerGroup < 1) {
       throw new IllegalArgumentException("limits that allow nothing");
     }
+  }
+
+  /** Without a limit on the slot moves of a node. */
+  public PlacementLimits(
+      long deadAfterMillis,
+      int replicaMoves,
+      int replicaMovesPerNode,
+      int leadMoves,
+      int slotMoves,
+      int slotMovesPerGroup,
+      long removeAfterMillis) {
+    this(
+        deadAfterMillis,
+        replicaMoves,
+        replicaMovesPerNode,
+        leadMoves,
+        slotMoves,
+        slotMovesPerGroup,
+        removeAfterMillis,
+        UNLIMITED);
   }
 }

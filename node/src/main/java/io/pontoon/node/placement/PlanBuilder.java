@@ -84,7 +84,8 @@ final class PlanBuilder {
   }
 
   boolean hasRoomForLeads() {
-    return leadMoves < placementLimits.leadMoves();
+    return leadMoves
+        < (long) placementLimits.leadMoves() * Math.ceilDiv(clusterLayout.nodeIds.length, 8);
   }
 
   /** Whether a node receives as much as it may, or its first report is still awaited. */

@@ -24,6 +24,11 @@ final class SlotRebalancer {
 
   private final int[] sending;
   private final int[] receiving;
+
+  /** How many slots the groups that each node should lead send, and take in. */
+  private final int[] nodeSending;
+
+  private final int[] nodeReceiving;
   private int moving;
 
   SlotRebalancer(PlanBuilder planBuilder) {
@@ -33,6 +38,8 @@ final class SlotRebalancer {
     owned = new int[n];
     sending = new int[n];
     receiving = new int[n];
+    nodeSending = new int[clusterLayout.nodeIds.length];
+    nodeReceiving = new int[clusterLayout.nodeIds.length];
     for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
       int owner = clusterLayout.group(clusterLayout.map.slots().of(slot));
       if (owner >= 0) {
@@ -52,9 +59,26 @@ final class SlotRebalancer {
         reserve(from, to);
       }
       // One that waits for a group that cannot go on costs nothing: it must not hold up the others.
-      moving +=
-          from >= 0 && to >= 0 && clusterLayout.decides[from] && clusterLayout.decides[to] ? 1 : 0;
+      if (from >= 0 && to >= 0 && clusterLayout.decides[from] && clusterLayout.decides[to]) {
+        count(from, to);
+      }
     }
+  }
+
+  private void count(int from, int to) {
+    moving++;
+    nodeSending[leader(from)]++;
+    nodeReceiving[leader(to)]++;
+  }
+
+  /** The node that should lead a group that has a majority. */
+  private int leader(int g) {
+    return clusterLayout.holders[g].length == 0 ? 0 : clusterLayout.holders[g][0];
+  }
+
+  private boolean hasRoom(int[] ofNodes, int g) {
+    return moving < planBuilder.placementLimits.slotMoves()
+        && ofNodes[leader(g)] < planBuilder.placementLimits.slotMovesPerNode();
   }
 
   /**
@@ -70,23 +94,21 @@ final class SlotRebalancer {
     for (int i = 0; i < slots.length; i++) {
       ends[owner(slots[i])] = i + 1;
     }
-    int room = planBuilder.placementLimits.slotMoves() - moving;
-    for (int level = 0;
-        level < planBuilder.placementLimits.slotMovesPerGroup() && room > 0;
-        level++) {
-      for (int g = 0; g < ends.length && room > 0; g++) {
-        while (sending[g] == level
-            && next[g] < ends[g]
-            && !admit(g, clusterLayout.group(desired[slots[next[g]]]))) {
+    for (int level = 0; level < planBuilder.placementLimits.slotMovesPerGroup(); level++) {
+      for (int g = 0; g < ends.length; g++) {
+        if (sending[g] != level || next[g] >= ends[g] || !hasRoom(nodeSending, g)) {
+          continue;
+        }
+        while (next[g] < ends[g] && !admit(g, clusterLayout.group(desired[slots[next[g]]]))) {
           next[g]++;
         }
-        if (sending[g] == level && next[g] < ends[g]) {
+        if (next[g] < ends[g]) {
           int slot = slots[next[g]++];
           int from = clusterLayout.groupId(g);
           planBuilder.add(new MapChange.Depart(slot, from, desired[slot]));
           sending[g]++;
           receiving[clusterLayout.group(desired[slot])]++;
-          room--;
+          count(g, clusterLayout.group(desired[slot]));
         }
       }
     }
@@ -99,6 +121,9 @@ final class SlotRebalancer {
 
   /** Reserves room for a slot on the nodes that gain its keys, if they all have it. */
   private boolean admit(int from, int to) {
+    if (!hasRoom(nodeReceiving, to)) {
+      return false;
+    }
     for (int node : clusterLayout.holders[to]) {
       if (clusterLayout.isAlive(node) && !clusterLayout.holds(from, node)) {
         if (planBuilder.space.isAwaited(node)) {

@@ -47,16 +47,15 @@ final class NodeSettings {
     for (NodeAddress node : config.clusterNodes()) {
       nodes.add(new NodeInfo(node.id(), node.host(), node.port(), node.zone()));
     }
-    ClusterMap newest =
+    int version = config.get(NodeConfig.CLUSTER_VERSION);
+    ClusterMap first =
         Bootstrap.map(
             config.get(NodeConfig.CLUSTER_NAME),
             nodes,
             config.get(NodeConfig.CLUSTER_SHARDS),
             config.get(NodeConfig.CLUSTER_REPLICAS),
-            config.get(NodeConfig.RING_VIRTUAL_NODES));
-    int version = config.get(NodeConfig.CLUSTER_VERSION);
-    ClusterMap first =
-        version == 0 || version >= newest.version() ? newest : newest.founded(version);
+            config.get(NodeConfig.RING_VIRTUAL_NODES),
+            version == 0 ? ClusterVersion.CURRENT : Math.min(version, ClusterVersion.CURRENT));
     int expiry = config.get(NodeConfig.CLUSTER_DEFAULT_EXPIRY);
     if (expiry > 0 && first.version() >= ClusterVersion.DEFAULT_EXPIRY) {
       first =
@@ -70,12 +69,18 @@ final class NodeSettings {
   static PlacementLimits placement(NodeConfig config) {
     return new PlacementLimits(
         config.get(PlacementConfig.DEAD_AFTER),
-        config.get(PlacementConfig.REPLICA_MOVES),
+        orUnlimited(config.get(PlacementConfig.REPLICA_MOVES)),
         config.get(PlacementConfig.REPLICA_MOVES_PER_NODE),
         PlacementLimits.DEFAULT.leadMoves(),
-        config.get(PlacementConfig.SLOT_MOVES),
+        orUnlimited(config.get(PlacementConfig.SLOT_MOVES)),
         config.get(PlacementConfig.SLOT_MOVES_PER_GROUP),
-        config.get(PlacementConfig.GROUP_LINGERS));
+        config.get(PlacementConfig.GROUP_LINGERS),
+        config.get(PlacementConfig.SLOT_MOVES_PER_NODE));
+  }
+
+  /** Settings say 0 for no limit. */
+  static int orUnlimited(int limit) {
+    return limit == 0 ? PlacementLimits.UNLIMITED : limit;
   }
 
   /** A number for the cluster's name, written into every file of the log. */

@@ -8,6 +8,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,34 @@ class PlannerAtSizeTest {
     assertEven(cluster);
     for (GroupInfo group : cluster.map.groups()) {
       assertEquals(3, group.replicas().size());
+    }
+  }
+
+  private static int roundsAfter(int nodes, Consumer<ModelCluster> event) {
+    ModelCluster cluster = ModelCluster.even(nodes, 3, 10 * nodes, 3);
+    cluster.placementLimits = PlacementLimits.DEFAULT;
+    event.accept(cluster);
+    return cluster.settle().steps;
+  }
+
+  @Test
+  void aLargerClusterGrowsAndHealsInAboutAsManyRounds() {
+    Consumer<ModelCluster> grow =
+        cluster -> {
+          int nodes = cluster.map.nodes().size();
+          for (int i = 0; i < nodes / 10; i++) {
+            cluster.join(nodes + 1 + i, String.valueOf((char) ('a' + i % 3)));
+          }
+        };
+    Consumer<ModelCluster> loseZone =
+        cluster ->
+            cluster.map.nodes().stream()
+                .filter(node -> node.zone().equals("a"))
+                .forEach(node -> cluster.dead.put(node.id(), 60_001L));
+    for (Consumer<ModelCluster> event : List.of(grow, loseZone)) {
+      int small = roundsAfter(30, event);
+      int large = roundsAfter(150, event);
+      assertTrue(large <= 2 * small, large + " rounds against " + small);
     }
   }
 

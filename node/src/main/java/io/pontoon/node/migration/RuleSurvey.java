@@ -27,7 +27,10 @@ public final class RuleSurvey implements AutoCloseable {
   private final SlotStateMachine slots;
   private final Keyspace keyspace;
   private final PrefixRules next;
+
+  /** As they are stored, because SWAPDB renames keys without writing them. */
   private final Set<ByteBuffer> names = new LinkedHashSet<>();
+
   private long nameBytes;
   private long cursor;
   private boolean scanned;
@@ -48,7 +51,8 @@ public final class RuleSurvey implements AutoCloseable {
     }
     byte[] name = new byte[keyspace.keyLength(entry)];
     keyspace.readKey(entry, name, 0);
-    if (keyspace.rules().slot(name) != next.slot(name) && names.add(ByteBuffer.wrap(name))) {
+    if (keyspace.rules().slot(name) != next.slot(name)
+        && names.add(ByteBuffer.wrap(keyspace.storedName(name)))) {
       nameBytes += name.length;
     }
   }
@@ -67,8 +71,13 @@ public final class RuleSurvey implements AutoCloseable {
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // names wrap whole arrays
-  private long find(ByteBuffer name) {
-    return keyspace.find(name.array(), 0, name.limit(), Long.MIN_VALUE);
+  private byte[] visible(ByteBuffer stored) {
+    return keyspace.visibleName(stored.array());
+  }
+
+  private long find(ByteBuffer stored) {
+    byte[] name = visible(stored);
+    return keyspace.find(name, 0, name.length, Long.MIN_VALUE);
   }
 
   private void dropRemoved() {
@@ -84,7 +93,7 @@ public final class RuleSurvey implements AutoCloseable {
   /** The names of the keys that exist now, expired ones too. */
   public List<byte[]> names() {
     dropRemoved();
-    return names.stream().map(ByteBuffer::array).toList();
+    return names.stream().map(this::visible).toList();
   }
 
   /** The size of these keys and their values, about. */

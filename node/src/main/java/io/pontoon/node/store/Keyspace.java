@@ -321,6 +321,16 @@ public final class Keyspace implements AutoCloseable {
     return databases.visibleName(stored, 0, stored.length);
   }
 
+  /** The name under which a key is stored, which {@link #swapDatabases} does not change. */
+  public byte[] storedName(byte[] name) {
+    return databases.storedName(name, 0, name.length);
+  }
+
+  /** The present name of the key that is stored under this one. */
+  public byte[] visibleName(byte[] stored) {
+    return databases.visibleName(stored, 0, stored.length);
+  }
+
   /** Exchanges the keys of two databases in constant time. */
   public void swapDatabases(int one, int other) {
     if (isUndoable) {

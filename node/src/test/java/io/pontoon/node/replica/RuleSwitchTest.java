@@ -18,6 +18,7 @@ import io.pontoon.node.migration.RuleSurvey;
 import io.pontoon.node.migration.RuleTransfer;
 import io.pontoon.node.recover.RecoveryPlan;
 import io.pontoon.node.recover.SurvivingGroup;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,6 +150,19 @@ class RuleSwitchTest {
     change(PrefixRules.NONE);
     assertEquals(before, reads.stream().map(this::call).toList());
     assertEquals(16, group(source).machine.keys());
+  }
+
+  @Test
+  void aSurveyFollowsKeysIntoAnotherDatabase() {
+    String key = key(source);
+    call("set " + key + " v");
+    try (RuleSurvey survey = new RuleSurvey(group(source).machine.slots(), NEXT)) {
+      assertTrue(survey.advance(Integer.MAX_VALUE));
+      assertEquals("+OK", group(source).write("swapdb 0 5").strip());
+      assertEquals(
+          List.of(ByteBuffer.wrap(Database.named(5, bytes(key)))),
+          survey.names().stream().map(ByteBuffer::wrap).toList());
+    }
   }
 
   @Test

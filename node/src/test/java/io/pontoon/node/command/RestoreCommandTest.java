@@ -294,7 +294,10 @@ class RestoreCommandTest {
       String reply = restore(sealed(value, 11));
       if (reply.equals(OK)) {
         restored++;
-        assertEquals(":1", store.run("DEL", "k"));
+        // Types 22 to 25 are hashes with expiring fields: if all have expired, no key is created.
+        boolean mayBeEmpty = value[0] >= 22 && value[0] <= 25;
+        assertTrue(
+            store.run("DEL", "k").equals(":1") || mayBeEmpty, HexFormat.of().formatHex(value));
         store.keyspace.freePages(1_000, slot -> true);
       }
       assertTrue(reply.equals(OK) || reply.startsWith("-ERR "), reply);

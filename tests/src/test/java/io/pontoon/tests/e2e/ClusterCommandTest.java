@@ -87,7 +87,7 @@ class ClusterCommandTest {
             cluster(launcher, "status", "--dir", dir.toString())
                 .out()
                 .lines()
-                .anyMatch(line -> line.matches("node4 .* ALIVE +far .*ACTIVE")));
+                .anyMatch(line -> line.matches("node4 .* ALIVE +far .*ACTIVE .*")));
     cluster(launcher, "kill", "node4", "--dir", dir.toString());
     Await.until("node4 is gone", SOON, () -> states(launcher, dir, "dead") == 1);
     cluster(launcher, "restart", "node4", "--dir", dir.toString());

@@ -228,8 +228,9 @@ final class LongScriptFaultsTest extends LongScriptScenario {
     return asked.get();
   }
 
+  /** A router may retry the script of a client that has left until its deadline of five seconds. */
   private void audit(String where) {
-    pass(3 * SECOND);
+    pass((scripts.most > scripts.least ? 12 : 3) * SECOND);
     String keys = arguments.replace(" scan", "");
     String value = call(eval(AUDIT, keys));
     assertTrue(value.startsWith(":"), where + value);

@@ -109,9 +109,11 @@ final class UnfitNodesTest extends Scenario {
     assertEquals(terms, terms());
   }
 
+  /** The open segment must have room: a replica that cannot store a term counts as dead. */
   @Test
   void aFullDiskAndADeadNodeRefuseWritesCleanly() {
-    start();
+    start(SEED, 3, config -> config.with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10));
+    write(1);
     SimNode full = leader(1);
     fill(full);
     pass(2 * SECOND);

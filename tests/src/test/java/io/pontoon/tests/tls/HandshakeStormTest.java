@@ -39,6 +39,7 @@ class HandshakeStormTest {
   private static final int STALLED_MAX = 3_000;
 
   private final Deque<Socket> stalled = new ArrayDeque<>();
+  private final List<Socket> silent = new ArrayList<>();
 
   @Test
   void othersGoOn() throws Exception {
@@ -59,6 +60,10 @@ class HandshakeStormTest {
           goesOn.set(false);
           LOG.info(
               "{}: {}; router: {} MB", phase, work.join(), Processes.residentBytes(router) >> 20);
+        }
+        // Where TLS is optional, a connection that sends nothing is an idle plain client.
+        for (Socket socket : silent) {
+          socket.close();
         }
         Await.until("only the worker is left", Await.PATIENCE, () -> isAlone(worker));
       } finally {
@@ -110,6 +115,9 @@ class HandshakeStormTest {
         socket.close();
       } else {
         stall(socket);
+      }
+      if (i % 5 == 1) {
+        silent.add(socket);
       }
     }
     LOG.info("{} connections in {} ms", CONNECTIONS, (System.nanoTime() - begun) / 1_000_000);

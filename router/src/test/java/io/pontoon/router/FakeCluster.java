@@ -1,5 +1,7 @@
 package io.pontoon.router;
 
+import java.util.Set;
+import io.pontoon.common.command.ScanRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.codec.MessageCodec;
@@ -412,15 +414,7 @@ public final class FakeCluster implements AutoCloseable {
         reply.array(keys.size());
         keys.keySet().forEach(key -> reply.bulk(key.text()));
       }
-      case "scan" -> {
-        List<Key> all = new ArrayList<>(keys.keySet());
-        int from = (int) Math.min(all.size(), Long.parseLong(args.text(0)));
-        int to = Math.min(all.size(), from + 3);
-        reply.array(2);
-        reply.bulk(Integer.toString(to == all.size() ? 0 : to));
-        reply.array(to - from);
-        all.subList(from, to).forEach(key -> reply.bulk(key.text()));
-      }
+      case "scan" -> scan(ScanRange.parse(args.text(0)), keys.keySet());
       case "randomkey" ->
           value(
               keys.isEmpty()
@@ -547,5 +541,25 @@ public final class FakeCluster implements AutoCloseable {
         Thread.onSpinWait();
       }
     }
+  }
+
+  /** A page is the first three slots of the range that have keys. */
+  private void scan(ScanRange range, Set<Key> keys) {
+    TreeMap<Integer, List<Key>> bySlot = new TreeMap<>();
+    for (Key key : keys) {
+      int slot = Slots.plain(key.text().getBytes(StandardCharsets.ISO_8859_1));
+      bySlot.computeIfAbsent(slot << ScanRange.HASH_BITS, none -> new ArrayList<>()).add(key);
+    }
+    int reached =
+        bySlot.subMap(range.from(), range.end()).keySet().stream()
+            .skip(3)
+            .findFirst()
+            .orElse(range.end());
+    List<Key> page =
+        bySlot.subMap(range.from(), reached).values().stream().flatMap(List::stream).toList();
+    reply.array(2);
+    reply.bulk(Integer.toString(reached));
+    reply.array(page.size());
+    page.forEach(key -> reply.bulk(key.text()));
   }
 }

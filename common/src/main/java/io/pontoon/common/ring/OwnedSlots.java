@@ -22,4 +22,13 @@ public interface OwnedSlots {
   boolean owns(int slot);
 
   boolean ownsAll();
+
+  /**
+   * The first slot from {@code from} on that the group does not serve for a sender with the map of
+   * this epoch; {@code end} if it serves all before that. A command within a transaction has {@link
+   * #NONE} and gets {@code end}: the transaction has locked all slots where its map shows them.
+   */
+  default int firstRedirected(int from, int end, long epoch) {
+    return end;
+  }
 }

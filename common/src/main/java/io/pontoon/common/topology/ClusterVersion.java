@@ -103,6 +103,9 @@ public final class ClusterVersion {
   /** From here on a node on an old copy of its data directory can ask for new replicas. */
   public static final int REFILL = 7;
 
+  /** From here on SCAN and KEYS ask groups for ranges of slots. */
+  public static final int SLOT_SCANS = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

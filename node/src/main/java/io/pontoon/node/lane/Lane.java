@@ -124,6 +124,7 @@ public final class Lane implements ReplicaHost {
     replicas.add(replica);
     buffers.add(replica);
     replica.slots().follow(replicaLifecycle.map());
+    replica.shareSeed();
     replica.settings(settings);
     laneTicker.added(replica);
   }
@@ -395,6 +396,7 @@ public final class Lane implements ReplicaHost {
       Replica replica = replicas.at(i);
       announce(replica, replica.softState()); // the map tells which node a leader is on
       replica.slots().follow(changed.map());
+      replica.shareSeed();
       if (replica.settings(settings) || replica.slots().isBusy() || replica.rules().isBusy()) {
         prepare(replica);
       }

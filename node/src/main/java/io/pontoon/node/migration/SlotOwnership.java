@@ -86,6 +86,15 @@ public final class SlotOwnership implements OwnedSlots {
     return !serves(slot) || epoch < rulesEpoch || since != null && epoch < since.get(slot);
   }
 
+  @Override
+  public int firstRedirected(int from, int end, long epoch) {
+    int slot = mustCheck(epoch) ? from : end;
+    while (slot < end && !redirects(slot, epoch)) {
+      slot++;
+    }
+    return slot;
+  }
+
   /** Whether a slot is here and not on its way out. */
   public boolean holds(int slot) {
     return states[slot] == HELD;

@@ -364,6 +364,13 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public void shareSeed(long seed) {
+    if (transactions.open() == null) {
+      keyspace.reseed(seed);
+    }
+  }
+
+  @Override
   public void tidy() {
     keyspace.tidy();
     executor.longReplies.expire();

@@ -334,8 +334,20 @@ public final class Replica {
       snapshots.tick();
     }
     snapshots.retention().tick();
+    shareSeed();
     machine.tidy();
     return due;
+  }
+
+  /**
+   * The cluster's id seeds the order of keys. A founding replica starts before the id is drawn, and
+   * adopts it later, but not while it may be copying keys by their positions.
+   */
+  public void shareSeed() {
+    long id = slots.map() == null ? 0 : slots.map().clusterId();
+    if (id != 0 && !(leads() && (slots.isBusy() || rules.isBusy()))) {
+      machine.shareSeed(id);
+    }
   }
 
   /** A leader adds the housekeeping that its state needs to its next entry. */

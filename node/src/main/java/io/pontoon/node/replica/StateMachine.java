@@ -142,6 +142,14 @@ public interface StateMachine {
     // most have none
   }
 
+  /**
+   * Orders keys by the seed that all replicas of the cluster share, so that any of them can
+   * continue a scan. Does nothing while the order must not change; cheap if it has that seed.
+   */
+  default void shareSeed(long seed) {
+    // Only data groups have keys.
+  }
+
   /** A little maintenance that is better done often than all at once. Has no visible effect. */
   void tidy();
 

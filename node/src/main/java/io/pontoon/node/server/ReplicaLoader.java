@@ -44,6 +44,9 @@ final class ReplicaLoader implements ReplicaOpener {
   private final Consumer<ClusterMap> agreed;
   private final KeyspaceStateMachines machines;
 
+  /** The cluster's id as of the start, or 0; see {@link Replica#shareSeed}. */
+  private long clusterId;
+
   /**
    * @param first the map that the meta group begins with
    * @param agreed is told each map that the meta group agrees on
@@ -76,7 +79,7 @@ final class ReplicaLoader implements ReplicaOpener {
   private StateMachine machine(GroupInfo info) {
     return info.id() == GroupInfo.META
         ? new MetaStateMachine(first, agreed)
-        : machines.create(info, randomness.nextLong());
+        : machines.create(info, clusterId == 0 ? randomness.nextLong() : clusterId);
   }
 
   /**
@@ -86,6 +89,7 @@ final class ReplicaLoader implements ReplicaOpener {
    */
   void openAll(ClusterMap map, Lanes lanes, Wal wal, StartupWorkers workers, StartProgress progress)
       throws IOException {
+    clusterId = map.clusterId();
     List<WalGroup> recovered = wal.takeRecovered();
     Map<Integer, WalGroup> found = new TreeMap<>();
     for (WalGroup group : recovered) {

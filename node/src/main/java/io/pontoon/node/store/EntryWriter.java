@@ -17,7 +17,6 @@ final class EntryWriter {
 
   private final CellArena arena;
   private final KeyIndex index;
-  private final long seed;
   private final KeyUse use;
   private final Supplier<PrefixRules> rules;
 
@@ -45,13 +44,12 @@ final class EntryWriter {
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic = new Traffic();
 
-  EntryWriter(CellArena arena, KeyIndex index, long seed, KeyUse use, Supplier<PrefixRules> rules) {
+  EntryWriter(CellArena arena, KeyIndex index, KeyUse use, Supplier<PrefixRules> rules) {
     this.rules = rules;
     this.arena = arena;
     this.index = index;
-    this.seed = seed;
     this.use = use;
-    this.pages = new Pages(arena, index, this, seed);
+    this.pages = new Pages(arena, index, this);
   }
 
   /**
@@ -77,6 +75,12 @@ final class EntryWriter {
       keySlot = slot;
       keyHash = hash;
     }
+  }
+
+  /** Forgets the cached hashes, since the index has another seed. */
+  void reseeded() {
+    placedEntry = Keyspace.ABSENT;
+    keyEntry = Keyspace.ABSENT;
   }
 
   /** From now on changes are told; null: nobody listens. */
@@ -118,7 +122,7 @@ final class EntryWriter {
       int valueOffset,
       int valueLength,
       long expireAt) {
-    long hash = KeyHash.of(key, keyOffset, keyLength, seed);
+    long hash = index.hash(key, keyOffset, keyLength);
     long before = index.find(slot, hash, key, keyOffset, keyLength);
     long size = Cell.size(keyLength, valueLength, expireAt != Keyspace.NO_EXPIRY);
     long entry = before;
@@ -340,7 +344,7 @@ final class EntryWriter {
         Cell.type(cell) < ValueType.PAGE.code
             ? rules.get().slot(keyScratch, 0, length)
             : Pages.part(Pages.slot(keyScratch, 0));
-    place(entry, slot, KeyHash.of(keyScratch, 0, length, seed));
+    place(entry, slot, index.hash(keyScratch, 0, length));
   }
 
   int grownBytes() {

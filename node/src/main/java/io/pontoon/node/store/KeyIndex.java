@@ -3,6 +3,7 @@ package io.pontoon.node.store;
 import io.pontoon.common.ring.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /**
  * From slot and hash to entry. Each slot has its own {@link BucketTable}, made when the slot gets
@@ -36,7 +37,7 @@ final class KeyIndex {
   private static final int GROUP_SHIFT = 7;
 
   private final CellArena arena;
-  private final long seed;
+  private long seed;
   private final ExpiryIndex expiry = new ExpiryIndex();
   private final SlotWalk walk;
 
@@ -87,6 +88,38 @@ final class KeyIndex {
         + groupCounts.length * 8L
         + expiry.heapBytes()
         + directoryBytes;
+  }
+
+  long hash(byte[] name, int offset, int length) {
+    return KeyHash.of(name, offset, length, seed);
+  }
+
+  /** Places every entry by another seed, which invalidates all positions. */
+  void reseed(long next) {
+    long before = seed;
+    seed = next;
+    for (int slot = 0; slot < counts.length(); slot++) {
+      if (slotSize(slot) > 0) {
+        rehash(slot, before);
+      }
+    }
+  }
+
+  private void rehash(int slot, long before) {
+    LongStream.Builder found = LongStream.builder();
+    walk.visitRange(position(slot, 0), position(slot, -1) + 1, found::add);
+    long[] entries = found.build().toArray();
+    for (long entry : entries) {
+      remove(slot, hashOf(entry, before), entry, Cell.expireAt(arena.address(entry)));
+    }
+    for (long entry : entries) {
+      insert(slot, hashOf(entry, seed), entry, Cell.expireAt(arena.address(entry)));
+    }
+  }
+
+  private long hashOf(long entry, long by) {
+    long cell = arena.address(entry);
+    return KeyHash.of(Cell.keyAt(cell), Cell.keyLength(cell), by);
   }
 
   static long position(int slot, long hash) {

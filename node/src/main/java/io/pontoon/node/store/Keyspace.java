@@ -69,7 +69,9 @@ public final class Keyspace implements AutoCloseable {
     void loaded(ValueType type, byte[] name, int offset, int length);
   }
 
-  private final long seed;
+  /** Volatile because any thread may call {@link #fresh}. */
+  private volatile long seed;
+
   private DatabaseMap databases = DatabaseMap.IDENTITY;
   private PrefixRules rules = PrefixRules.NONE;
   private CellArena arena = new CellArena();
@@ -134,6 +136,18 @@ public final class Keyspace implements AutoCloseable {
     return new Keyspace(seed, use.counts());
   }
 
+  /**
+   * Adopts another seed, unless a snapshot or digest is under way. No undo journal may be open, and
+   * the cursors of scans become invalid.
+   */
+  public void reseed(long next) {
+    if (next != seed && views.isIdle()) {
+      seed = next;
+      index.reseed(next);
+      writer.reseeded();
+    }
+  }
+
   /** Goes by these settings from now on. */
   public void configure(ClusterSettings settings) {
     encodings = EncodingLimits.of(settings);
@@ -188,7 +202,7 @@ public final class Keyspace implements AutoCloseable {
 
   private void beginEmpty() {
     index = new KeyIndex(arena, seed);
-    writer = new EntryWriter(arena, index, seed, use, this::rules);
+    writer = new EntryWriter(arena, index, use, this::rules);
     writer.toldTo(listener);
     expiryScan = new ExpiryScan(index);
     evictionScan = new ExpiryScan(index);
@@ -629,7 +643,7 @@ public final class Keyspace implements AutoCloseable {
 
   /** A number for a string. It may differ between replicas, see the constructor. */
   public long hash(byte[] string, int offset, int length) {
-    return KeyHash.of(string, offset, length, seed);
+    return index.hash(string, offset, length);
   }
 
   /**
@@ -646,7 +660,7 @@ public final class Keyspace implements AutoCloseable {
   /** As {@link #findEntry}, by the name as it is stored. */
   long findStored(ValueType type, byte[] key, int offset, int length) {
     int part = part(type, key, offset, length);
-    long hash = KeyHash.of(key, offset, length, seed);
+    long hash = index.hash(key, offset, length);
     long entry = index.find(part, hash, key, offset, length);
     if (entry != ABSENT) {
       writer.place(entry, part, hash);
@@ -823,6 +837,13 @@ public final class Keyspace implements AutoCloseable {
    */
   public long scan(long cursor, int count, EntryVisitor visitor) {
     return walk.scan(index, hidden, cursor, count, visitor);
+  }
+
+  /** As {@link #scan}, but it ends before {@code endSlot}. No slot on the way may be hidden. */
+  public long scanTo(int endSlot, long cursor, int count, EntryVisitor visitor) {
+    long end = KeyIndex.position(endSlot, 0);
+    long position = index.walk().scan(cursor, end, count, visitor);
+    return position >= end ? 0 : position;
   }
 
   /**

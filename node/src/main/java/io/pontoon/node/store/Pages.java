@@ -40,18 +40,16 @@ final class Pages {
   private final CellArena arena;
   private final KeyIndex index;
   private final EntryWriter writer;
-  private final long seed;
   private final byte[] name = new byte[NAME];
   private final byte[] number = new byte[4];
 
   /** Values whose keys are gone, in an order that is the same on all replicas. */
   private final TreeSet<Value> detached = new TreeSet<>();
 
-  Pages(CellArena arena, KeyIndex index, EntryWriter writer, long seed) {
+  Pages(CellArena arena, KeyIndex index, EntryWriter writer) {
     this.arena = arena;
     this.index = index;
     this.writer = writer;
-    this.seed = seed;
   }
 
   /** Where the index has the pages of a slot. */
@@ -93,7 +91,7 @@ final class Pages {
   /** The entry of a page, or {@link Keyspace#ABSENT}. */
   long find(int slot, long id, int page) {
     name(slot, id, page);
-    long hash = KeyHash.of(name, 0, NAME, seed);
+    long hash = index.hash(name, 0, NAME);
     long entry = index.find(part(slot), hash, name, 0, NAME);
     if (entry != Keyspace.ABSENT) {
       writer.place(entry, part(slot), hash);

@@ -86,6 +86,11 @@ final class Views {
     }
   }
 
+  /** Whether neither a snapshot nor a digest is under way. */
+  boolean isIdle() {
+    return snapshot == null && digestWalk == null;
+  }
+
   /** The memory under them goes. */
   void close() {
     if (digestWalk != null) {

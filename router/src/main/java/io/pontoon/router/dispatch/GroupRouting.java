@@ -97,7 +97,7 @@ final class GroupRouting implements Routing {
     return switch (row.across()) {
       case PATTERNS -> this::byPatterns;
       case SLOT -> this::bySlot;
-      case SCAN -> request -> fanOut.scan(row, request.args(), request.session(), request.reply());
+      case SCAN -> request -> fanOut.scan(request.args(), request.session(), request.reply());
       case RANDOM_KEY -> request -> fanOut.randomKey(row, request.session(), request.reply());
       default -> row.route() == CommandSpec.Route.EVERY_GROUP ? this::byEveryGroup : this::byKeys;
     };

@@ -6,7 +6,9 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.RouteTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -15,35 +17,44 @@ import java.util.List;
  *
  * @param place among the transaction's commands
  * @param flags of {@code CommandCodec}: they tell the database
- * @param cursor of SCAN; else null
+ * @param requests what the groups execute; a SCAN may have several for one group
+ * @param scan of SCAN; else null
  */
-record AllKeysCommand(int place, CommandSpec spec, int flags, Args args, ScanCursor cursor) {
+record AllKeysCommand(
+    int place, CommandSpec spec, int flags, List<ScanCall.Request> requests, ScanCall scan) {
   private static final byte[] NO_CURSOR = {'x'};
+
+  /** A transaction's SCAN has one round, of this many ranges or one for each group. */
+  private static final int RANGES_MIN = 32;
 
   /** {@code groups}: those that are to carry it out, ascending. */
   static AllKeysCommand of(
-      int place, CommandSpec spec, int flags, Args args, int[] groups, int version) {
-    if (spec.across() != Across.SCAN || args.count() == 0) {
-      return new AllKeysCommand(place, spec, flags, args.copy(), null);
+      int place, CommandSpec spec, int flags, Args args, RouteTable table, int[] groups) {
+    if (spec.across() != Across.SCAN) {
+      Args own = args.copy();
+      List<ScanCall.Request> each =
+          Arrays.stream(groups).mapToObj(group -> new ScanCall.Request(group, own)).toList();
+      return new AllKeysCommand(place, spec, flags, each, null);
     }
-    ScanCursor cursor = ScanCursor.of(args, groups, version);
-    Args its = cursor == null ? Args.of(List.of(NO_CURSOR)) : cursor.argsForGroups();
-    return new AllKeysCommand(place, spec, flags, its, cursor);
+    ScanCall scan = args.count() == 0 ? null : ScanCall.of(args, table, groups);
+    if (scan != null) {
+      int most = Math.max(RANGES_MIN, groups.length);
+      return new AllKeysCommand(place, spec, flags, scan.next(most), scan);
+    }
+    Args invalid = args.count() == 0 ? args.copy() : Args.of(List.of(NO_CURSOR));
+    return new AllKeysCommand(
+        place, spec, flags, List.of(new ScanCall.Request(groups[0], invalid)), null);
   }
 
   boolean isScan() {
     return spec.across() == Across.SCAN;
   }
 
-  /** Whether this group carries it out. */
-  boolean isFor(int group, int first) {
-    return !isScan() || (cursor == null ? group == first : cursor.asks(group));
-  }
-
   /** Writes one reply; none of these is an error. */
   void write(List<byte[]> replies, Randomness randomness, RespWriter to) {
-    if (cursor != null) {
-      cursor.write(replies, to);
+    if (scan != null) {
+      scan.take(replies);
+      scan.write(to);
     } else if (spec.across() == Across.RANDOM_KEY) {
       List<byte[]> keys = new ArrayList<>(replies);
       keys.removeIf(key -> ReplyScan.isNil(key, 0));

@@ -5,10 +5,13 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
 import io.pontoon.router.cluster.ReplyScan;
@@ -24,7 +27,12 @@ import java.util.function.Consumer;
  * executes its own when it arrives.
  */
 public final class FanOut {
+  static final String MIGRATING = "TRYAGAIN slots are migrating; not executed";
+
   private static final int RANDOM_TRIES = 3;
+
+  /** Each round of a SCAN asks for this many times the ranges of the one before. */
+  private static final int WIDENING = 8;
 
   /**
    * Attempts at an exact count while slots are moving; after these an approximate one is returned.
@@ -34,6 +42,7 @@ public final class FanOut {
   private static final int TRIES_MAX = 400;
 
   private final CommandSpec dbsize;
+  private final CommandSpec scan;
   private final CommandSpec gather;
   private final CommandSpec compute;
   private final CommandSpec keyspace;
@@ -45,6 +54,7 @@ public final class FanOut {
   public FanOut(CommandTable table, Randomness randomness) {
     byte[] name = "dbsize".getBytes(StandardCharsets.US_ASCII);
     this.dbsize = table.find(name, 0, name.length);
+    this.scan = table.find("scan");
     this.gather = table.internal("gather");
     this.compute = table.internal("compute");
     this.keyspace = table.internal("keyspace");
@@ -153,7 +163,15 @@ public final class FanOut {
    * whose slot has just moved does not execute its part, and then all parts are sent again.
    */
   public void every(CommandSpec spec, Args args, Submitter submitter, ReplySink sink) {
-    every(spec, args.copy(), submitter, sink, 1);
+    int version = submitter.clusterClient().table().map().version();
+    if (spec.has(Trait.LISTS_KEYS)
+        && version >= ClusterVersion.SLOT_SCANS
+        && submitter.clusterClient().table().groups().length > 1) {
+      submitter.readsAgain();
+      new KeyListing(scan, args.bytes(0), submitter, sink).ask();
+    } else {
+      every(spec, args.copy(), submitter, sink, 1);
+    }
   }
 
   private void every(CommandSpec spec, Args args, Submitter submitter, ReplySink sink, int tries) {
@@ -162,7 +180,7 @@ public final class FanOut {
           Failure.of(
               spec.isWrite()
                   ? "INDETERMINATE slots are migrating; the command may be executed in part"
-                  : "TRYAGAIN slots are migrating; not executed"));
+                  : MIGRATING));
       return;
     }
     int[] groups = submitter.groups();
@@ -204,34 +222,60 @@ public final class FanOut {
     sink.onReply(reply, 0, reply.length);
   }
 
-  /** SCAN: one group after the other, see {@link ScanCursor}. */
-  public void scan(CommandSpec spec, Args args, Submitter submitter, ReplySink sink) {
+  /** SCAN: asks one group, and more of them in each round while the page has room. */
+  public void scan(Args args, Submitter submitter, ReplySink sink) {
+    submitter.readsAgain();
+    scan(args.copy(), submitter, sink, 1);
+  }
+
+  private void scan(Args args, Submitter submitter, ReplySink sink, int tries) {
     int[] groups = submitter.groups();
     if (groups.length == 0) {
       sink.onReply("*2\r\n$1\r\n0\r\n*0\r\n".getBytes(StandardCharsets.US_ASCII), 0, 15);
       return;
     }
-    ScanCursor cursor =
-        ScanCursor.of(args, groups, submitter.clusterClient().table().map().version());
-    if (cursor == null) {
+    ClusterClient client = submitter.clusterClient();
+    ScanCall call = ScanCall.of(args, client.table(), groups);
+    if (call == null) {
       sink.onError(Failure.of("ERR invalid cursor"));
       return;
     }
-    Args given = args.copy();
-    toEach(
-            cursor.groups(),
-            spec,
-            cursor.argsForGroups(),
-            0,
-            submitter,
-            () -> scan(spec, given, submitter, sink))
-        .gather(replies -> scanned(replies, cursor, sink), sink::onError);
+    Runnable again = () -> client.later(() -> scan(args, submitter, sink, tries + 1));
+    Runnable done =
+        () -> {
+          if (call.isStalled() && tries < TRIES_MAX) {
+            client.mapIsStale();
+            again.run();
+          } else {
+            writer.truncate(0);
+            call.write(writer);
+            answer(sink);
+          }
+        };
+    scanRound(call, 1, submitter, again, done, sink);
   }
 
-  private void scanned(byte[][] replies, ScanCursor cursor, ReplySink sink) {
-    writer.truncate(0);
-    cursor.write(Arrays.asList(replies), writer);
-    answer(sink);
+  private void scanRound(
+      ScanCall call,
+      int width,
+      Submitter submitter,
+      Runnable again,
+      Runnable done,
+      ReplySink sink) {
+    ScatterGather parts = new ScatterGather().restartWhenMoved(again);
+    for (ScanCall.Request request : call.next(width)) {
+      parts.send(submitter, request.group(), scan, request.args(), 0);
+    }
+    parts.gather(
+        replies -> {
+          if (call.take(Arrays.asList(replies))) {
+            int wider = Math.min(width * WIDENING, Slots.COUNT);
+            scanRound(call, wider, submitter, again, done, sink);
+          } else {
+            done.run();
+          }
+        },
+        sink::onError);
   }
 
   /** RANDOMKEY: picks a group at random, weighted by its number of keys, and asks it for a key. */

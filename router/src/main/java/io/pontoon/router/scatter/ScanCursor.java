@@ -4,7 +4,6 @@ import io.pontoon.common.command.GroupCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.read.WholeNumber;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Where a SCAN over all groups goes on: one group after the other by id; a removed group is
- * skipped. As a number it holds the group in its upper 16 bits and the significant bits of the
+ * Where a SCAN goes on before cluster version 7: one group after the other by id; a removed group
+ * is skipped. As a number it holds the group in its upper 16 bits and the significant bits of the
  * {@link GroupCursor} in the lower 30. So it has at most 14 digits, which Lua's {@code tostring}
  * and {@code cjson} keep. Up to cluster version 5 it holds all 48 bits of the group's cursor; both
  * forms are read.
@@ -21,7 +20,7 @@ import java.util.List;
  * <p>A call that begins a group asks the following groups too, so that small groups fill one page
  * together.
  */
-public final class ScanCursor {
+public final class ScanCursor implements ScanCall {
   private static final int SHORT_BITS = GroupCursor.BITS - GroupCursor.ZERO_BITS;
   private static final long OWN = (1L << GroupCursor.BITS) - 1;
   private static final int COUNT_DEFAULT = 10;
@@ -38,6 +37,7 @@ public final class ScanCursor {
   private final long own;
   private final long count;
   private final boolean isShort;
+  private List<byte[]> taken = List.of();
 
   private ScanCursor(Args args, int[] groups, int first, long own, boolean isShort) {
     this.args = args.copy();
@@ -56,17 +56,11 @@ public final class ScanCursor {
    * @param version the cluster version
    */
   public static ScanCursor of(Args args, int[] groups, int version) {
-    String text = args.text(0);
-    if (!text.matches("([-+]?[0-9]+)?")) {
+    Long given = parse(args.text(0));
+    if (given == null) {
       return null;
     }
-    long cursor;
-    try {
-      cursor = text.isEmpty() ? 0 : Long.parseUnsignedLong(text.replaceFirst("^[-+]", ""));
-    } catch (NumberFormatException e) {
-      return null;
-    }
-    cursor = text.startsWith("-") ? -cursor : cursor; // as strtoul reads it
+    long cursor = given;
     if (cursor >>> GroupCursor.BITS == 0) {
       cursor <<= GroupCursor.ZERO_BITS; // the long form never has group 0
     }
@@ -76,6 +70,19 @@ public final class ScanCursor {
     return index == groups.length
         ? new ScanCursor(args, groups, index - 1, OWN, isShort)
         : new ScanCursor(args, groups, index, found >= 0 ? cursor & OWN : 0, isShort);
+  }
+
+  /** Reads a cursor as strtoul does; null if it is not a number. */
+  static Long parse(String text) {
+    if (!text.matches("([-+]?[0-9]+)?")) {
+      return null;
+    }
+    try {
+      long cursor = text.isEmpty() ? 0 : Long.parseUnsignedLong(text.replaceFirst("^[-+]", ""));
+      return text.startsWith("-") ? -cursor : cursor;
+    } catch (NumberFormatException e) {
+      return null;
+    }
   }
 
   /** The arguments of a SCAN with at least this COUNT. Those with an error keep it. */
@@ -93,7 +100,7 @@ public final class ScanCursor {
   }
 
   /** The groups reply with the error when it is not valid. */
-  private static long count(Args args) {
+  static long count(Args args) {
     long count = COUNT_DEFAULT;
     for (int i = 1; i + 1 < args.count(); i += 2) {
       if (args.is(i, "COUNT")) {
@@ -109,14 +116,35 @@ public final class ScanCursor {
     return Arrays.copyOfRange(groups, first, end());
   }
 
-  /** Whether the group is one of {@link #groups}. */
-  public boolean asks(int group) {
-    return Arrays.binarySearch(groups, first, end(), group) >= 0;
+  private int end() {
+    return Math.min(groups.length, first + (own == 0 ? atOnce(count) : 1));
   }
 
-  private int end() {
-    int most = Math.clamp(KEYS_AT_ONCE / count, GROUPS_AT_ONCE_MIN, GROUPS_AT_ONCE_MAX);
-    return Math.min(groups.length, first + (own == 0 ? most : 1));
+  /** How many requests one round may have. */
+  static int atOnce(long count) {
+    return Math.clamp(KEYS_AT_ONCE / count, GROUPS_AT_ONCE_MIN, GROUPS_AT_ONCE_MAX);
+  }
+
+  @Override
+  public List<Request> next(int most) {
+    Args own = argsForGroups();
+    return Arrays.stream(groups()).mapToObj(group -> new Request(group, own)).toList();
+  }
+
+  @Override
+  public boolean take(List<byte[]> replies) {
+    taken = replies;
+    return false;
+  }
+
+  @Override
+  public boolean isStalled() {
+    return false;
+  }
+
+  @Override
+  public void write(RespWriter to) {
+    write(taken, to);
   }
 
   /** The arguments of SCAN as each of these groups is to get them. */
@@ -139,17 +167,13 @@ public final class ScanCursor {
     long next = 0;
     while (used < replies.size() && next == 0 && (keys < count || isEmptyEnd(replies.get(used)))) {
       byte[] reply = replies.get(used++);
-      next = nextOf(reply);
-      keys += (int) ReplyScan.number(reply, keysAt(reply));
+      next = ScanReply.cursor(reply);
+      keys += ScanReply.keys(reply);
     }
     int index = next == 0 ? first + used : first + used - 1;
     to.array(2);
     to.bulk(index == groups.length ? "0" : Long.toUnsignedString(encode(groups[index], next)));
-    to.array(keys);
-    for (byte[] reply : replies.subList(0, used)) {
-      int at = ReplyScan.afterLine(reply, keysAt(reply));
-      to.raw(reply, at, reply.length - at);
-    }
+    ScanReply.writeKeys(replies.subList(0, used), to);
   }
 
   /** Bits are never dropped: a scan that went back with each call might not end. */
@@ -160,14 +184,6 @@ public final class ScanCursor {
   }
 
   private static boolean isEmptyEnd(byte[] reply) {
-    return nextOf(reply) == 0 && ReplyScan.number(reply, keysAt(reply)) == 0;
-  }
-
-  private static long nextOf(byte[] reply) {
-    return ReplyScan.number(reply, ReplyScan.afterLine(reply, ReplyScan.afterLine(reply, 0)) - 1);
-  }
-
-  private static int keysAt(byte[] reply) {
-    return ReplyScan.after(reply, ReplyScan.afterLine(reply, 0));
+    return ScanReply.cursor(reply) == 0 && ScanReply.keys(reply) == 0;
   }
 }

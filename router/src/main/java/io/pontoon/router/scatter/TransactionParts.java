@@ -229,8 +229,7 @@ public final class TransactionParts {
       eventOrder.add(spec, args, table.rules());
     }
     if (spec.isOfAllKeys()) {
-      AllKeysCommand command =
-          AllKeysCommand.of(place, spec, flags, args, groups, table.map().version());
+      AllKeysCommand command = AllKeysCommand.of(place, spec, flags, args, table, groups);
       ofAllKeys.add(command);
       addOfAllKeys(command);
       return 0;
@@ -326,11 +325,10 @@ public final class TransactionParts {
   private void addOfAllKeys(AllKeysCommand command) {
     needAllKeys();
     List<Part> of = new ArrayList<>();
-    for (Part part : parts.values()) {
-      if (command.isFor(part.group, groups[0])) {
-        fits &= part.commands.add(command.spec(), command.flags(), command.args());
-        of.add(part);
-      }
+    for (ScanCall.Request request : command.requests()) {
+      Part part = part(request.group());
+      fits &= part.commands.add(command.spec(), command.flags(), request.args());
+      of.add(part);
     }
     commands.add(new Shared(command.spec(), of, null, List.of(), command));
   }

@@ -12,8 +12,8 @@ import java.util.Set;
  * @param levels whether some clients choose how strong their reads are; all else of a world, and
  *     its whole history when this is off, is the same as without
  * @param nodesServe whether nodes, too, take clients, on the threads that own the keys
- * @param expiring whether there are clients more, that use keys which expire, and elements of
- *     collections; when this is off, all is the same as without
+ * @param expiring whether there are clients more, that use keys which expire, use elements of
+ *     collections, or scan; when this is off, all is the same as without
  * @param spread whether there are clients more, that work on several keys at once; likewise
  * @param workers the number of additional clients that send blocking commands; likewise, and only
  *     worlds with some have {@linkplain FaultKind#STALL stalls}

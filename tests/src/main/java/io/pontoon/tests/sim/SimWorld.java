@@ -54,6 +54,8 @@ final class SimWorld {
   /** Null in worlds without clients that send pipelines. */
   private final PipelineWork pipelines;
 
+  private final ScanWork scans = new ScanWork(this);
+
   private long time;
   private long turned;
   private SimThread current;
@@ -100,6 +102,7 @@ final class SimWorld {
       for (int i = 0; i < ElementWork.CLIENTS; i++) {
         clients.add(new SimClient(this, clients.size(), elements, 0.3, 20 * MILLI));
       }
+      clients.add(new SimClient(this, clients.size(), scans, 0, 20 * MILLI));
     }
     this.severalKeys = new SeveralKeysWork(this, plan.spread());
     clients.addAll(severalKeys.clients());
@@ -484,6 +487,10 @@ final class SimWorld {
     }
   }
 
+  ScanWork scans() {
+    return scans;
+  }
+
   Workload workload() {
     return workload;
   }
@@ -491,6 +498,9 @@ final class SimWorld {
   /** Keys that clients use together; none in most worlds. */
   List<String> keysUsedTogether() {
     List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    if (plan.expiring() && keys.isEmpty()) {
+      keys = ScanWork.KEYS;
+    }
     if (pipelines != null) {
       keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
     }

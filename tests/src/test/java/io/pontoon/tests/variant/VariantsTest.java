@@ -62,6 +62,7 @@ class VariantsTest {
   private static final String SLOTS = "The whole cluster while slots move";
 
   private static final String RULES = "The whole cluster while the prefix rules change";
+  private static final String SCANS = "Scans while placement changes";
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
@@ -79,6 +80,7 @@ class VariantsTest {
           CLUSTER,
           SLOTS,
           RULES,
+          SCANS,
           TRANSACTIONS,
           READS,
           OVER_GROUPS,
@@ -127,6 +129,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofRuleChangesAreCaught() {
     return hunts(RULES, RuleVariants.SIMULATION, RuleVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofScansAreCaught() {
+    return hunts(SCANS, ScanVariants.SIMULATION, ScanVariants.ALL);
   }
 
   @TestFactory
@@ -268,6 +275,7 @@ class VariantsTest {
                 ClusterVariants.ALL,
                 SlotVariants.ALL,
                 RuleVariants.ALL,
+                ScanVariants.ALL,
                 TransactionVariants.ALL,
                 TransactionVariants.OVER_GROUPS,
                 TransactionVariants.IN_SCENARIOS,

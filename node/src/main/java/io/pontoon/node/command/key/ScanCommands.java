@@ -4,6 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.command.ScanRange;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
@@ -67,7 +68,8 @@ public final class ScanCommands {
   }
 
   private static void scan(Execution x) {
-    if (!isCursor(x, 0)) {
+    ScanRange range = ScanRange.parse(x.args.text(0));
+    if (range == null && !isCursor(x, 0)) {
       return;
     }
     long cursor = x.parser.number & CURSOR_MASK;
@@ -95,22 +97,25 @@ public final class ScanCommands {
         return;
       }
     }
-    page(x, cursor, (int) Math.min(count, COUNT_MAX), pattern, type);
+    ScanPage page = page(x, pattern, type);
+    int most = (int) Math.min(count, COUNT_MAX);
+    reply(x, range == null ? page.walk(cursor, most) : page.walk(range, most));
   }
 
-  private static void page(Execution x, long cursor, int count, int pattern, int type) {
+  private static ScanPage page(Execution x, int pattern, int type) {
     x.scratch.forgetFound();
     String wantedType = type < 0 ? null : x.args.text(type);
-    ScanPage page =
-        new ScanPage(
-            x,
-            entry -> {
-              if (wantedType == null
-                  || KeyCommands.typeName(x.keyspace.type(entry)).equalsIgnoreCase(wantedType)) {
-                addIfWanted(x, entry, pattern);
-              }
-            });
-    long next = page.walk(cursor, count);
+    return new ScanPage(
+        x,
+        entry -> {
+          if (wantedType == null
+              || KeyCommands.typeName(x.keyspace.type(entry)).equalsIgnoreCase(wantedType)) {
+            addIfWanted(x, entry, pattern);
+          }
+        });
+  }
+
+  private static void reply(Execution x, long next) {
     x.reply.array(2);
     byte[] digits = x.scratch.bytes(Numbers.DIGITS_MAX);
     x.reply.bulk(digits, 0, Numbers.write(next, digits, 0));

@@ -1,6 +1,7 @@
 package io.pontoon.node.command.key;
 
 import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.command.ScanRange;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
 import org.jspecify.annotations.NullMarked;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.NullMarked;
 final class ScanPage implements Keyspace.EntryVisitor {
   /** One call skips about so many keys of other databases at most: a few milliseconds. */
   private static final int SKIPPED_MAX = 1 << 16;
+
+  /** Visits about {@code count} keys; returns the next cursor, 0 at the end. */
+  private interface Step {
+    long scan(long cursor, int count);
+  }
 
   private final Execution x;
   private final Keyspace.EntryVisitor visitor;
@@ -27,13 +33,28 @@ final class ScanPage implements Keyspace.EntryVisitor {
 
   /** Examines about {@code count} keys from a cursor on; returns the next cursor, 0 at the end. */
   long walk(long cursor, int count) {
+    return walk(cursor, count, (from, most) -> x.keyspace.scan(from, most, this));
+  }
+
+  /** Examines about {@code count} keys of a range; returns the position that it has reached. */
+  long walk(ScanRange range, int count) {
+    int end = x.script.slots().firstRedirected(range.firstSlot(), range.endSlot(), range.epoch());
+    if (end == range.firstSlot()) {
+      return range.from();
+    }
+    long cursor = (long) range.from() << GroupCursor.ZERO_BITS;
+    long next = walk(cursor, count, (from, most) -> x.keyspace.scanTo(end, from, most, this));
+    return next == 0 ? (long) end << ScanRange.HASH_BITS : next >>> GroupCursor.ZERO_BITS;
+  }
+
+  private long walk(long cursor, int count, Step step) {
     long all = x.keyspace.size(x.database());
     long next = cursor;
     while (examined < all) {
       if (examined >= count || skipped >= Math.max(count, SKIPPED_MAX)) {
         return x.keyspace.alignScan(next, 1L << GroupCursor.ZERO_BITS, this);
       }
-      next = x.keyspace.scan(next, count - examined, this);
+      next = step.scan(next, count - examined);
       if (next == 0) {
         break;
       }

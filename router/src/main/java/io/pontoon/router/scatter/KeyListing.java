@@ -1,0 +1,103 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.Submitter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One KEYS, as scans of all slot ranges at once. What a group no longer serves is asked of its new
+ * owner, so each slot is listed exactly once however many slots migrate meanwhile.
+ */
+@NullMarked
+final class KeyListing {
+  /** Rounds in a row without progress; each waits for a new map or 10 ms. */
+  private static final int STALLS_MAX = 1000;
+
+  private final CommandSpec scan;
+  private final List<byte[]> options;
+  private final Submitter submitter;
+  private final ReplySink sink;
+  private final List<byte[]> found = new ArrayList<>();
+  private List<ScanRange> missing = List.of();
+
+  /** The revision of the prefix rules under which {@link #found} was listed. */
+  private long revision = -1;
+
+  private int stalls;
+
+  KeyListing(CommandSpec scan, byte[] pattern, Submitter submitter, ReplySink sink) {
+    this.scan = scan;
+    this.options =
+        List.of(bytes("MATCH"), pattern, bytes("COUNT"), bytes(Long.toString(Long.MAX_VALUE)));
+    this.submitter = submitter;
+    this.sink = sink;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Sends the next round. */
+  void ask() {
+    ClusterClient client = submitter.clusterClient();
+    RouteTable table = client.table();
+    if (revision != table.map().rules().revision()) {
+      revision = table.map().rules().revision();
+      found.clear();
+      missing = List.of(new ScanRange(0, Slots.COUNT, table.slotsEpoch()));
+    }
+    int[] groups = submitter.groups();
+    List<SlotRange> asked = new ArrayList<>();
+    for (ScanRange each : missing) {
+      asked.addAll(SlotRange.of(table, groups, each.from(), each.endSlot(), Slots.COUNT));
+    }
+    ScatterGather parts = new ScatterGather().restartWhenMoved(this::stalled);
+    asked.forEach(each -> parts.send(submitter, each.group(), scan, each.args(options), 0));
+    parts.gather(replies -> take(asked, replies), sink::onError);
+  }
+
+  private void take(List<SlotRange> asked, byte[][] replies) {
+    missing = new ArrayList<>();
+    boolean advanced = false;
+    for (int i = 0; i < replies.length; i++) {
+      ScanRange range = asked.get(i).range();
+      int reached = (int) ScanReply.cursor(replies[i]);
+      if (reached > range.from()) {
+        advanced = true;
+        found.add(replies[i]);
+      }
+      if (reached < range.end()) {
+        missing.add(new ScanRange(reached, range.endSlot(), range.epoch()));
+      }
+    }
+    if (missing.isEmpty()) {
+      RespWriter writer = new RespWriter(512);
+      ScanReply.writeKeys(found, writer);
+      sink.onReply(writer.array(), 0, writer.length());
+    } else if (advanced) {
+      stalls = 0;
+      ask();
+    } else {
+      stalled();
+    }
+  }
+
+  private void stalled() {
+    if (++stalls > STALLS_MAX) {
+      sink.onError(Failure.of(FanOut.MIGRATING));
+    } else {
+      submitter.clusterClient().mapIsStale();
+      submitter.clusterClient().later(this::ask);
+    }
+  }
+}

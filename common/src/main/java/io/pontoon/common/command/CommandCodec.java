@@ -31,8 +31,8 @@ public final class CommandCodec {
   public static final int DATABASE_SHIFT = 3;
 
   /**
-   * Of a planned command, in the bit of {@link #ORDERED_READ}: it is not refused while memory is
-   * short.
+   * Of a command within another, in the bit of {@link #ORDERED_READ}: it is not refused while
+   * memory is short.
    */
   public static final int ALLOW_OOM = 2;
 

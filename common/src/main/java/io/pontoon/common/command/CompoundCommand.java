@@ -55,6 +55,7 @@ public final class CompoundCommand {
   private final CommandSpec fetchSmall;
   private final CommandSpec readPiece;
   private final CommandSpec stage;
+  private final CommandSpec stageMoved;
   private final CommandSpec withStaged;
   private final CommandSpec await;
   private final CommandSpec awaitGroup;
@@ -90,6 +91,7 @@ public final class CompoundCommand {
     this.fetchSmall = table.internal("fetch_small");
     this.readPiece = table.internal("read_piece");
     this.stage = table.internal("stage");
+    this.stageMoved = table.internal("stage_moved");
     this.withStaged = table.internal("with_staged");
     this.await = table.internal("await");
     this.awaitGroup = table.internal("await_group");
@@ -334,6 +336,7 @@ public final class CompoundCommand {
         || spec == await
         || carriesValues(spec)
         || spec == stage
+        || spec == stageMoved
         || spec == evaluate
         || spec == remember
         || spec == openSession) {

@@ -89,6 +89,13 @@ public final class CommandList {
     return true;
   }
 
+  /** Sets more {@link CommandCodec} flags of all commands so far. */
+  public void addFlags(int flags) {
+    for (int i = 0; i < count; i++) {
+      CommandCodec.addFlags(bytes.array(), i == 0 ? 0 : ends[i - 1], flags);
+    }
+  }
+
   /** Visits them in their order, each with arguments of its own. */
   public void forEach(CompoundCommand compound, BiConsumer<CommandSpec, Args> visitor) {
     Args args = new Args();

@@ -151,6 +151,7 @@ public final class TransactionParts {
   private boolean carriesData;
   private boolean needsAllKeys;
   private boolean changes;
+  private boolean needsMemory;
 
   private TransactionParts(RouteTable table, int[] groups) {
     this.table = table;
@@ -210,6 +211,7 @@ public final class TransactionParts {
 
   /** Returns how many keys it has. */
   private int add(CommandSpec spec, int flags, Args args, boolean alone) {
+    needsMemory |= spec.denyOom() && (flags & CommandCodec.ALLOW_OOM) == 0;
     if (spec.hasWholeKeys(args.count())) {
       return addWhole(spec, flags, args, alone);
     }
@@ -547,6 +549,11 @@ public final class TransactionParts {
     TransactionParts alone = none(table, groups);
     alone.addByKeys(spec, args);
     return alone.carriesData;
+  }
+
+  /** Whether Redis refuses any of the clients' commands at {@code maxmemory}. */
+  public boolean needsMemory() {
+    return needsMemory;
   }
 
   /** Whether there is anything to be done. */

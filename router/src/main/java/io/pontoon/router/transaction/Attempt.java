@@ -1,5 +1,7 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
@@ -121,6 +123,10 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
     if (part.hasSession() && stage != Stage.EXECUTE) {
       flags |= stage == Stage.KEEP_REPLY ? PartHeader.AS_HELD : PartHeader.HOLDS;
     }
+    if (!parts.needsMemory()) {
+      // The destination of RENAME or SMOVE gets a command that would be refused on its own.
+      part.commands.addFlags(CommandCodec.ALLOW_OOM);
+    }
     return new PartRequest(
         flags, part.commands, List.of(), first.watch(), part.watched, first.session.resp3());
   }
@@ -157,9 +163,10 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
       }
       case Transfer.Stage(int group, Args piece) -> {
         GroupLink link = context.link(group);
+        CommandSpec row = context.rows.stageFor(parts);
         if (link == null
             || !context.send(
-                link, context.rows.stage(), false, piece, new StepReply(group, false))) {
+                link, row, false, piece, new StepReply(group, false))) {
           fail(Failure.busy(group));
         }
       }

@@ -46,6 +46,7 @@ public final class StagingCommands {
   public static void bind(Binder binder, CommandTable table, CommandRunner commands) {
     binder.bind(table.internal("read_piece"), checked(StagingCommands::readPiece));
     binder.bind(table.internal("stage"), checked(StagingCommands::stage));
+    binder.bind(table.internal("stage_moved"), checked(StagingCommands::stage));
     binder.bind(
         table.internal("with_staged"), checked(new StagingCommands(table, commands)::withStaged));
   }

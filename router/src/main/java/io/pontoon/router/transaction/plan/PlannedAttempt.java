@@ -314,7 +314,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
     Args kept = first.numbered.remember(first.reply);
     planner.call(
         context.compound.remember(),
-        first.session.resp3() ? CommandCodec.RESP3 : 0,
+        (first.session.resp3() ? CommandCodec.RESP3 : 0) | CommandCodec.ALLOW_OOM,
         kept,
         true,
         reply -> {

@@ -1,5 +1,6 @@
 package io.pontoon.router.transaction.transfer;
 
+import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -15,6 +16,7 @@ public record TransferRows(
     CommandSpec memoryUsage,
     CommandSpec readPiece,
     CommandSpec stage,
+    CommandSpec stageMoved,
     CommandSpec withStaged,
     CommandSpec evaluate,
     CommandSpec assign,
@@ -28,9 +30,17 @@ public record TransferRows(
         table.find("memory|usage"),
         table.internal("read_piece"),
         table.internal("stage"),
+        table.internal("stage_moved"),
         table.internal("with_staged"),
         table.internal("evaluate"),
         table.internal("assign"),
         table.internal("notify"));
+  }
+
+  /** The row for the staged pieces of these parts. */
+  public CommandSpec stageFor(TransactionParts parts) {
+    return parts.needsMemory() || parts.clusterVersion() < stageMoved.clusterVersion()
+        ? stage
+        : stageMoved;
   }
 }

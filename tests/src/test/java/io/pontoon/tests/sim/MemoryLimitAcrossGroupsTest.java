@@ -1,0 +1,45 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** At {@code maxmemory}, commands over several groups are refused exactly if Redis refuses them. */
+@Tag("integration")
+final class MemoryLimitAcrossGroupsTest extends Scenario {
+  private void refused(String line) {
+    String reply = call(line);
+    assertTrue(reply.contains("OOM command not allowed"), line + ": " + reply);
+  }
+
+  @Test
+  void commandsThatOnlyMoveDataAreExecuted() {
+    start(1);
+    String[] here = {key(1), key(1), key(1), key(1)};
+    String[] there = {key(2), key(2), key(2), key(2)};
+    check("SET " + here[0] + " v", "+OK");
+    check("SADD " + here[1] + " a b", ":2");
+    check("SETRANGE " + here[2] + " 299999 x", ":300000");
+    check("RPUSH " + here[3] + " e", ":1");
+    check("CONFIG SET maxmemory 1", "+OK");
+    pass(SECOND);
+    refused("SET " + there[0] + " v");
+
+    check("RENAME " + here[0] + " " + there[0], "+OK");
+    check("RENAMENX " + there[0] + " " + here[0], ":1");
+    check("SMOVE " + here[1] + " " + there[1] + " a", ":1");
+    check("RENAME " + here[2] + " " + there[2], "+OK");
+    check("STRLEN " + there[2], ":300000");
+    check("MULTI; RENAME " + here[0] + " " + there[0] + "; EXEC", "[+OK]");
+    String rename = "EVAL return(redis.call('RENAME',KEYS[1],KEYS[2])) 2 ";
+    check(rename + there[0] + " " + here[0], "+OK");
+
+    refused("COPY " + here[0] + " " + there[0]);
+    refused("COPY " + there[2] + " " + here[2]);
+    refused("SUNIONSTORE " + there[3] + " " + here[1] + " " + there[1]);
+    refused("LMOVE " + here[3] + " " + there[3] + " LEFT LEFT");
+    refused("MULTI; RENAME " + here[0] + " " + there[0] + "; SET " + here[2] + " v; EXEC");
+    check("GET " + here[0], "$v");
+  }
+}

@@ -1,7 +1,5 @@
 package io.pontoon.router;
 
-import java.util.Set;
-import io.pontoon.common.command.ScanRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.codec.MessageCodec;
@@ -12,6 +10,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.LockWait;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.ScanRange;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.net.NettyLoops;
@@ -44,6 +43,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -587,6 +587,11 @@ public final class Lane implements ReplicaHost {
     return laneTicker.memory().eviction();
   }
 
+  @Override
+  public Eviction evictionOf(Replica replica) {
+    return laneTicker.memory().evictionOf(replica);
+  }
+
   /** Closes all replicas; on the lane's thread. */
   public void close() {
     closed = true; // before the replicas' memory is freed: nothing may run them any more

@@ -2,21 +2,39 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.replica.Eviction;
+import io.pontoon.node.replica.KeyRanks;
+import io.pontoon.node.replica.Replica;
 
 /**
- * What a lane does while the node holds more data than it may: the replicas that lead evict their
- * part of it, or writes that need memory are refused. The followers' part is their leaders' affair,
- * whose nodes hold the same data and so come to their bound together with this one.
+ * What a lane does while a node holds more data than it may: its leaders sample their keys for the
+ * {@link EvictionBoard} and evict their share, or writes that need memory are refused.
  */
 final class LaneMemory {
   /** The part of the bound that copies for snapshots may take above it. */
   private static final double HELD_MAX = 1 / 4.0;
 
+  /** In so many ticks all leaders have sampled their keys once. */
+  private static final int SAMPLING_TICKS = 6;
+
+  private static final int SAMPLES_MAX = 64;
+
+  /** Another node's demand is a heartbeat old, so only this part of it is followed. */
+  private static final double OF_OTHERS = 1 / 3.0;
+
+  /** A follower that lacks more entries has not seen the last evictions, and is not heeded. */
+  private static final int LAG_MAX = 8;
+
   private final MemoryLimit limit;
+  private final EvictionBoard board;
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
   private int clusterVersion;
+  private ClusterMap placed;
+  private long now;
+  private long wallMillis;
+  private int nextSampled;
 
   /** The map that the bound was last taken from; null as long as nothing is set. */
   private ClusterMap followed;
@@ -29,12 +47,17 @@ final class LaneMemory {
 
   LaneMemory(MemoryLimit limit, LaneReplicas replicas, LaneSnapshots snapshots) {
     this.limit = limit;
+    this.board = limit.board();
     this.replicas = replicas;
     this.snapshots = snapshots;
   }
 
   void mapChanged(ClusterMap map) {
     clusterVersion = map.version();
+    if (placed == null || !map.hasSamePlaces(placed)) {
+      placed = map;
+      limit.follow(map);
+    }
     boolean same =
         followed == null
             ? map.settings().revision() == 0
@@ -42,11 +65,32 @@ final class LaneMemory {
     if (!same) {
       followed = map;
       limit.configure(map);
-      tick(); // the very next write is under the new bound
+      measure(); // the very next write is under the new bound
     }
   }
 
-  void tick() {
+  void tick(long now, long wallMillis) {
+    this.now = now;
+    this.wallMillis = wallMillis;
+    if (!board.isIdle() && limit.policy().evicts()) {
+      sample();
+    }
+    measure();
+    board.plan((long) Math.ceil(eviction.part() * limit.usedBytes()), eviction.samples(), now);
+  }
+
+  private void sample() {
+    for (int left = Math.ceilDiv(replicas.size(), SAMPLING_TICKS); left > 0; left--) {
+      nextSampled = (nextSampled + 1) % replicas.size();
+      Replica replica = replicas.at(nextSampled);
+      if (replica.leads() && replica.group() != GroupInfo.META) {
+        long time = Math.max(wallMillis, replica.machine().stamp());
+        board.post(replica.group(), replica.machine().ranks(limit.policy(), time), now);
+      }
+    }
+  }
+
+  private void measure() {
     limit.uses(replicas.usedBytes(), snapshots.heldBytes(), this);
     boolean evicts = limit.policy().evicts() && clusterVersion >= ClusterVersion.EVICTION;
     double excess = evicts ? limit.excess() : 0;
@@ -60,16 +104,55 @@ final class LaneMemory {
 
   private boolean canEvict() {
     for (int i = 0; i < replicas.size(); i++) {
-      if (replicas.at(i).leads() && replicas.at(i).machine().canEvict(limit.policy())) {
+      Replica replica = replicas.at(i);
+      if (replica.machine().canEvict(limit.policy())
+          && (replica.leads() || board.expectsEviction(replica.group(), now))) {
         return true;
       }
     }
     return false;
   }
 
-  /** What the replicas that lead shall evict. */
+  /** What this node holds too much. */
   Eviction eviction() {
     return eviction;
+  }
+
+  /** Whether any node that shares a group with this one is at its limit. */
+  boolean isEvicting() {
+    return !board.isIdle();
+  }
+
+  /** The share of a replica that leads: the largest that a node of its group demands. */
+  Eviction evictionOf(Replica replica) {
+    if (board.isIdle() || !limit.policy().evicts()) {
+      return Eviction.NONE;
+    }
+    KeyRanks ranks = board.ranksOf(replica.group());
+    EvictionDemand demand = board.own();
+    double bytes = demand.bytesOf(ranks);
+    for (GroupInfo.ReplicaInfo member : replica.info().replicas()) {
+      EvictionDemand theirs = board.demandOf(member.node());
+      double wanted = theirs.bytesOf(ranks) * OF_OTHERS;
+      if (wanted > bytes
+          && member.role() != GroupInfo.Role.JOINING
+          && replica.isCaughtUp(member.id(), LAG_MAX)) {
+        demand = theirs;
+        bytes = wanted;
+      }
+    }
+    if (bytes == 0) {
+      return Eviction.NONE;
+    }
+    Eviction terms =
+        limit.eviction(Math.min(1, bytes / Math.max(1, replica.machine().usedBytes())));
+    // The fewer keys are below the cutoff, the more must be sampled to find one.
+    long samples = ranks.size() / ranks.countUpTo(demand.cutoff());
+    return new Eviction(
+        terms.policy(),
+        terms.part(),
+        Math.clamp(samples, terms.samples(), SAMPLES_MAX),
+        demand.cutoff());
   }
 
   /** Whether the node is over its bound and evicting keys does not help. */

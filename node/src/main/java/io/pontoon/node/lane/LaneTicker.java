@@ -84,7 +84,7 @@ final class LaneTicker {
     this.now = now;
     this.wallMillis = wallMillis;
     checksums.tick(now);
-    memory.tick();
+    memory.tick(now, wallMillis);
     snapshots.tick(now);
     pollPeers();
     measureFitness();
@@ -99,9 +99,20 @@ final class LaneTicker {
     }
     parts.heartbeat().onLogged(logged);
     checkHibernating(since);
+    tickEvicting();
     configs.tick(now, wallMillis);
     leads.tick(now, wallMillis);
     reports.tick(now);
+  }
+
+  /** The coldest keys are often in hibernating groups, which must not wait for their next look. */
+  private void tickEvicting() {
+    for (int i = 0; memory.isEvicting() && i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      if (replica.isAsleep() && replica.leads() && memory.evictionOf(replica).part() > 0) {
+        look(replica);
+      }
+    }
   }
 
   private void measureFitness() {

@@ -48,7 +48,7 @@ public final class Lanes {
     this.startedMicros = parts.clock().wallMicros();
     this.machineBytes = machineBytes;
     this.leaderBroadcast = parts.leaderBroadcast();
-    parts.heartbeat().exchange(parts.fitness());
+    parts.heartbeat().exchange(parts.fitness(), parts.memory().board());
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
       lane.replicas().elsewhere(group -> of(group) != lane);

@@ -8,6 +8,7 @@ import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.replica.Eviction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The memory that the data of all of the node's lanes uses, against its bound. Thread-safe: each
@@ -25,6 +26,8 @@ public final class MemoryLimit {
   private final SizeLimits sizeLimits;
   private volatile Terms terms;
   private long configuredEpoch;
+  private long hostedEpoch;
+  private final EvictionBoard board = new EvictionBoard();
   private final Map<Object, Long> used = new ConcurrentHashMap<>();
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
@@ -75,6 +78,22 @@ public final class MemoryLimit {
           group.replicas().stream().filter(each -> each.role() != GroupInfo.Role.JOINING).count();
     }
     return (long) Math.ceil((double) whole * here / all);
+  }
+
+  /** Tells the board which groups this node hosts. */
+  synchronized void follow(ClusterMap map) {
+    if (map.epoch() > hostedEpoch) {
+      hostedEpoch = map.epoch();
+      board.hosts(
+          map.groups().stream()
+              .filter(group -> group.id() != GroupInfo.META && group.replicaOn(node) != null)
+              .map(GroupInfo::id)
+              .collect(Collectors.toSet()));
+    }
+  }
+
+  EvictionBoard board() {
+    return board;
   }
 
   /** In bytes; 0 for none. */

@@ -63,6 +63,8 @@ public final class NodeHeartbeat {
    * @param checksums those that the sender has taken since the last one
    * @param troubles the sender's {@link Fitness}, with the two fields after it; older builds skip
    *     them
+   * @param demand what the sender needs evicted
+   * @param samples of the groups that the sender leads and the receiver hosts
    */
   private record Message(
       Heartbeat heartbeat,
@@ -71,7 +73,9 @@ public final class NodeHeartbeat {
       List<GroupChecksum> checksums,
       int troubles,
       int syncMinMillis,
-      int syncMaxMillis) {}
+      int syncMaxMillis,
+      EvictionDemand demand,
+      List<EvictionBoard.Sample> samples) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -108,6 +112,7 @@ public final class NodeHeartbeat {
   private long sentAt = Long.MIN_VALUE;
   private Runnable onLoss = () -> {};
   private @Nullable NodeFitness fitness;
+  private EvictionBoard evictions = new EvictionBoard();
   private volatile PeerHealth view = PeerHealth.ALL_WELL;
 
   /** How much faster each node's clock runs, in millionths; for status reports. */
@@ -150,8 +155,9 @@ public final class NodeHeartbeat {
     this.onLoss = onLoss;
   }
 
-  /** Sets the fitness that heartbeats carry and keep current; before the first tick. */
-  void exchange(NodeFitness fitness) {
+  /** Sets the state that heartbeats carry and keep current; before the first tick. */
+  void exchange(NodeFitness fitness, EvictionBoard evictions) {
+    this.evictions = evictions;
     this.fitness = fitness;
   }
 
@@ -171,7 +177,7 @@ public final class NodeHeartbeat {
   }
 
   /** The map has changed, and with it perhaps the nodes that this one shares groups with. */
-  void follow(ClusterMap map, long now) {
+  public void follow(ClusterMap map, long now) {
     followed = map;
     TreeSet<Integer> changed = new TreeSet<>();
     for (GroupInfo group : map.groups()) {
@@ -202,7 +208,7 @@ public final class NodeHeartbeat {
   }
 
   /** A heartbeat from another node, on any lane's thread. */
-  void onFrame(int node, ByteBuf body) {
+  public void onFrame(int node, ByteBuf body) {
     long at = clock.monotonicNanos();
     arrived.offer(new Arrival(node, Frame.message(Message.class, body), at));
   }
@@ -236,7 +242,7 @@ public final class NodeHeartbeat {
   }
 
   /** Handles the heartbeats received, and sends those that are due. Called at every tick. */
-  void tick(long now) {
+  public void tick(long now) {
     failureDetector.tick(now);
     for (GroupChecksum own = taken.poll(); own != null; own = taken.poll()) {
       checksums.taken(own);
@@ -254,6 +260,7 @@ public final class NodeHeartbeat {
     tellTime(now);
     boolean due = sentAt == Long.MIN_VALUE || now - sentAt >= settings.interval() * 3 / 4;
     List<GroupChecksum> news = due ? checksums.next() : List.of();
+    List<EvictionBoard.Sample> samples = due ? evictions.takeUnsent() : List.of();
     for (int node : peers) {
       if (pauses.isPaused(node, now) && failureDetector.isAlive(node)) {
         failureDetector.onHeartbeat(node, now);
@@ -262,7 +269,7 @@ public final class NodeHeartbeat {
         heard(node, false, "no heartbeat for " + settings.silence() / 1_000_000 + " ms");
       }
       if (due) {
-        send(node, news);
+        send(node, news, samples);
       }
     }
     if (due) {
@@ -332,6 +339,7 @@ public final class NodeHeartbeat {
       fitness.told(
           node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
     }
+    evictions.told(node, message.demand, message.samples, at);
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
@@ -361,6 +369,11 @@ public final class NodeHeartbeat {
     return group == null || group.replicaOn(self) == null ? null : group;
   }
 
+  private boolean isHostedBy(int node, int id) {
+    GroupInfo group = hosted(id);
+    return group != null && group.replicaOn(node) != null;
+  }
+
   private void quarantineIfOutvoted(GroupChecksum at) {
     GroupInfo group = hosted(at.group());
     if (group != null && checksums.isOutvoted(at, group.replicas().size())) {
@@ -371,7 +384,7 @@ public final class NodeHeartbeat {
     }
   }
 
-  private void send(int node, List<GroupChecksum> news) {
+  private void send(int node, List<GroupChecksum> news, List<EvictionBoard.Sample> samples) {
     if (links.isWritable(node)) {
       Heartbeat heartbeat = guard.next(node, clock.monotonicNanos());
       Fitness own = fitness == null ? Fitness.FIT : fitness.own();
@@ -383,7 +396,9 @@ public final class NodeHeartbeat {
               news,
               own.troubles(),
               own.syncMinMillis(),
-              own.syncMaxMillis());
+              own.syncMaxMillis(),
+              evictions.own(),
+              samples.stream().filter(each -> isHostedBy(node, each.group())).toList());
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }

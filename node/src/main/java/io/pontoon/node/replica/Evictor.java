@@ -33,10 +33,13 @@ final class Evictor {
   private static final int BYTES_MAX = 256 << 10;
 
   /**
-   * In so many ticks, about a second, what is too much goes. No faster: when one group cannot evict
-   * for a moment, the others would be emptied in its place.
+   * In so many ticks what is too much goes. No faster: an eviction takes some ticks to show in the
+   * node's memory, so more than the excess would be evicted.
    */
-  private static final int TICKS = 40;
+  private static final int TICKS = 12;
+
+  /** The size of the sample by which groups are compared. */
+  private static final int RANKS = 32;
 
   /** What a key takes in the index, about. */
   private static final int INDEX_BYTES = 10;
@@ -62,6 +65,8 @@ final class Evictor {
   /** Keys looked at for each that is evicted. */
   private int samples = 1;
 
+  private long cutoff = Long.MAX_VALUE;
+
   /** Bytes still to be evicted; below 0 when a large value has gone for a few bytes. */
   private long wanted;
 
@@ -84,6 +89,7 @@ final class Evictor {
   void evict(Eviction eviction, long usedBytes) {
     policy = eviction.policy();
     samples = eviction.samples();
+    cutoff = eviction.cutoff();
     long grown = Math.max(0, usedBytes - bytesBefore);
     underWay = eviction.part() == 0 ? 0 : Math.max(0, underWay - 1);
     if (eviction.part() == 0) {
@@ -122,15 +128,32 @@ final class Evictor {
     long count = Math.min((long) samples * keys, keyspace.size() / 2);
     sample(Math.clamp(count, SAMPLES_LEAST, SAMPLES_MOST), now);
     names.clear();
-    int named = name(Math.max(1, Math.min(keys, candidates.size() / 2)));
+    int most = Math.max(1, Math.min(keys, candidates.size() / 2));
+    boolean spared = candidates.removeIf(each -> each.rank() > cutoff);
+    int named = name(most);
     candidates.clear();
-    foundNothing = named == 0;
-    if (foundNothing) {
+    foundNothing = named == 0 && !spared;
+    if (named == 0) {
       wanted = 0; // until the next tick says anew
       return;
     }
     next.addEviction(named, names.array(), names.length());
     underWay = LOST_TICKS;
+  }
+
+  /** Samples the ranks of the keys that this policy may evict. */
+  KeyRanks ranks(EvictionPolicy by, long now) {
+    long keys = by.sparesLasting() ? keyspace.expiring() : keyspace.size();
+    if (keys == 0) {
+      return KeyRanks.NONE;
+    }
+    policy = by;
+    sample(RANKS, now);
+    KeyRanks ranks =
+        new KeyRanks(keys * averageBytes(), candidates.stream().mapToLong(Candidate::rank));
+    candidates.clear();
+    foundNothing = ranks.size() == 0;
+    return ranks;
   }
 
   private long averageBytes() {
@@ -164,9 +187,9 @@ final class Evictor {
   /** The lower, the sooner a key goes. */
   private long rank(long entry, long now) {
     return switch (policy) {
-      case ALLKEYS_LRU, VOLATILE_LRU -> -keyspace.idleSeconds(entry, now);
+      case ALLKEYS_LRU, VOLATILE_LRU -> Math.max(0, now / 1000 - keyspace.idleSeconds(entry, now));
       case ALLKEYS_LFU, VOLATILE_LFU -> keyspace.frequency(entry, now);
-      case VOLATILE_TTL -> keyspace.expireAt(entry);
+      case VOLATILE_TTL -> Math.max(0, keyspace.expireAt(entry));
       case NOEVICTION, ALLKEYS_RANDOM, VOLATILE_RANDOM -> 0;
     };
   }

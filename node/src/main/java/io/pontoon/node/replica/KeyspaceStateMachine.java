@@ -327,6 +327,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public KeyRanks ranks(EvictionPolicy policy, long now) {
+    return evictor.ranks(policy, now);
+  }
+
+  @Override
   public boolean canEvict(EvictionPolicy policy) {
     return evictor.canEvict(policy);
   }

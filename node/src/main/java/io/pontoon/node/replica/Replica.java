@@ -317,7 +317,7 @@ public final class Replica {
     catchUp();
     long stamp =
         stampNow(); // also at followers: so time continues correctly when this one becomes leader
-    machine.evict(leads() ? host.eviction() : Eviction.NONE);
+    machine.evict(leads() ? host.evictionOf(this) : Eviction.NONE);
     boolean due = !raft.isAsleep() || snapshots.areDue() || machine.isDue(stamp);
     due |=
         leads()

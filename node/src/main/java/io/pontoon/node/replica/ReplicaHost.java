@@ -178,6 +178,11 @@ public interface ReplicaHost {
     return Eviction.NONE;
   }
 
+  /** The share of the eviction that falls to the group of a replica that leads. */
+  default Eviction evictionOf(Replica replica) {
+    return eviction();
+  }
+
   /** Whether this node refuses writes, and is handing the group to a node that accepts them. */
   default boolean isHandingOver(Replica replica) {
     return false;

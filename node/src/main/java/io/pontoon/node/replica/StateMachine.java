@@ -103,6 +103,11 @@ public interface StateMachine {
     // most hold nothing that could go
   }
 
+  /** Samples the ranks of the keys that a leader could evict at {@code now}. */
+  default KeyRanks ranks(EvictionPolicy policy, long now) {
+    return KeyRanks.NONE;
+  }
+
   /** Whether a leader would find anything to evict. Cheap. */
   default boolean canEvict(EvictionPolicy policy) {
     return false;

@@ -1,7 +1,7 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.PartHeader;
 import io.pontoon.common.command.Refusal;
 import io.pontoon.common.resp.Args;
@@ -164,9 +164,7 @@ final class Attempt implements PrepareRound.Owner, Endings.Listener {
       case Transfer.Stage(int group, Args piece) -> {
         GroupLink link = context.link(group);
         CommandSpec row = context.rows.stageFor(parts);
-        if (link == null
-            || !context.send(
-                link, row, false, piece, new StepReply(group, false))) {
+        if (link == null || !context.send(link, row, false, piece, new StepReply(group, false))) {
           fail(Failure.busy(group));
         }
       }

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
 
   @Test
   void commandsThatOnlyMoveDataAreExecuted() {
-    start(1);
+    start(1, config -> config.with(NodeConfig.WAL_MAX_RECORD_BYTES, 2L << 20));
     String[] here = {key(1), key(1), key(1), key(1)};
     String[] there = {key(2), key(2), key(2), key(2)};
     check("SET " + here[0] + " v", "+OK");

@@ -1,9 +1,9 @@
 package io.pontoon.router.transaction.transfer;
 
-import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.router.scatter.TransactionParts;
 import org.jspecify.annotations.NullMarked;
 
 /** The rows of the command table that transfers use. */

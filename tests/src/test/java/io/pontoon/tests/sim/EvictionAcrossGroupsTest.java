@@ -1,0 +1,88 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.config.NodeConfig;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Eviction takes the coldest keys of a node, whichever group has them and whoever leads it. */
+@Tag("integration")
+final class EvictionAcrossGroupsTest extends Scenario {
+  private static final String VALUE = "v".repeat(1000);
+  private static final int HOT = 90;
+  private static final String HOT_KEYS =
+      IntStream.range(0, HOT).mapToObj(i -> "hot" + i).collect(Collectors.joining(" "));
+
+  private int cold;
+
+  private void start(EvictionPolicy policy) {
+    start(1, 3, config -> config.with(NodeConfig.MEMORY_POLICY, policy));
+    check("MSET " + HOT_KEYS.replace(" ", " " + VALUE + " ") + " " + VALUE, "+OK");
+  }
+
+  /** Writes keys of one slot that nobody reads, and reads the hot keys. */
+  private void work(int rounds, String options) {
+    for (int round = 0; round < rounds; round++) {
+      check(
+          IntStream.range(0, 20)
+              .mapToObj(i -> "SET {cold}" + cold++ + " " + VALUE + options)
+              .collect(Collectors.joining("; ")),
+          "+OK");
+      call("MGET " + HOT_KEYS);
+      pass(100 * MILLI);
+    }
+  }
+
+  private long usedMemory() {
+    return Long.parseLong(call("INFO memory").replaceAll("(?s).*\\bused_memory:(\\d+).*", "$1"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ALLKEYS_LRU", "ALLKEYS_LFU"})
+  void keysInUseSurviveColdKeysOfOneGroup(EvictionPolicy policy) {
+    start(policy);
+    work(40, "");
+    pass(SECOND);
+    long limit = usedMemory();
+    check("CONFIG SET maxmemory " + limit, "+OK");
+    work(60, "");
+    check("EXISTS " + HOT_KEYS, ":" + HOT);
+    pass(2 * SECOND);
+    long used = usedMemory();
+    assertTrue(used <= limit && used > limit * 0.95, used + " of " + limit);
+  }
+
+  @Test
+  void aLoweredLimitEvictsOnlyTheExcessFromTheColdGroup() {
+    start(EvictionPolicy.ALLKEYS_LRU);
+    work(40, "");
+    pass(4 * SECOND);
+    call("MGET " + HOT_KEYS);
+    long limit = usedMemory() - 3 * 400_000;
+    check("CONFIG SET maxmemory " + limit, "+OK");
+    pass(5 * SECOND);
+    check("EXISTS " + HOT_KEYS, ":" + HOT);
+    long used = usedMemory();
+    assertTrue(used <= limit && used > limit * 0.95, used + " of " + limit);
+  }
+
+  @Test
+  void writesGoOnWhileOnlyAnotherNodeLeadsKeysThatMayBeEvicted() {
+    start(EvictionPolicy.VOLATILE_LRU);
+    work(20, " EX 3600");
+    pass(SECOND);
+    check("CONFIG SET maxmemory " + usedMemory(), "+OK");
+    for (int i = 0; i < 60; i++) {
+      check("SET lasting" + i + " " + VALUE, "+OK");
+    }
+    pass(2 * SECOND);
+    check("EXISTS " + HOT_KEYS, ":" + HOT);
+    assertTrue(Long.parseLong(call("DBSIZE").substring(1)) < HOT + cold + 60);
+  }
+}

@@ -233,6 +233,15 @@ groups:
       summary: No node of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has room for {{ $value }} replicas and slots that have to move.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/NoRoom?viewPanel=50828
       runbook: ops/docs/runbooks/NoRoom.md
+  - alert: PontoonHotSlot
+    expr: (max by (namespace, service, cluster, slot) (pontoon_placement_hot_slot_busy_ratio)) > 0.5
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: Slot {{ $labels.slot }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} takes more than half of a lane's time, and cannot be split.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/HotSlot?viewPanel=17175
+      runbook: ops/docs/runbooks/HotSlot.md
   - alert: PontoonReplicaQuarantined
     expr: (pontoon_raft_replicas_quarantined) > 0
     for: 1m

@@ -172,6 +172,22 @@ tests:
         runbook: ops/docs/runbooks/ClusterDown.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175
 
+# A hot slot is named, unless its lane has time to spare.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_placement_hot_slot_busy_ratio{cluster="c",node="1",slot="77"}', values: '0.8x15'}
+  - {series: 'pontoon_placement_hot_slot_busy_ratio{cluster="c",node="1",slot="78"}', values: '0.2x15'}
+  alert_rule_test:
+  - {alertname: PontoonHotSlot, eval_time: 9m}
+  - alertname: PontoonHotSlot
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {cluster: c, slot: 77, severity: warning}
+      exp_annotations:
+        summary: Slot 77 of cluster c takes more than half of a lane's time, and cannot be split.
+        runbook: ops/docs/runbooks/HotSlot.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/HotSlot?viewPanel=17175
+
 # Only the controller's node counts what is blocked, and the alert survives a change of controllers.
 - interval: 1m
   input_series:

@@ -29,6 +29,8 @@ public record ConfigOption(
   public enum Scope {
     /** Groups and their nodes; each group has it in its log. */
     GROUPS,
+    /** The leader of the meta group, for placement. */
+    CONTROLLER,
     /** All routers. */
     ROUTERS,
     /** The router at which it is set, until that stops. */
@@ -44,7 +46,7 @@ public record ConfigOption(
 
     /** Whether such options stand in the {@link ClusterSettings}. */
     public boolean isOfCluster() {
-      return this == GROUPS || this == ROUTERS || this == NONE;
+      return this == GROUPS || this == CONTROLLER || this == ROUTERS || this == NONE;
     }
   }
 
@@ -64,6 +66,7 @@ public record ConfigOption(
       case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
+      case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;
       default -> ClusterVersion.SETTINGS;
     };
   }

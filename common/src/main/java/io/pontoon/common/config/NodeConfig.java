@@ -80,7 +80,8 @@ public final class NodeConfig {
           "cluster.shards",
           integer(1, 10_000),
           "6",
-          "number of shard groups, created at the first start");
+          "number of shard groups, created at the first start; unless it is given, the number then"
+              + " follows the cluster (the CONFIG option auto-shards)");
   public static final Setting<Integer> CLUSTER_REPLICAS =
       Setting.of(
           "cluster.replicas", integer(1, 9), "3", "replicas per group, at most one per node");
@@ -439,6 +440,11 @@ public final class NodeConfig {
 
   private <T> RouterConfig copy(Setting<T> setting, RouterConfig to) {
     return to.with(setting, get(setting));
+  }
+
+  /** Whether {@link #CLUSTER_SHARDS} was given, which fixes a new cluster's number of groups. */
+  public boolean fixesShards() {
+    return values.isGiven(CLUSTER_SHARDS);
   }
 
   /** Its settings of TLS. */

@@ -41,6 +41,25 @@ public final class PlacementConfig {
           integer("groups", 1, 100),
           "2",
           "maximum replicas that one node receives concurrently");
+  public static final Setting<Long> GROUP_BYTES_MAX =
+      Setting.of(
+          "placement.group-bytes-max",
+          ValueKind.size("1mb", "1024gb"),
+          "1gb",
+          "a group that uses more memory is split, if the CONFIG option auto-shards is on");
+  public static final Setting<Integer> LOAD_MIN =
+      Setting.of(
+          "placement.load-min",
+          integer("commands", 0, 1_000_000_000),
+          "200",
+          "a node that leads fewer commands a second is not relieved of load; 0: load moves"
+              + " nothing");
+  public static final Setting<Integer> LOAD_AFTER =
+      Setting.of(
+          "placement.load-after",
+          duration("3s", "1d"),
+          "4s",
+          "how long a node is overloaded before leaders move; slots move after twice that time");
   public static final Setting<PinMode> PINS =
       Setting.of(
           "placement.pins",
@@ -87,6 +106,9 @@ public final class PlacementConfig {
           ZONE_DEAD_AFTER,
           REPLICA_MOVES,
           REPLICA_MOVES_PER_NODE,
+          GROUP_BYTES_MAX,
+          LOAD_MIN,
+          LOAD_AFTER,
           PINS,
           SLOT_MOVES,
           SLOT_MOVES_PER_NODE,

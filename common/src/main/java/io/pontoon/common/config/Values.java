@@ -1,6 +1,8 @@
 package io.pontoon.common.config;
 
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The value of every setting of one schema. Immutable, so any thread may read it. */
@@ -8,8 +10,12 @@ final class Values {
   private final Schema schema;
   private final Map<Setting<?>, Object> values;
 
-  private Values(Schema schema, Map<Setting<?>, Object> values) {
+  /** The settings that were given a value, even if it equals the default. */
+  private final List<Setting<?>> given;
+
+  private Values(Schema schema, Map<Setting<?>, Object> values, List<Setting<?>> given) {
     this.schema = schema;
+    this.given = given;
     this.values = values;
   }
 
@@ -22,7 +28,7 @@ final class Values {
         throw new AssertionError(e);
       }
     }
-    return new Values(schema, values);
+    return new Values(schema, values, List.of());
   }
 
   Values with(Setting<?> setting, Object value) {
@@ -31,7 +37,13 @@ final class Values {
     }
     Map<Setting<?>, Object> changed = new IdentityHashMap<>(values);
     changed.put(setting, value);
-    return new Values(schema, changed);
+    List<Setting<?>> named = new ArrayList<>(given);
+    named.add(setting);
+    return new Values(schema, changed, named);
+  }
+
+  boolean isGiven(Setting<?> setting) {
+    return given.contains(setting);
   }
 
   /** As {@link #with}, by name and text; {@code origin} is named in the error. */

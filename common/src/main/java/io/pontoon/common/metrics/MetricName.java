@@ -349,6 +349,18 @@ public enum MetricName {
 
   LANE_INBOX(
       Of.NODE, "pontoon_lane_inbox_frames", Kind.GAUGE, "lane", "Messages queued for a lane"),
+  LANE_LOAD(
+      Of.NODE,
+      "pontoon_lane_load",
+      Kind.GAUGE,
+      "lane",
+      "Work that a lane serves as the leader, in plain commands a second; placement balances it"),
+  LANE_WORK(
+      Of.NODE,
+      "pontoon_lane_work",
+      Kind.GAUGE,
+      "lane",
+      "Work that a lane executes as leader or follower, in plain commands a second"),
   LANE_DROPPED(
       Of.NODE,
       "pontoon_lane_dropped_frames_total",
@@ -433,6 +445,13 @@ public enum MetricName {
       Kind.GAUGE,
       "kind",
       "Replicas and slots that still have to move, according to this node's cluster map"),
+  HOT_SLOT(
+      Of.NODE,
+      "pontoon_placement_hot_slot_busy_ratio",
+      Kind.GAUGE,
+      "slot",
+      "Share of a lane's time that a slot takes which is too busy to balance; only the meta group's"
+          + " leader has other slots than 'none'"),
   PLACEMENT_BLOCKED(
       Of.NODE,
       "pontoon_placement_blocked",

@@ -265,8 +265,30 @@ public record ClusterMap(
 
   /** The next map, in which nodes and groups are others and every slot is where it was. */
   public ClusterMap next(List<NodeInfo> changedNodes, List<GroupInfo> changedGroups) {
-    int next = Math.max(nextGroup, changedGroups.getLast().id() + 1);
     Ring changed = hasSameMembers(changedGroups) ? ring : ring(ring, changedGroups, version);
+    return next(changedNodes, changedGroups, changed);
+  }
+
+  /**
+   * As {@link #next(List, List)}, with a ring that is given instead of derived from the weights.
+   */
+  public ClusterMap next(
+      List<NodeInfo> changedNodes, List<GroupInfo> changedGroups, SlotOwners wanted) {
+    return next(
+        changedNodes,
+        changedGroups,
+        new Ring(
+            ring.virtualNodes,
+            ring.replication,
+            ring.rebalancing,
+            wanted,
+            ring.pins,
+            ring.manualLeaders));
+  }
+
+  private ClusterMap next(List<NodeInfo> changedNodes, List<GroupInfo> changedGroups, Ring given) {
+    int next = Math.max(nextGroup, changedGroups.getLast().id() + 1);
+    Ring changed = given;
     if (!ring.manualLeaders.isEmpty() && !replicaSets(groups).equals(replicaSets(changedGroups))) {
       changed = changed.withManualLeaders(List.of()); // a new layout needs balanced leaders
     }

@@ -16,8 +16,10 @@ import io.pontoon.node.meta.NodeChanges;
 import io.pontoon.node.placement.Liveness;
 import io.pontoon.node.placement.Load;
 import io.pontoon.node.placement.NewGroups;
+import io.pontoon.node.placement.PlacementOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
@@ -198,9 +200,15 @@ final class AdminRequests {
     if (weight == 0 && last) {
       return AdminOutcome.refused("group " + id + " is the last one: its slots have nowhere to go");
     }
-    return AdminOutcome.of(
-        new MapChange.Weigh(id, weight),
-        shown -> shown.group(id) == null || shown.group(id).weight() == weight);
+    List<MapChange> changes = new ArrayList<>();
+    if (weight == 0 && PlacementOptions.hasAutoShards(map)) {
+      // The controller would add the group again.
+      SortedMap<String, String> off = new TreeMap<>(Map.of(PlacementOptions.AUTO_SHARDS, "no"));
+      changes.add(new MapChange.Configured(map.settings().revision(), off));
+    }
+    changes.add(new MapChange.Weigh(id, weight));
+    return new AdminOutcome(
+        null, changes, shown -> shown.group(id) == null || shown.group(id).weight() == weight, "");
   }
 
   private AdminOutcome rebalance(boolean on) {

@@ -94,7 +94,8 @@ public final class Controller {
   private PinControl pins;
   private LoadReports reports = new LoadReports(null);
   private SilentZones silentZones;
-  private volatile Plan.Blocked blocked = Plan.Blocked.NOTHING;
+  private final PlacementStatus status = new PlacementStatus();
+  private final LoadTimers timers = new LoadTimers();
   private ClusterMap planned;
   private long plannedAt;
 
@@ -140,11 +141,17 @@ public final class Controller {
   /** A node has answered the poll. */
   public void onReport(int node, LoadReport report) {
     settled &= !reports.add(node, report, clock.monotonicNanos());
+    settled &= report.groups().stream().allMatch(group -> group.work() == 0);
   }
 
   /** What fits nowhere; nothing unless this node leads the meta group. Any thread. */
   public Plan.Blocked blocked() {
-    return blocked;
+    return status.blocked();
+  }
+
+  /** Slots that are too busy to balance; none unless this node leads the meta group. Any thread. */
+  public List<Plan.HotSlot> hotSlots() {
+    return status.hotSlots();
   }
 
   /** Whether slots that are used together are pinned automatically; before the first tick. */
@@ -177,7 +184,8 @@ public final class Controller {
       pins.reset();
       reports.clear();
       silentZones.clear();
-      blocked = Plan.Blocked.NOTHING;
+      status.clear();
+      timers.clear();
       planned = null;
       giveUp();
       return;
@@ -193,7 +201,8 @@ public final class Controller {
     if (map.clusterId() == 0) {
       around.request(new MapChange.Named(clusterId));
     }
-    pins.tick(map.ring().pins(), () -> pendingChanges.on(map, now)).forEach(this::request);
+    timers.tick(map, now);
+    pins.tick(map.ring().pins(), () -> pendingChanges.on(map, now)).forEach(this::requestPin);
     boolean nothingNew =
         planned == map
             && settled
@@ -209,9 +218,13 @@ public final class Controller {
 
   private void plan(ClusterMap map) {
     ClusterMap expected = pendingChanges.on(map, now);
+    if (!expected.ring().wanted().equals(map.ring().wanted())) {
+      timers.clear(); // slots are about to move
+    }
     Plan decided = planner.decide(expected, this::deadMillis, load(expected), placementLimits);
     List<MapChange> plan = decided.changes();
-    noteBlocked(decided.blocked());
+    status.planned(decided, now);
+    timers.overloaded(decided.overloaded());
     ready.clear(); // each slot goes where it should by itself: it is in this plan too
     for (MapChange change : plan) {
       if (change instanceof MapChange.Depart depart) {
@@ -225,21 +238,17 @@ public final class Controller {
     settled = plan.isEmpty() && pendingChanges.isEmpty() && deadSince.isEmpty();
   }
 
-  private void noteBlocked(Plan.Blocked next) {
-    if (blocked.reason().isEmpty() && !next.reason().isEmpty()) {
-      log.warn(
-          "placement is blocked for {} replicas and {} slots: {}",
-          next.replicas(),
-          next.slots(),
-          next.reason());
-    } else if (!blocked.reason().isEmpty() && next.reason().isEmpty()) {
-      log.info("placement is no longer blocked");
+  private void requestPin(MapChange change) {
+    if (change instanceof MapChange.Pin pin) {
+      status.decided("pin slots " + pin.slots() + ", because commands use them together", now);
+    } else if (change instanceof MapChange.Unpin unpin) {
+      status.decided(
+          "unpin slots " + unpin.slots() + ", because commands no longer use them together", now);
     }
-    blocked = next;
+    request(change);
   }
 
   private void request(MapChange change) {
-    log.info("placement: {}", change);
     pendingChanges.add(change, now);
     around.request(change);
   }
@@ -357,6 +366,16 @@ public final class Controller {
       }
 
       @Override
+      public long overloadMillis(int group) {
+        return timers.overloadMillis(group);
+      }
+
+      @Override
+      public long restMillis() {
+        return timers.restMillis();
+      }
+
+      @Override
       public long emptyMillis(int group) {
         Long since = emptySince.get(group);
         return since == null ? 0 : (now - since) / MILLI;
@@ -390,7 +409,8 @@ public final class Controller {
     } else if (words.equals(List.of("MIGRATE", "STATUS"))) {
       adminOutcome = AdminOutcome.told(rebalanceProgress.migrations(map));
     } else if (words.size() == 2 && words.getLast().equals("STATUS")) {
-      adminOutcome = AdminOutcome.told(rebalanceProgress.text(map) + obstacles(map));
+      String placement = status.text(map, this::deadMillis, silentZones.count(), now);
+      adminOutcome = AdminOutcome.told(rebalanceProgress.text(map) + placement);
     } else if (SlotUsage.isReport(words)) {
       adminOutcome = pins.report(words, map.ring().pins());
     } else if (waiting.size() >= WAITING_MAX) {
@@ -413,29 +433,6 @@ public final class Controller {
       adminOutcome.changes().forEach(around::request);
       waiting.add(new Waiting(request.id(), adminOutcome, answer, now + ANSWER_NANOS));
     }
-  }
-
-  /** The lines of {@code REBALANCE STATUS} that tell why redundancy or balance is missing. */
-  private String obstacles(ClusterMap map) {
-    return "\ngroups_under_replicated:"
-        + map.groups().stream().filter(group -> lacksVoter(map, group)).count()
-        + "\nzones_silent:"
-        + silentZones.count()
-        + "\nreplicas_blocked:"
-        + blocked.replicas()
-        + "\nslots_blocked:"
-        + blocked.slots()
-        + "\nblocked_reason:"
-        + (blocked.reason().isEmpty() ? "none" : blocked.reason());
-  }
-
-  private boolean lacksVoter(ClusterMap map, GroupInfo group) {
-    int live = 0;
-    for (GroupInfo.ReplicaInfo replica : group.replicas()) {
-      boolean isThere = map.node(replica.node()) != null && deadMillis(replica.node()) == 0;
-      live += isThere && replica.role() != GroupInfo.Role.JOINING ? 1 : 0;
-    }
-    return live < Math.min(map.ring().replication(), map.nodes().size());
   }
 
   private void answer(ClusterMap map) {

@@ -9,6 +9,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.RuleChange;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.raft.config.GroupConfig;
 import java.util.List;
 import java.util.SortedMap;
@@ -41,6 +42,9 @@ public sealed interface MapChange {
    * may be replaced in any case: if its node is dead, the group would never be steady again.
    */
   record Move(int group, int from, int to) implements MapChange {}
+
+  /** As {@link Move}, and the new replica should lead the group. */
+  record MoveLeader(int group, int from, int to) implements MapChange {}
 
   /** A group has come to this configuration, and it is committed. */
   record ConfigReached(int group, GroupConfig config) implements MapChange {}
@@ -103,6 +107,13 @@ public sealed interface MapChange {
   /** A group takes another share of the ring; 0 sends it away, which the last one refuses. */
   record Weigh(int group, int weight) implements MapChange {}
 
+  /**
+   * The ring becomes {@code wanted}, if it still is {@code found}; groups are added and sent away
+   * in the same step.
+   */
+  record Reshape(SlotOwners found, SlotOwners wanted, List<AddGroup> added, List<Integer> retired)
+      implements MapChange {}
+
   /** A group that is leaving and owns nothing any more is forgotten. */
   record RemoveGroup(int group) implements MapChange {}
 
@@ -161,6 +172,7 @@ public sealed interface MapChange {
       case Named named ->
           map.clusterId() == 0 && named.clusterId != 0 ? map.next(named.clusterId) : map;
       case Move move -> ReplicaChanges.move(map, move);
+      case MoveLeader move -> ReplicaChanges.moveLeader(map, move);
       case Grow grow -> ReplicaChanges.grow(map, grow);
       case Shrink shrink -> ReplicaChanges.shrink(map, shrink);
       case Lead lead -> ReplicaChanges.lead(map, lead);
@@ -172,6 +184,7 @@ public sealed interface MapChange {
       case ConfigReached reached -> ReplicaChanges.configReached(map, reached);
       case AddGroup added -> SlotChanges.addGroup(map, added);
       case Weigh weigh -> SlotChanges.weigh(map, weigh);
+      case Reshape reshape -> SlotChanges.reshape(map, reshape);
       case RemoveGroup gone -> SlotChanges.removeGroup(map, gone);
       case Depart depart -> SlotChanges.depart(map, depart);
       case Arrived arrived -> SlotChanges.arrived(map, arrived.move);

@@ -29,6 +29,17 @@ final class ReplicaChanges {
     return with(map, group.with(replicas, group.nextReplica() + 1));
   }
 
+  static ClusterMap moveLeader(ClusterMap map, MapChange.MoveLeader move) {
+    ClusterMap moved = move(map, new MapChange.Move(move.group(), move.from(), move.to()));
+    if (moved == map) {
+      return map;
+    }
+    GroupInfo group = moved.group(move.group());
+    List<ReplicaInfo> replicas = new ArrayList<>(group.replicas());
+    replicas.addFirst(replicas.removeLast());
+    return with(map, group.with(replicas, group.nextReplica()));
+  }
+
   static ClusterMap grow(ClusterMap map, MapChange.Grow grow) {
     GroupInfo group = map.group(grow.group());
     if (group == null

@@ -8,29 +8,58 @@ import io.pontoon.common.topology.Pins;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What becomes of groups and of the slots that they own. */
 final class SlotChanges {
   private SlotChanges() {}
 
   static ClusterMap addGroup(ClusterMap map, MapChange.AddGroup added) {
-    if (added.group() != map.nextGroup()
-        || added.group() > GroupInfo.ID_MAX
-        || added.nodes().isEmpty()) {
-      return map;
+    List<GroupInfo> groups = new ArrayList<>(map.groups());
+    return add(map, added, map.nextGroup(), groups) ? map.next(map.nodes(), groups) : map;
+  }
+
+  /** Appends a group, unless its ID is not the expected one or its nodes cannot hold it. */
+  private static boolean add(
+      ClusterMap map, MapChange.AddGroup added, int id, List<GroupInfo> groups) {
+    if (added.group() != id || id > GroupInfo.ID_MAX || added.nodes().isEmpty()) {
+      return false;
     }
     List<ReplicaInfo> replicas = new ArrayList<>();
     for (int node : added.nodes()) {
       if (map.node(node) == null || replicas.stream().anyMatch(r -> r.node() == node)) {
-        return map;
+        return false;
       }
       replicas.add(new ReplicaInfo(replicas.size() + 1, node));
     }
+    return groups.add(GroupInfo.added(id, replicas));
+  }
+
+  static ClusterMap reshape(ClusterMap map, MapChange.Reshape reshape) {
+    if (!reshape.found().equals(map.ring().wanted()) || reshape.found().equals(reshape.wanted())) {
+      return map;
+    }
     List<GroupInfo> groups = new ArrayList<>(map.groups());
-    groups.add(GroupInfo.added(added.group(), replicas));
-    return map.next(map.nodes(), groups);
+    Set<Integer> retired = new TreeSet<>(reshape.retired());
+    groups.replaceAll(group -> retired.contains(group.id()) ? group.with(0) : group);
+    int id = map.nextGroup();
+    for (MapChange.AddGroup added : reshape.added()) {
+      if (!add(map, added, id++, groups)) {
+        return map;
+      }
+    }
+    BitSet staying = new BitSet();
+    groups.forEach(
+        group -> staying.set(group.id(), group.id() != GroupInfo.META && !group.isLeaving()));
+    if (!Arrays.stream(reshape.wanted().toArray()).allMatch(staying::get)) {
+      return map;
+    }
+    return map.next(map.nodes(), groups, reshape.wanted());
   }
 
   static ClusterMap weigh(ClusterMap map, MapChange.Weigh weigh) {

@@ -27,6 +27,7 @@ public final class SlotStateMachine {
   private final boolean slotsAtFirst;
   private final Mailboxes mailboxes = new Mailboxes();
   private final KeyCursor keys = new KeyCursor();
+  private final SlotTraffic traffic = new SlotTraffic();
   private KeyChangeListener watch;
   private EntryListener survey;
 
@@ -52,6 +53,11 @@ public final class SlotStateMachine {
   /** Who listens to the slots' keys and channels; that moves with them. */
   public Mailboxes mailboxes() {
     return mailboxes;
+  }
+
+  /** How much work the slots make. */
+  public SlotTraffic traffic() {
+    return traffic;
   }
 
   /** Whether the group began with the slots that the first map gave it. */

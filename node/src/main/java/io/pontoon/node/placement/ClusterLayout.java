@@ -58,13 +58,19 @@ final class ClusterLayout {
   /** A lost node that a replica of the group is joining on, where it never will; −1 for none. */
   final int[] stranded;
 
-  /** How many replicas each node holds, and how many of them it is still receiving. */
+  /**
+   * How many replicas each node holds, with its {@linkplain NodeShares head start}, and how many of
+   * them it is still receiving.
+   */
   final int[] load;
 
   final int[] receiving;
 
   /** How many takers each zone has. */
   final int[] takers;
+
+  /** The zone in which groups should be led; -1 if there is none, or it has no taker. */
+  final int leaderZone;
 
   /** Groups whose replicas are changing and can. */
   int changing;
@@ -108,6 +114,9 @@ final class ClusterLayout {
       takers[zones[i]] += takes[i] ? 1 : 0;
     }
     awaitsSomebody = awaits;
+    String preferred = map.settings().text(PlacementOptions.LEADER_ZONE);
+    int zone = preferred.isEmpty() ? -1 : zoneNumbers.getOrDefault(preferred, -1);
+    leaderZone = zone >= 0 && takers[zone] > 0 ? zone : -1;
     holders = new int[groups.size()][];
     decides = new boolean[groups.size()];
     margins = new int[groups.size()];
@@ -197,6 +206,22 @@ final class ClusterLayout {
         counts[zones[holder]]++;
       }
     }
+  }
+
+  /** Whether a group is no less spread, and keeps the leaders' zone, if a replica changes zones. */
+  boolean mayChangeZone(int g, int from, int to) {
+    if (from == to) {
+      return true;
+    }
+    int there = 0;
+    int here = 0;
+    for (int holder : holders[g]) {
+      if (!unfit[holder]) {
+        here += zones[holder] == from ? 1 : 0;
+        there += zones[holder] == to ? 1 : 0;
+      }
+    }
+    return here > there && (from != leaderZone || here > 1);
   }
 
   /** Puts a replica of a group from one node to another; −1 stands for nowhere. */

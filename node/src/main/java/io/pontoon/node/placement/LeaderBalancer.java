@@ -1,9 +1,11 @@
 package io.pontoon.node.placement;
 
 import io.pontoon.common.topology.GroupInfo;
+import java.util.Arrays;
 
 /**
- * Which node should lead which group: as many on each node as on any other, at most one more.
+ * Which node should lead which group: each node its {@linkplain NodeShares share}, at most one
+ * more.
  *
  * <p>A group may be led where it has a replica, so this is a matching between groups and nodes, and
  * paths make it as even as it can be. Only as many leads change as that takes. After a {@code
@@ -47,24 +49,48 @@ final class LeaderBalancer {
   static void add(PlanBuilder planBuilder) {
     ClusterLayout clusterLayout = planBuilder.clusterLayout;
     int[] leads = count(clusterLayout);
+    int[] headStarts = planBuilder.shares.leaderHeadStarts(planBuilder);
+    Arrays.setAll(leads, node -> leads[node] + headStarts[node]);
     for (int g = 0; g < clusterLayout.holders.length && planBuilder.hasRoomForLeads(); g++) {
       if (clusterLayout.free[g] && !clusterLayout.takes[clusterLayout.holders[g][0]]) {
         int heir = heir(clusterLayout, g, leads);
         if (heir >= 0) {
           leads[clusterLayout.holders[g][0]] -= counts(clusterLayout, g) ? 1 : 0;
           leads[heir] += counts(clusterLayout, g) ? 1 : 0;
-          planBuilder.lead(g, heir);
+          planBuilder.lead(g, heir, planBuilder.whyUnfit(clusterLayout.holders[g][0]));
         }
       }
     }
     if (clusterLayout.map.ring().manualLeaders().isEmpty()) {
+      intoLeaderZone(planBuilder, leads);
       even(planBuilder, leads);
+    }
+  }
+
+  private static void intoLeaderZone(PlanBuilder planBuilder, int[] leads) {
+    ClusterLayout clusterLayout = planBuilder.clusterLayout;
+    for (int g = 0; g < clusterLayout.holders.length && planBuilder.hasRoomForLeads(); g++) {
+      if (clusterLayout.free[g]
+          && counts(clusterLayout, g)
+          && planBuilder.isOutsideLeaderZone(clusterLayout.holders[g][0])) {
+        int heir = -1;
+        for (int holder : clusterLayout.holders[g]) {
+          if (planBuilder.mayLead(holder) && (heir < 0 || leads[holder] < leads[heir])) {
+            heir = holder;
+          }
+        }
+        if (heir >= 0) {
+          leads[clusterLayout.holders[g][0]]--;
+          leads[heir]++;
+          planBuilder.lead(g, heir, "it is in the leader-zone");
+        }
+      }
     }
   }
 
   private static void even(PlanBuilder planBuilder, int[] leads) {
     ClusterLayout clusterLayout = planBuilder.clusterLayout;
-    int[][] led = led(clusterLayout, leads);
+    int[][] led = led(clusterLayout, count(clusterLayout));
     boolean[] full = new boolean[leads.length];
     boolean[] mayLead = new boolean[leads.length];
     for (int node = 0; node < mayLead.length; node++) {
@@ -87,17 +113,22 @@ final class LeaderBalancer {
       }
       // From its end, so that a path for which there is no room is at least a shorter one then.
       for (int i = path.length - 1; i > 0 && planBuilder.hasRoomForLeads(); i--) {
-        pass(planBuilder, led[path[i - 1]], path[i]);
+        pass(planBuilder, led[path[i - 1]], path[i], path[path.length - 1]);
         leads[path[i - 1]]--;
         leads[path[i]]++;
       }
     }
   }
 
-  private static void pass(PlanBuilder planBuilder, int[] led, int to) {
+  private static void pass(PlanBuilder planBuilder, int[] led, int to, int end) {
     for (int g : led) {
       if (planBuilder.clusterLayout.free[g] && planBuilder.clusterLayout.holds(g, to)) {
-        planBuilder.lead(g, to);
+        planBuilder.lead(
+            g,
+            to,
+            "node "
+                + planBuilder.clusterLayout.nodeIds[end]
+                + " leads less than its share of the groups");
         return;
       }
     }

@@ -25,4 +25,14 @@ public interface Load {
   default boolean awaitsReport(int node) {
     return false;
   }
+
+  /** For how long a group has been among {@link Plan#overloaded} without a break, in ms. */
+  default long overloadMillis(int group) {
+    return 0;
+  }
+
+  /** For how long every slot has been where the ring wants it, in ms. */
+  default long restMillis() {
+    return 0;
+  }
 }

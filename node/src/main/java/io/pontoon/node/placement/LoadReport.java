@@ -1,15 +1,22 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.ring.Slots;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node tells the controller about its memory, its disk and its replicas. Sizes are in bytes.
+ * What a node tells the controller about its size, its memory, its disk and its replicas. Sizes are
+ * in bytes.
  *
  * @param memoryMax the node's {@code memory.max}; 0 if it has no limit
  * @param evicts whether the node may evict any key, so that it accepts writes at its limit
  * @param diskTotal 0 if it is not known
  * @param unfitToLead whether the node gives up leaderships, and should be given none
+ * @param lanes 0 if it is not known
+ * @param replicasMax how many replicas the node has memory for, apart from their data
  */
 @NullMarked
 public record LoadReport(
@@ -19,15 +26,85 @@ public record LoadReport(
     long diskFree,
     long diskTotal,
     boolean unfitToLead,
-    List<Group> groups) {
+    List<Group> groups,
+    int lanes,
+    int replicasMax) {
 
   /** Stands for a node of a cluster whose version has no reports: everything fits there. */
   public static final LoadReport UNLIMITED = new LoadReport(0, 0, false, 0, 0, false, List.of());
 
-  /** The memory that the node's replica of a group uses. */
-  public record Group(int id, long bytes) {}
+  /** In quantiles, the slot of commands without a key. */
+  public static final int NO_SLOT = -1;
+
+  private static final int QUANTILES = 128;
+
+  /**
+   * The node's replica of a group. Quantiles are slots in ascending order, each of which ends an
+   * equal part of the whole; only the node's busiest and largest groups have them.
+   *
+   * @param bytes the memory that it uses
+   * @param work what it has served as the leader in the last seconds, in plain commands a second
+   * @param busyMillis the processor time that it takes of its lane in a second
+   */
+  public record Group(
+      int id,
+      long bytes,
+      long work,
+      int busyMillis,
+      List<Integer> workQuantiles,
+      List<Integer> sizeQuantiles) {
+    public Group {
+      workQuantiles = checked(workQuantiles);
+      sizeQuantiles = checked(sizeQuantiles);
+    }
+
+    /** An idle replica. */
+    public Group(int id, long bytes) {
+      this(id, bytes, 0, 0, List.of(), List.of());
+    }
+
+    private static List<Integer> checked(List<Integer> quantiles) {
+      int previous = NO_SLOT;
+      for (int slot : quantiles) {
+        if (slot < previous || slot >= Slots.COUNT) {
+          throw new IllegalArgumentException("slot " + slot + " after slot " + previous);
+        }
+        previous = slot;
+      }
+      return List.copyOf(quantiles);
+    }
+  }
 
   public LoadReport {
+    if (lanes < 0 || lanes > 256) {
+      throw new IllegalArgumentException("a node with " + lanes + " lanes");
+    }
     groups = List.copyOf(groups);
+  }
+
+  /** The report of a node whose size is not known. */
+  public LoadReport(
+      long memoryUsed,
+      long memoryMax,
+      boolean evicts,
+      long diskFree,
+      long diskTotal,
+      boolean unfitToLead,
+      List<Group> groups) {
+    this(memoryUsed, memoryMax, evicts, diskFree, diskTotal, unfitToLead, groups, 0, 0);
+  }
+
+  /** The quantiles of an amount that is given for each slot. */
+  public static List<Integer> quantiles(SortedMap<Integer, Long> bySlot) {
+    long total = bySlot.values().stream().mapToLong(Long::longValue).sum();
+    List<Integer> quantiles = new ArrayList<>();
+    long sum = 0;
+    for (Map.Entry<Integer, Long> slot : bySlot.entrySet()) {
+      sum += slot.getValue();
+      while ((quantiles.size() + 0.5) * total < (double) sum * QUANTILES) {
+        quantiles.add(slot.getKey());
+      }
+    }
+    return quantiles;
   }
 }

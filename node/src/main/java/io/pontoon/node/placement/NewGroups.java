@@ -18,32 +18,56 @@ public final class NewGroups {
   private final ClusterLayout layout;
   private final NodeSpace space;
 
+  private final NodeShares shares;
+
   /** The bytes that each new group is expected to take over from the others. */
-  private final long share;
+  private long share;
 
   /** The bytes that each node will hand to the new groups, and has not been given back. */
   private final long[] freed;
 
+  private int nextId;
   private String refusal = "";
 
-  /** {@code count}: how many groups are added. */
-  public NewGroups(ClusterMap map, Liveness liveness, Load load, int count) {
-    layout = new ClusterLayout(map, liveness, PlacementLimits.DEFAULT);
-    space = new NodeSpace(layout, load);
+  NewGroups(PlanBuilder plan) {
+    layout = plan.clusterLayout;
+    space = plan.space;
+    shares = plan.shares;
     freed = new long[layout.nodeIds.length];
+    nextId = layout.map.nextGroup();
+  }
+
+  /** For so many groups that take their slots from all others. */
+  public NewGroups(ClusterMap map, Liveness liveness, Load load, int count) {
+    this(
+        new PlanBuilder(
+            new ClusterLayout(map, liveness, PlacementLimits.DEFAULT),
+            load,
+            PlacementLimits.DEFAULT));
+    takeFromAll(count);
+  }
+
+  /** The next {@code count} groups take their slots from all others. */
+  void takeFromAll(int count) {
     long weights = count;
     for (GroupInfo group : layout.groups) {
       weights += group.id() == GroupInfo.META ? 0 : group.weight();
     }
-    long each = 0;
     for (int g = 0; g < layout.holders.length; g++) {
       long part = space.size(g) / weights;
-      each += part;
+      share += part;
       for (int node : layout.holders[g]) {
         freed[node] += part * count;
       }
     }
-    share = each;
+  }
+
+  /** The next group takes so many bytes from one other. */
+  void takeFrom(int g, long bytes) {
+    share = bytes;
+    for (int node : layout.holders[g]) {
+      freed[node] += bytes;
+    }
   }
 
   /** The IDs of the next group's nodes; empty if it does not fit, see {@link #refusal}. */
@@ -51,7 +75,10 @@ public final class NewGroups {
     List<Integer> left =
         new ArrayList<>(
             IntStream.range(0, freed.length).filter(node -> layout.takes[node]).boxed().toList());
-    left.sort(Comparator.comparingInt(node -> layout.load[node]));
+    left.sort(
+        Comparator.<Integer>comparingInt(node -> layout.load[node])
+            .thenComparingInt(
+                node -> shares.lanes(node) == 1 ? 0 : shares.crowdingOfNew(nextId, node)));
     int[] zones = new int[layout.zoneCount];
     int[] chosen = new int[copies];
     for (int i = 0; i < copies; i++) {
@@ -66,10 +93,12 @@ public final class NewGroups {
       left.remove(Integer.valueOf(best));
       zones[layout.zones[best]]++;
       layout.load[best]++;
+      shares.addNew(nextId, best);
       space.add(best, growth(best));
       freed[best] = Math.max(0, freed[best] - share);
       chosen[i] = layout.nodeIds[best];
     }
+    nextId++;
     return Arrays.stream(chosen).boxed().toList();
   }
 

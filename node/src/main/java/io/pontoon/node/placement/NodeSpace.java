@@ -4,6 +4,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
 import io.pontoon.common.topology.GroupInfo.Role;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -49,6 +50,8 @@ final class NodeSpace {
   /** The reported size of each replica, by {@link #key}. */
   private final Map<Long, Long> held = new TreeMap<>();
 
+  private final Map<Integer, List<Integer>> sizeQuantiles = new TreeMap<>();
+
   NodeSpace(ClusterLayout layout, Load load) {
     this.layout = layout;
     int nodes = layout.nodeIds.length;
@@ -76,6 +79,9 @@ final class NodeSpace {
       int g = layout.group(group.id());
       if (g >= 0) {
         held.put(key(g, node), group.bytes());
+        if (!group.sizeQuantiles().isEmpty()) {
+          sizeQuantiles.put(g, group.sizeQuantiles());
+        }
       }
     }
   }
@@ -105,6 +111,16 @@ final class NodeSpace {
   /** A group's size; 0 if it is not known. */
   long size(int g) {
     return Math.max(0, sizes[g]);
+  }
+
+  /** Where in its slots a large group's data lies; empty if that was not reported. */
+  List<Integer> sizeQuantiles(int g) {
+    return sizeQuantiles.getOrDefault(g, List.of());
+  }
+
+  /** The report of a node that is alive; null if it has sent none lately. */
+  @Nullable LoadReport report(int node) {
+    return reports[node];
   }
 
   /** Whether a node's first report is about to arrive, so that a decision should wait for it. */

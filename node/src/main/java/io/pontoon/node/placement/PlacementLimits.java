@@ -21,12 +21,25 @@ public record PlacementLimits(
     int slotMoves,
     int slotMovesPerGroup,
     long removeAfterMillis,
-    int slotMovesPerNode) {
+    int slotMovesPerNode,
+    Thresholds thresholds) {
+  /**
+   * When size and load make placement act.
+   *
+   * @param groupBytesMax a larger group is split
+   * @param workMin a node with less work, in plain commands a second, is never overloaded; 0: no
+   *     node is
+   * @param afterMillis how long an overload lasts before leaders move
+   */
+  public record Thresholds(long groupBytesMax, int workMin, long afterMillis) {
+    public static final Thresholds DEFAULT = new Thresholds(1L << 30, 200, 4_000);
+  }
+
   /** Stands for no limit. */
   public static final int UNLIMITED = Integer.MAX_VALUE;
 
   public static final PlacementLimits DEFAULT =
-      new PlacementLimits(60_000, UNLIMITED, 2, 8, UNLIMITED, 32, 10_000, 64);
+      new PlacementLimits(60_000, UNLIMITED, 2, 8, UNLIMITED, 32, 10_000, 64, Thresholds.DEFAULT);
 
   public PlacementLimits {
     if (deadAfterMillis < 1
@@ -58,6 +71,7 @@ public record PlacementLimits(
         slotMoves,
         slotMovesPerGroup,
         removeAfterMillis,
-        UNLIMITED);
+        UNLIMITED,
+        Thresholds.DEFAULT);
   }
 }

@@ -4,9 +4,29 @@ import io.pontoon.node.meta.MapChange;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The changes that placement asks for, and those that it holds back because nothing has room. */
+/**
+ * The changes that placement asks for, and what it cannot remedy.
+ *
+ * @param decisions what the changes do and why, one sentence each; slots that follow the ring have
+ *     none
+ * @param overloaded the IDs of the groups that contribute to an overload, see {@link
+ *     Load#overloadMillis}
+ */
 @NullMarked
-public record Plan(List<MapChange> changes, Blocked blocked) {
+public record Plan(
+    List<MapChange> changes,
+    List<String> decisions,
+    Blocked blocked,
+    List<Integer> overloaded,
+    List<HotSlot> hotSlots) {
+  /**
+   * A slot with more work than a lane should have. It cannot be split.
+   *
+   * @param work in plain commands a second
+   * @param busy the share of a lane's time that it takes
+   */
+  public record HotSlot(int slot, int group, long work, double busy) {}
+
   /**
    * Replicas and slots that have to move and fit nowhere.
    *

@@ -3,6 +3,8 @@ package io.pontoon.node.placement;
 import io.pontoon.node.meta.MapChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A plan while it is made: the changes so far, and how much there is still room for. No group is
@@ -12,9 +14,13 @@ final class PlanBuilder {
   final ClusterLayout clusterLayout;
   final Load load;
   final NodeSpace space;
+  final NodeShares shares;
   final PlacementLimits placementLimits;
 
   private final List<MapChange> changes = new ArrayList<>();
+  private final List<String> decisions = new ArrayList<>();
+  private final boolean prefersZone;
+  private boolean reshaped;
   private int leadMoves;
   private int blockedReplicas;
   private int blockedSlots;
@@ -25,7 +31,11 @@ final class PlanBuilder {
     this.load = load;
     this.placementLimits = placementLimits;
     space = new NodeSpace(clusterLayout, load);
+    shares = new NodeShares(clusterLayout, space);
     leadMoves = handingOver();
+    prefersZone =
+        IntStream.range(0, clusterLayout.zones.length)
+            .anyMatch(node -> clusterLayout.zones[node] == clusterLayout.leaderZone && isFit(node));
   }
 
   /** Groups that are led by another than should lead them, although that one is there. */
@@ -42,8 +52,9 @@ final class PlanBuilder {
     return count;
   }
 
-  Plan build() {
-    return new Plan(List.copyOf(changes), new Plan.Blocked(blockedReplicas, blockedSlots, reason));
+  Plan build(List<Integer> overloaded, List<Plan.HotSlot> hotSlots) {
+    Plan.Blocked blocked = new Plan.Blocked(blockedReplicas, blockedSlots, reason);
+    return new Plan(List.copyOf(changes), List.copyOf(decisions), blocked, overloaded, hotSlots);
   }
 
   /** A replica of this group has to be placed, and does not fit even on this node. */
@@ -72,11 +83,24 @@ final class PlanBuilder {
 
   /** Whether a node may be given leaderships. */
   boolean mayLead(int node) {
+    return isFit(node) && !isOutsideLeaderZone(node);
+  }
+
+  boolean isOutsideLeaderZone(int node) {
+    return prefersZone && clusterLayout.zones[node] != clusterLayout.leaderZone;
+  }
+
+  private boolean isFit(int node) {
     return clusterLayout.takes[node] && space.isFitToLead(node);
   }
 
-  void add(MapChange change) {
+  void depart(int slot, int from, int to) {
+    changes.add(new MapChange.Depart(slot, from, to));
+  }
+
+  void add(MapChange change, String what, String why) {
     changes.add(change);
+    decisions.add(what + ", because " + why);
   }
 
   boolean hasRoomForReplicas() {
@@ -94,28 +118,111 @@ final class PlanBuilder {
         || space.isAwaited(node);
   }
 
-  void move(int g, int from, int to) {
-    changes.add(
-        new MapChange.Move(
-            clusterLayout.groupId(g), clusterLayout.nodeIds[from], clusterLayout.nodeIds[to]));
-    space.move(g, from, to);
-    clusterLayout.move(g, from, to);
+  /** Whether a replica that could stay may move now, and keeps its group as spread as it is. */
+  boolean mayMove(int g, int from, int to) {
+    return clusterLayout.free[g]
+        && hasRoomForReplicas()
+        && !isFull(to)
+        && clusterLayout.canTake(g, to)
+        && clusterLayout.mayChangeZone(g, clusterLayout.zones[from], clusterLayout.zones[to])
+        && space.fitsForBalance(g, from, to);
+  }
+
+  /** Whether a group has contributed to an overload for so many times the usual delay. */
+  boolean hasLasted(int g, double delays) {
+    return load.overloadMillis(clusterLayout.groupId(g))
+        >= delays * placementLimits.thresholds().afterMillis();
+  }
+
+  void move(int g, int from, int to, String why) {
+    add(
+        new MapChange.Move(clusterLayout.groupId(g), id(from), id(to)),
+        "move the replica of " + group(g) + " from node " + id(from) + " to node " + id(to),
+        why);
+    count(g, from, to);
+  }
+
+  /** Moves the replica that should lead a group, with its leadership. */
+  void moveLeader(int g, int to, String why) {
+    int from = clusterLayout.holders[g][0];
+    add(
+        new MapChange.MoveLeader(clusterLayout.groupId(g), id(from), id(to)),
+        "move the leading replica of " + group(g) + " from node " + id(from) + " to node " + id(to),
+        why);
+    count(g, from, to);
+    clusterLayout.lead(g, to);
   }
 
   void grow(int g, int to) {
-    changes.add(new MapChange.Grow(clusterLayout.groupId(g), clusterLayout.nodeIds[to]));
-    space.move(g, -1, to);
-    clusterLayout.move(g, -1, to);
+    add(
+        new MapChange.Grow(clusterLayout.groupId(g), id(to)),
+        "add a replica of " + group(g) + " on node " + id(to),
+        "the group has too few");
+    count(g, -1, to);
   }
 
   void shrink(int g, int from) {
-    changes.add(new MapChange.Shrink(clusterLayout.groupId(g), clusterLayout.nodeIds[from]));
-    clusterLayout.move(g, from, -1);
+    add(
+        new MapChange.Shrink(clusterLayout.groupId(g), id(from)),
+        "remove the replica of " + group(g) + " from node " + id(from),
+        "the group has too many");
+    count(g, from, -1);
   }
 
-  void lead(int g, int node) {
-    changes.add(new MapChange.Lead(clusterLayout.groupId(g), clusterLayout.nodeIds[node]));
+  private void count(int g, int from, int to) {
+    if (to >= 0) {
+      space.move(g, from, to);
+    }
+    shares.move(g, from, to);
+    clusterLayout.move(g, from, to);
+  }
+
+  void lead(int g, int node, String why) {
+    add(
+        new MapChange.Lead(clusterLayout.groupId(g), id(node)),
+        "let node " + id(node) + " lead " + group(g),
+        why);
     clusterLayout.lead(g, node);
     leadMoves++;
+  }
+
+  /** Changes the ring; a plan does so once at most. */
+  void reshape(MapChange.Reshape change, String what, String why) {
+    add(change, what, why);
+    reshaped = true;
+  }
+
+  /** Whether the plan changes the ring, which the rest of it does not see. */
+  boolean isReshaped() {
+    return reshaped;
+  }
+
+  boolean isEmpty() {
+    return changes.isEmpty();
+  }
+
+  private int id(int node) {
+    return clusterLayout.nodeIds[node];
+  }
+
+  private String group(int g) {
+    return "group " + clusterLayout.groupId(g);
+  }
+
+  /** Names a few groups by their IDs, and counts many. */
+  static String groups(List<Integer> ids) {
+    return ids.size() > 6
+        ? ids.size() + " groups"
+        : ids.stream()
+            .map(String::valueOf)
+            .collect(Collectors.joining(", ", ids.size() == 1 ? "group " : "groups ", ""));
+  }
+
+  /** Why a node cannot keep what it has. */
+  String whyUnfit(int node) {
+    String state = clusterLayout.isAlive(node) ? " has no room" : " is dead";
+    return "node "
+        + id(node)
+        + (clusterLayout.map.nodes().get(node).isActive() ? state : " is leaving");
   }
 }

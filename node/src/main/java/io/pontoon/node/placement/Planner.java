@@ -1,6 +1,7 @@
 package io.pontoon.node.placement;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.List;
 
@@ -14,9 +15,12 @@ import java.util.List;
  * it would otherwise have to be done twice:
  *
  * <ol>
+ *   <li>the {@linkplain GroupCount number of groups};
  *   <li>repairs: replicas of nodes that are lost or leaving, groups with too few or too many;
  *   <li>replicas spread over zones, then evenly over nodes;
- *   <li>leads, evenly over nodes.
+ *   <li>leads, evenly over nodes;
+ *   <li>while no slot moves: lanes, {@linkplain LoadBalancer load}, {@linkplain GroupSplits splits}
+ *       and {@linkplain ReplicaExchange bytes}.
  * </ol>
  *
  * <p>While an active node is dead and may yet be back in time, nothing is evened out. If its place
@@ -41,15 +45,63 @@ public final class Planner {
       ClusterMap map, Liveness liveness, Load load, PlacementLimits placementLimits) {
     ClusterLayout clusterLayout = new ClusterLayout(map, liveness, placementLimits);
     PlanBuilder planBuilder = new PlanBuilder(clusterLayout, load, placementLimits);
+    boolean isComplete = !clusterLayout.awaitsSomebody && planBuilder.shares.areKnown();
+    boolean mayReshape =
+        isComplete && map.ring().rebalancing() && !map.rules().change().isInProgress();
+    GroupLoads loads = new GroupLoads(planBuilder);
+    List<Integer> overloaded = loads.overloadedGroups();
+    List<Plan.HotSlot> hotSlots = loads.hotSlots();
+    if (mayReshape && PlacementOptions.hasAutoShards(map)) {
+      new GroupCount(planBuilder, loads).adjust();
+    }
     boolean repaired = ReplicaRepair.add(planBuilder);
-    if (repaired && !clusterLayout.awaitsSomebody && ReplicaBalancer.add(planBuilder)) {
+    if (repaired
+        && !clusterLayout.awaitsSomebody
+        && !planBuilder.isReshaped()
+        && !planBuilder.shares.areAwaited()
+        && ReplicaBalancer.add(planBuilder)) {
       LeaderBalancer.add(planBuilder);
+      if (mayReshape
+          && planBuilder.isEmpty()
+          && clusterLayout.changing == 0
+          && load.restMillis() > 0) {
+        refine(planBuilder, loads);
+      }
     }
     SlotRebalancer slotRebalancer = new SlotRebalancer(planBuilder);
-    if (map.ring().rebalancing()) {
+    if (map.ring().rebalancing() && !planBuilder.isReshaped()) {
       slotRebalancer.send(map.ring().targets().toArray());
     }
     slotRebalancer.forgetEmpty();
-    return planBuilder.build();
+    return planBuilder.build(overloaded, hotSlots);
+  }
+
+  /** Takes the first step that finds something to do. No step undoes an earlier one. */
+  private static void refine(PlanBuilder plan, GroupLoads loads) {
+    ClusterMap map = plan.clusterLayout.map;
+    // Sizes and loads are measured over some seconds, so they lag behind slots that have moved.
+    boolean isMeasured =
+        plan.load.restMillis()
+            >= LoadBalancer.SLOTS_AFTER * plan.placementLimits.thresholds().afterMillis();
+    boolean mayMoveLeaders = map.ring().manualLeaders().isEmpty();
+    boolean mayExchange = mayMoveLeaders && map.groups().stream().noneMatch(GroupInfo::isLeaving);
+    LeaderExchange leaders = new LeaderExchange(plan);
+    LoadBalancer balancer = new LoadBalancer(plan, loads, leaders);
+    step(plan, mayMoveLeaders, leaders::spreadOverLanes);
+    step(plan, mayMoveLeaders, balancer::moveLeaders);
+    step(plan, mayMoveLeaders, balancer::moveReplicas);
+    step(
+        plan,
+        isMeasured && PlacementOptions.hasAutoShards(map),
+        () -> new GroupSplits(plan, loads, new GroupCount(plan, loads)).add());
+    step(plan, isMeasured && mayMoveLeaders, balancer::moveSlots);
+    step(plan, mayExchange, () -> new ReplicaExchange(plan).evenLanes());
+    step(plan, isMeasured && mayExchange, () -> new ReplicaExchange(plan).evenBytes());
+  }
+
+  private static void step(PlanBuilder plan, boolean allowed, Runnable step) {
+    if (allowed && plan.isEmpty()) {
+      step.run();
+    }
   }
 }

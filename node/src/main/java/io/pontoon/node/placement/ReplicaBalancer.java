@@ -5,12 +5,13 @@ import java.util.Arrays;
 
 /**
  * Replicas that could stay, but had better be elsewhere: first so that each group is spread over
- * the zones as evenly as there are nodes for it, then so that all nodes hold the same number, or
- * one more.
+ * the zones as evenly as there are nodes for it, then so that all nodes hold their {@linkplain
+ * NodeShares shares}, or one more.
  *
  * <p>For the second a replica may go to another node of its zone, or to a zone where its group has
  * fewer: neither makes a group less spread. Which of a node's replicas goes is decided by what it
- * costs: rather one that does not lead, and rather a small one.
+ * costs: rather one that does not lead, then one that goes from a crowded lane to an empty one,
+ * then a small one.
  */
 final class ReplicaBalancer {
   private final PlanBuilder planBuilder;
@@ -44,6 +45,7 @@ final class ReplicaBalancer {
       // Where somebody has to go anyway and cannot yet, the zones are looked at when it has gone.
       if (clusterLayout.free[g] && isFit(g)) {
         overZones(g);
+        intoLeaderZone(g);
         if (!done && !planBuilder.hasRoomForReplicas()) {
           return;
         }
@@ -85,6 +87,29 @@ final class ReplicaBalancer {
     spread(g, from, counts[emptiest]);
   }
 
+  /** With more zones than replicas, a group may have none where it should be led. */
+  private void intoLeaderZone(int g) {
+    int zone = clusterLayout.leaderZone;
+    if (zone < 0
+        || counts[zone] > 0
+        || !clusterLayout.free[g]
+        || clusterLayout.groupId(g) == GroupInfo.META) {
+      return;
+    }
+    int from = clusterLayout.holders[g][clusterLayout.holders[g].length - 1];
+    int to = -1;
+    for (int node = 0; node < clusterLayout.takes.length; node++) {
+      if (clusterLayout.zones[node] == zone
+          && planBuilder.mayMove(g, from, node)
+          && (to < 0 || clusterLayout.load[node] < clusterLayout.load[to])) {
+        to = node;
+      }
+    }
+    if (to >= 0) {
+      planBuilder.move(g, from, to, "the group has no replica in the leader-zone");
+    }
+  }
+
   /** Moves a replica to a node with room in one of the zones that have so many of its group. */
   private void spread(int g, int from, int replicas) {
     int to = -1;
@@ -109,7 +134,7 @@ final class ReplicaBalancer {
     } else if (to < 0 || !planBuilder.hasRoomForReplicas()) {
       done = false;
     } else {
-      planBuilder.move(g, from, to);
+      planBuilder.move(g, from, to, "the group has too many replicas in one zone");
     }
   }
 
@@ -136,7 +161,13 @@ final class ReplicaBalancer {
         if (g < 0) {
           break;
         }
-        planBuilder.move(g, path[i - 1], path[i]);
+        planBuilder.move(
+            g,
+            path[i - 1],
+            path[i],
+            "node "
+                + clusterLayout.nodeIds[path[path.length - 1]]
+                + " holds less than its share of the replicas");
         moved = true;
       }
       if (!moved) {
@@ -164,7 +195,7 @@ final class ReplicaBalancer {
     long least = 0;
     for (int g : held.groups[from]) {
       if (held.mayGo(g, from, to)) {
-        long cost = cost(g, from);
+        long cost = cost(g, from, to);
         if (chosen < 0 || cost < least) {
           chosen = g;
           least = cost;
@@ -174,11 +205,14 @@ final class ReplicaBalancer {
     return chosen;
   }
 
-  private long cost(int g, int from) {
-    long bytes =
-        Math.clamp(planBuilder.load.bytes(clusterLayout.groupId(g)), 0, Long.MAX_VALUE >> 2);
+  private long cost(int g, int from, int to) {
+    long bytes = Math.clamp(planBuilder.load.bytes(clusterLayout.groupId(g)), 0, 1L << 47);
+    int crowding = planBuilder.shares.crowding(g, to) - planBuilder.shares.crowding(g, from);
+    long lanes = (long) (Math.clamp(crowding, -2048, 2047) + 2048) << 48;
     boolean leads = clusterLayout.holders[g][0] == from;
-    return (clusterLayout.groupId(g) == GroupInfo.META ? 1L << 62 : leads ? 1L << 61 : 0) + bytes;
+    return (clusterLayout.groupId(g) == GroupInfo.META ? 1L << 62 : leads ? 1L << 61 : 0)
+        + lanes
+        + bytes;
   }
 
   /** What each node holds as the plan begins, and where that could be. */
@@ -249,7 +283,8 @@ final class ReplicaBalancer {
       int[] fitting = new int[groups[node].length];
       int count = 0;
       for (int g : groups[node]) {
-        if (clusterLayout.free[g] && fits(g, clusterLayout.zones[node], zone)) {
+        if (clusterLayout.free[g]
+            && clusterLayout.mayChangeZone(g, clusterLayout.zones[node], zone)) {
           fitting[count++] = g;
         }
       }
@@ -259,22 +294,8 @@ final class ReplicaBalancer {
     boolean mayGo(int g, int from, int to) {
       return clusterLayout.free[g]
           && !clusterLayout.holds(g, to)
-          && fits(g, clusterLayout.zones[from], clusterLayout.zones[to])
+          && clusterLayout.mayChangeZone(g, clusterLayout.zones[from], clusterLayout.zones[to])
           && space.fitsForBalance(g, from, to);
-    }
-
-    private boolean fits(int g, int from, int to) {
-      if (from == to) {
-        return true;
-      }
-      int less = 0;
-      for (int holder : clusterLayout.holders[g]) {
-        if (!clusterLayout.unfit[holder]) {
-          int zone = clusterLayout.zones[holder];
-          less += zone == from ? 1 : zone == to ? -1 : 0;
-        }
-      }
-      return less > 0;
     }
   }
 }

@@ -142,7 +142,7 @@ final class ReplicaRepair {
       done = false;
       return;
     }
-    planBuilder.lead(g, to);
+    planBuilder.lead(g, to, planBuilder.whyUnfit(from));
     if (g != clusterLayout.group(0)) {
       leads[from]--;
       leads[to]++;
@@ -184,7 +184,7 @@ final class ReplicaRepair {
           && counts[clusterLayout.zones[node]] == zones
           && !planBuilder.isFull(node)
           && planBuilder.space.fitsReplica(g, node)
-          && (best < 0 || clusterLayout.load[node] < clusterLayout.load[best])) {
+          && (best < 0 || isEmptier(g, node, best))) {
         best = node;
       }
     }
@@ -193,9 +193,18 @@ final class ReplicaRepair {
     } else if (from < 0) {
       planBuilder.grow(g, best);
     } else {
-      planBuilder.move(g, from, best);
+      planBuilder.move(g, from, best, planBuilder.whyUnfit(from));
     }
     return true;
+  }
+
+  private boolean isEmptier(int g, int one, int other) {
+    int more = clusterLayout.load[one] - clusterLayout.load[other];
+    boolean hasLanes = planBuilder.shares.lanes(one) > 1;
+    return more < 0
+        || (more == 0
+            && hasLanes
+            && planBuilder.shares.crowding(g, one) < planBuilder.shares.crowding(g, other));
   }
 
   /**

@@ -105,7 +105,7 @@ final class SlotRebalancer {
         if (next[g] < ends[g]) {
           int slot = slots[next[g]++];
           int from = clusterLayout.groupId(g);
-          planBuilder.add(new MapChange.Depart(slot, from, desired[slot]));
+          planBuilder.depart(slot, from, desired[slot]);
           sending[g]++;
           receiving[clusterLayout.group(desired[slot])]++;
           count(g, clusterLayout.group(desired[slot]));
@@ -190,7 +190,7 @@ final class SlotRebalancer {
           && receiving[g] == 0
           && planBuilder.load.emptyMillis(id) > 0
           && planBuilder.load.emptyMillis(id) >= planBuilder.placementLimits.removeAfterMillis()) {
-        planBuilder.add(new MapChange.RemoveGroup(id));
+        planBuilder.add(new MapChange.RemoveGroup(id), "remove group " + id, "its slots have left");
       }
     }
   }

@@ -151,6 +151,9 @@ final class BatchExecutor {
   /** Whether a router waits for the current batch at this replica. */
   private boolean awaited;
 
+  /** Whether only the leader could serve the current batch. */
+  private boolean asLeader;
+
   /** The index of the current entry. */
   private long entry;
 
@@ -311,6 +314,7 @@ final class BatchExecutor {
     session = inSession ? reader.session() : 0;
     seq = reader.seq();
     awaited = batchOrigin != null;
+    asLeader = awaited;
     if (inSession && sessions.isGivenUp(session, seq)) {
       refuse(reader.commands().count());
     } else {
@@ -405,6 +409,7 @@ final class BatchExecutor {
       keyspace.noTouch(CommandCodec.isNoTouch(bytes, at));
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
+      int began = at;
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
       if (large.isReference(spec) && !redirected && session != 0) {
         runUpload(flags, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
@@ -431,7 +436,7 @@ final class BatchExecutor {
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execute(spec, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
+      execute(spec, at - began, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
       afterCommand(now, seed + i);
@@ -478,14 +483,15 @@ final class BatchExecutor {
     } else {
       alike &= spec.isWrite();
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execute(spec, room, now, seed, overMemory);
+      execute(spec, 0, room, now, seed, overMemory);
       large.end(execution); // a value that it has stored must not stay shared with its upload
       afterCommand(now, seed);
     }
   }
 
-  /** Executes the current command, and adds its reply. */
-  private void execute(CommandSpec spec, int room, long now, long seed, boolean overMemory) {
+  /** Executes the current command, which has so many bytes in its batch, and adds its reply. */
+  private void execute(
+      CommandSpec spec, int bytes, int room, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
     boolean isFull = replies.length() > ORDERED_REPLIES_MAX;
     boolean fetches = !state.uploads.limits().isNone();
@@ -510,8 +516,11 @@ final class BatchExecutor {
         execution.script.overMemory(overMemory);
       }
       long steps = execution.work().steps();
+      slots.traffic().begin(spec, execution.args(), keyspace.rules(), asLeader);
       commands.run(execution);
-      budget.spend(spec.isWrite() ? execution.work().steps() - steps : 0);
+      steps = execution.work().steps() - steps;
+      slots.traffic().end(bytes + reply.length(), steps);
+      budget.spend(spec.isWrite() ? steps : 0);
       noteAllChanged();
       if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
         addLong();
@@ -700,6 +709,7 @@ final class BatchExecutor {
     execution.unixAhead(unixAhead);
     session = 0;
     awaited = true;
+    asLeader = strong;
     readSeed = mix(readSeed + now);
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;

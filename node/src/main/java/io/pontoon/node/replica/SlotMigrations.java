@@ -76,7 +76,8 @@ public final class SlotMigrations implements KeyChangeListener {
     this.proposals = proposals;
   }
 
-  private SlotStateMachine slots() {
+  /** The slots of the replica's current state machine; null in the meta group. */
+  public SlotStateMachine slots() {
     return replica.machine() instanceof KeyspaceStateMachine keyspace ? keyspace.slots() : null;
   }
 

@@ -14,13 +14,14 @@ import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.SlotMessages;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.LoadReport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Where others reach the {@link Controller}: users through their routers, nodes that want to join,
- * and leaders of groups whose slots have arrived. Reading is done on event loops, the rest on the
- * thread of the node's files, where the controller works too.
+ * and leaders of groups whose slots have arrived. Reading is done on event loops, joins on the
+ * thread of the node's files, and the rest on the controller's thread.
  */
 final class ControllerEndpoint {
   private static final long TICK_NANOS = 250_000_000;
@@ -29,6 +30,8 @@ final class ControllerEndpoint {
   private final Controller controller;
   private final Controller.Environment around;
   private final Scheduler thread;
+  private final Scheduler files;
+  private final AtomicBoolean mapWaits = new AtomicBoolean();
   private final Predicate<NodeInfo> there;
   private final Supplier<LoadReport> report;
   private boolean departing;
@@ -42,12 +45,14 @@ final class ControllerEndpoint {
       Controller controller,
       Controller.Environment around,
       Scheduler thread,
+      Scheduler files,
       Predicate<NodeInfo> there,
       Supplier<LoadReport> report) {
     this.report = report;
     this.controller = controller;
     this.around = around;
     this.thread = thread;
+    this.files = files;
     this.there = there;
   }
 
@@ -57,9 +62,9 @@ final class ControllerEndpoint {
 
   private void tick() {
     if (!stopped) {
+      thread.schedule(this::tick, TICK_NANOS); // first, so that a failed plan is not the last
       controller.tick();
       departSoon();
-      thread.schedule(this::tick, TICK_NANOS);
     }
   }
 
@@ -82,10 +87,17 @@ final class ControllerEndpoint {
     stopped = true;
   }
 
-  /** The map has changed; on the thread. */
-  void onMap(ClusterMap map) {
+  /** The map has changed; on the files' thread. The controller sees only the newest of many. */
+  void onMap() {
+    if (mapWaits.compareAndSet(false, true)) {
+      thread.execute(this::followMap);
+    }
+  }
+
+  private void followMap() {
+    mapWaits.set(false);
     if (!stopped) {
-      controller.onMap(map);
+      controller.onMap(around.map());
       departSoon();
     }
   }
@@ -118,7 +130,7 @@ final class ControllerEndpoint {
       }
       case Frame.JOIN -> {
         JoinRequest request = Frame.message(JoinRequest.class, body);
-        thread.execute(() -> join(from, request));
+        files.execute(() -> join(from, request));
       }
       case Frame.LOAD_REQUEST -> thread.execute(() -> answerPoll(from));
       case Frame.LOAD_REPORT -> {

@@ -1,29 +1,76 @@
 package io.pontoon.node.server;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.Disk;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplicaStatus;
-import io.pontoon.node.lane.Lane;
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.LaneReport;
 import io.pontoon.node.lane.Lanes;
 import io.pontoon.node.placement.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Builds this node's report for the controller from the latest reports of its lanes. */
+/** Builds this node's report for the controller from the latest measurements of its lanes. */
 @NullMarked
-final class LoadReporter {
-  private LoadReporter() {}
+final class LoadReporter implements Supplier<LoadReport> {
+  /** By default that is 4 MB of heap, of which an idle replica takes an eighth. */
+  private static final long BUFFERS_OF_REPLICA = 1 << 20;
 
-  static LoadReport report(Lanes lanes, Disk disk, long memoryMax) {
+  private static final long MEMORY_OF_REPLICA = 2 << 20;
+  private static final int REPLICAS_MIN = 24;
+  private static final int REPLICAS_MAX = 1_000;
+
+  private final Lanes lanes;
+  private final Disk disk;
+  private final Supplier<ClusterMap> map;
+  private final long memoryMax;
+  private final int replicasMax;
+  private final List<LaneLoad> loads;
+
+  LoadReporter(NodeConfig config, Lanes lanes, Disk disk, Supplier<ClusterMap> map) {
+    this.lanes = lanes;
+    this.disk = disk;
+    this.map = map;
+    memoryMax = config.get(NodeConfig.MEMORY_MAX);
+    long byHeap = NodeSettings.bufferBytes(config) / BUFFERS_OF_REPLICA;
+    long fit = memoryMax == 0 ? byHeap : Math.min(byHeap, memoryMax / MEMORY_OF_REPLICA);
+    replicasMax = Math.clamp(fit, REPLICAS_MIN, REPLICAS_MAX);
+    long largeBytes = config.get(PlacementConfig.GROUP_BYTES_MAX);
+    loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes)).toList();
+  }
+
+  /** Exports the lanes' measurements, which the controller's polls refresh. */
+  void register(Metrics metrics) {
+    for (int lane = 0; lane < loads.size(); lane++) {
+      LaneLoad load = loads.get(lane);
+      metrics.gauge(MetricName.LANE_WORK, Integer.toString(lane), load::executed);
+      metrics.gauge(
+          MetricName.LANE_LOAD,
+          Integer.toString(lane),
+          () -> load.latest().values().stream().mapToLong(LoadReport.Group::work).sum());
+    }
+  }
+
+  /** Also starts the measurement for the next report, so that a stalled lane delays none. */
+  @Override
+  public LoadReport get() {
     List<LoadReport.Group> groups = new ArrayList<>();
     long used = 0;
-    for (Lane lane : lanes.all()) {
-      LaneReport report = lane.report();
+    for (int lane = 0; lane < loads.size(); lane++) {
+      LaneReport report = lanes.all().get(lane).report();
+      Map<Integer, LoadReport.Group> measured = loads.get(lane).latest();
       used += report.dataBytes();
       for (ReplicaStatus replica : report.replicas()) {
-        groups.add(new LoadReport.Group(replica.group(), replica.dataBytes()));
+        LoadReport.Group idle = new LoadReport.Group(replica.group(), replica.dataBytes());
+        groups.add(measured.getOrDefault(replica.group(), idle));
       }
+      loads.get(lane).refresh(map.get().ring().pins());
     }
     return new LoadReport(
         used,
@@ -32,6 +79,8 @@ final class LoadReporter {
         disk.freeBytes(),
         disk.totalBytes(),
         lanes.fitness().isUnfit(),
-        groups);
+        groups,
+        loads.size(),
+        replicasMax);
   }
 }

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * A running node: a {@link NodeCore} on the machine's own clocks, files and sockets.
  *
  * <p>Threads: one event loop for each lane, on which the node's own clients may be served, too, one
- * for snapshots and other files, and one for the log, which does little when there is only one
- * lane.
+ * for snapshots and other files, one for the controller, and one for the log, which does little
+ * when there is only one lane.
  */
 public final class Node implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(Node.class);
@@ -47,6 +47,7 @@ public final class Node implements AutoCloseable {
   private final Disk disk;
   private final NettyLoops loops;
   private final ScheduledExecutorService files;
+  private final ScheduledExecutorService controller;
   private final WalThread log;
   private final NodeCore core;
   private final LocalNetwork within = new LocalNetwork(PooledByteBufAllocator.DEFAULT);
@@ -97,6 +98,8 @@ public final class Node implements AutoCloseable {
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
     files = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-files"));
+    controller =
+        Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-controller"));
     log = new WalThread(name + "-wal");
     takesFaults = config.get(NodeConfig.FAULT_COMMAND) == Switch.ON;
     faults =
@@ -116,6 +119,7 @@ public final class Node implements AutoCloseable {
                 PooledByteBufAllocator.DEFAULT,
                 loops.all(),
                 scheduler(files),
+                scheduler(controller),
                 log,
                 new StartupThreads(
                     Runtime.getRuntime().availableProcessors(),
@@ -129,6 +133,7 @@ public final class Node implements AutoCloseable {
     } catch (IOException | RuntimeException refused) {
       loops.shutdown(0);
       files.shutdown();
+      controller.shutdownNow();
       if (opened != null) {
         opened.wal().close();
       }
@@ -153,6 +158,7 @@ public final class Node implements AutoCloseable {
             sound.allocator(),
             sound.loops(),
             sound.files(),
+            sound.controller(),
             sound.log(),
             sound.workers(),
             sound.membership(),
@@ -272,6 +278,7 @@ public final class Node implements AutoCloseable {
   @Override
   public void close() {
     drain();
+    controller.shutdownNow();
     core.lanes().close();
     // The lanes' event loops go last: the other threads still tell them how their work ended.
     files.shutdown();

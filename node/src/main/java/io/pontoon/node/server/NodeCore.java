@@ -38,7 +38,6 @@ import io.pontoon.node.lane.SnapshotRateLimiter;
 import io.pontoon.node.lane.SyncTimes;
 import io.pontoon.node.lane.TransferLimit;
 import io.pontoon.node.meta.MapChange;
-import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.snapshot.SnapshotDamagedException;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.Wal;
@@ -51,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -235,7 +233,7 @@ public final class NodeCore {
         lanes.tell(map, Frame.MAP_PATCH, MessageCodec.encode(patch));
       }
     }
-    controllerEndpoint.onMap(map);
+    controllerEndpoint.onMap();
     stopIfRemoved(map);
   }
 
@@ -295,15 +293,16 @@ public final class NodeCore {
     controller.automaticPins(config.get(PlacementConfig.PINS) == PlacementConfig.PinMode.AUTO);
     controller.slotsPerSecond(config.get(PlacementConfig.SLOTS_PER_SECOND));
     controller.zoneDeadAfter(config.get(PlacementConfig.ZONE_DEAD_AFTER));
-    Supplier<LoadReport> report =
-        () -> LoadReporter.report(lanes, ports.disk(), config.get(NodeConfig.MEMORY_MAX));
+    LoadReporter report = new LoadReporter(config, lanes, ports.disk(), maps::map);
+    report.register(metrics);
     controller.pollReportsWith(
         () -> {
           lanes.sendAll(Frame.LOAD_REQUEST, new byte[0]);
           controller.onReport(id(), report.get());
         });
     NodeMeters.gauges(metrics, controller);
-    return new ControllerEndpoint(controller, around, ports.files(), nodeIdentity::isThere, report);
+    return new ControllerEndpoint(
+        controller, around, ports.controller(), ports.files(), nodeIdentity::isThere, report);
   }
 
   private boolean laneWrites() {

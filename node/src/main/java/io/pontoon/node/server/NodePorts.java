@@ -16,6 +16,7 @@ import java.util.List;
  * @param disk the data directory, held by the caller
  * @param loops one for each lane, which is turned there
  * @param files where snapshots and other files are read and written
+ * @param controller where the controller plans, so that it waits for no file
  * @param log who writes what a lane does not write itself
  * @param workers who reads back what the disk holds
  * @param membership how it becomes a member of the cluster
@@ -29,6 +30,7 @@ public record NodePorts(
     ByteBufAllocator allocator,
     List<Scheduler> loops,
     Scheduler files,
+    Scheduler controller,
     WalDriver log,
     StartupWorkers workers,
     Membership.Factory membership,
@@ -37,7 +39,7 @@ public record NodePorts(
     loops = List.copyOf(loops);
   }
 
-  /** On a machine whose memory is not known. */
+  /** On a machine whose memory is not known, with the controller on the files' thread. */
   public NodePorts(
       Clock clock,
       Randomness randomness,
@@ -49,6 +51,18 @@ public record NodePorts(
       WalDriver log,
       StartupWorkers workers,
       Membership.Factory membership) {
-    this(clock, randomness, disk, network, allocator, loops, files, log, workers, membership, 0);
+    this(
+        clock,
+        randomness,
+        disk,
+        network,
+        allocator,
+        loops,
+        files,
+        files,
+        log,
+        workers,
+        membership,
+        0);
   }
 }

@@ -13,6 +13,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.DiskSpace;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.placement.PlacementLimits;
+import io.pontoon.node.placement.PlacementOptions;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.replica.ReplicaConfig;
 import io.pontoon.node.wal.Fsync;
@@ -61,6 +62,9 @@ final class NodeSettings {
       first =
           first.founded(first.settings().with(Map.of("default-expiry", Integer.toString(expiry))));
     }
+    if (!config.fixesShards() && first.version() >= ClusterVersion.LOAD_REPORTS) {
+      first = first.founded(first.settings().with(Map.of(PlacementOptions.AUTO_SHARDS, "yes")));
+    }
     return first.version() < ClusterVersion.PREFIX_RULES
         ? first
         : first.founded(config.get(NodeConfig.CLUSTER_PREFIX_RULES));
@@ -75,7 +79,11 @@ final class NodeSettings {
         orUnlimited(config.get(PlacementConfig.SLOT_MOVES)),
         config.get(PlacementConfig.SLOT_MOVES_PER_GROUP),
         config.get(PlacementConfig.GROUP_LINGERS),
-        config.get(PlacementConfig.SLOT_MOVES_PER_NODE));
+        config.get(PlacementConfig.SLOT_MOVES_PER_NODE),
+        new PlacementLimits.Thresholds(
+            config.get(PlacementConfig.GROUP_BYTES_MAX),
+            config.get(PlacementConfig.LOAD_MIN),
+            config.get(PlacementConfig.LOAD_AFTER)));
   }
 
   /** Settings say 0 for no limit. */

@@ -14,6 +14,7 @@ import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -40,6 +41,26 @@ final class ModelCluster implements Liveness, Load {
   final TreeSet<Integer> unfit = new TreeSet<>();
   boolean awaitsReports;
   boolean evicts;
+
+  /** The lanes of a node that {@link #lanesOf} does not name; 0: nodes do not report their size. */
+  int lanes;
+
+  final TreeMap<Integer, Integer> lanesOf = new TreeMap<>();
+  int replicasMax = 1_000;
+
+  /** The work a second and the bytes of slots; their groups report the sums. */
+  final TreeMap<Integer, Long> slotWork = new TreeMap<>();
+
+  final TreeMap<Integer, Long> slotBytes = new TreeMap<>();
+
+  /** The work that keeps a lane busy all the time. */
+  long laneCapacity = 1_000_000;
+
+  /** For how long each overload has lasted, and the slots have rested. */
+  long waitedMillis = 60_000;
+
+  private ClusterMap measured;
+  private final TreeMap<Integer, LoadReport.Group> measures = new TreeMap<>();
   final TreeMap<String, Integer> counts = new TreeMap<>();
   final List<MapChange> history = new ArrayList<>();
   int steps;
@@ -146,7 +167,57 @@ final class ModelCluster implements Liveness, Load {
 
   @Override
   public long bytes(int group) {
-    return bytes.getOrDefault(group, 0L);
+    return bytes.getOrDefault(group, 0L) + measure(group).bytes();
+  }
+
+  /** What a group's leader reports of {@link #slotWork} and {@link #slotBytes}. */
+  LoadReport.Group measure(int group) {
+    if (measured != map) {
+      measured = map;
+      measures.clear();
+    }
+    return measures.computeIfAbsent(
+        group,
+        _ -> {
+          TreeMap<Integer, Long> work = owned(slotWork, group);
+          TreeMap<Integer, Long> sizes = owned(slotBytes, group);
+          int busy = (int) Math.min(1000, 1000 * sum(work) / laneCapacity);
+          return new LoadReport.Group(
+              group,
+              sum(sizes),
+              sum(work),
+              busy,
+              LoadReport.quantiles(work),
+              LoadReport.quantiles(sizes));
+        });
+  }
+
+  private TreeMap<Integer, Long> owned(TreeMap<Integer, Long> bySlot, int group) {
+    TreeMap<Integer, Long> owned = new TreeMap<>(bySlot);
+    owned.keySet().removeIf(slot -> map.slots().of(slot) != group);
+    return owned;
+  }
+
+  private static long sum(TreeMap<Integer, Long> bySlot) {
+    return bySlot.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  @Override
+  public long overloadMillis(int group) {
+    return waitedMillis;
+  }
+
+  @Override
+  public long restMillis() {
+    return map.slots().equals(map.ring().targets()) ? waitedMillis : 0;
+  }
+
+  void configure(String option, String value) {
+    map = map.configured(map.settings().with(Map.of(option, value)));
+  }
+
+  Plan decide() {
+    return planner.decide(map, this, this, placementLimits);
   }
 
   @Override
@@ -162,6 +233,13 @@ final class ModelCluster implements Liveness, Load {
             held.add(new LoadReport.Group(id, size));
           }
         });
+    for (GroupInfo group :
+        slotWork.isEmpty() && slotBytes.isEmpty() ? List.<GroupInfo>of() : map.groups()) {
+      if (group.replicaOn(node) != null) {
+        LoadReport.Group its = measure(group.id());
+        held.add(leader(group.id()) == node ? its : new LoadReport.Group(its.id(), its.bytes()));
+      }
+    }
     return new LoadReport(
         held.stream().mapToLong(LoadReport.Group::bytes).sum(),
         memory.getOrDefault(node, 0L),
@@ -169,7 +247,9 @@ final class ModelCluster implements Liveness, Load {
         diskFree.getOrDefault(node, 0L),
         diskFree.containsKey(node) ? 1_000 : 0,
         unfit.contains(node),
-        held);
+        held,
+        lanesOf.getOrDefault(node, lanes),
+        replicasMax);
   }
 
   @Override
@@ -236,6 +316,7 @@ final class ModelCluster implements Liveness, Load {
     for (MapChange change : plan) {
       int to =
           switch (change) {
+            case MapChange.MoveLeader move -> move.to();
             case MapChange.Move move -> move.to();
             case MapChange.Grow grow -> grow.to();
             default -> 0;
@@ -255,13 +336,17 @@ final class ModelCluster implements Liveness, Load {
       groups.add(group.isSteady() || !decides(group) ? group : steady(group));
     }
     map = map.next(map.nodes(), groups);
-    arrive();
+    arrive(map.slots().toArray(), map.moves());
   }
 
-  private void arrive() {
-    int[] owners = map.slots().toArray();
+  /** Every slot is where the ring wants it, without the rounds that this takes. */
+  void arriveAll() {
+    arrive(map.ring().targets().toArray(), List.of());
+  }
+
+  private void arrive(int[] owners, List<SlotMove> moves) {
     List<SlotMove> left = new ArrayList<>();
-    for (SlotMove move : map.moves()) {
+    for (SlotMove move : moves) {
       if (decides(group(move.from())) && decides(group(move.to()))) {
         owners[move.slot()] = move.to();
       } else {
@@ -270,16 +355,17 @@ final class ModelCluster implements Liveness, Load {
     }
     map =
         new ClusterMap(
-            map.epoch() + 1,
-            map.cluster(),
-            map.clusterId(),
-            map.ring(),
-            map.nodes(),
-            map.groups(),
-            new SlotOwners(owners),
-            left,
-            map.epoch() + 1,
-            map.nextGroup());
+                map.epoch() + 1,
+                map.cluster(),
+                map.clusterId(),
+                map.ring(),
+                map.nodes(),
+                map.groups(),
+                new SlotOwners(owners),
+                left,
+                map.epoch() + 1,
+                map.nextGroup())
+            .founded(map.settings());
   }
 
   static boolean decides(GroupInfo group, TreeSet<Integer> without) {

@@ -285,7 +285,9 @@ class PlannerTest {
     @Test
     void aNodeSendsAndReceivesNoMoreThanItsLimit() {
       ModelCluster cluster = afterANewGroup();
-      cluster.placementLimits = new PlacementLimits(60_000, 16, 2, 8, 400, 200, 10_000, 10);
+      cluster.placementLimits =
+          new PlacementLimits(
+              60_000, 16, 2, 8, 400, 200, 10_000, 10, PlacementLimits.Thresholds.DEFAULT);
       assertEquals(10, cluster.step(), "all go to one leader");
       assertEquals(List.of(), cluster.plan());
     }

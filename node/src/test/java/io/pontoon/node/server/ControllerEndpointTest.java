@@ -92,6 +92,7 @@ class ControllerEndpointTest {
           new Controller(1, PlacementLimits.DEFAULT, Clock.system(), node -> true, CLUSTER, around),
           around,
           thread,
+          thread,
           node -> !dead.contains(node.id()),
           () -> LoadReport.UNLIMITED);
 

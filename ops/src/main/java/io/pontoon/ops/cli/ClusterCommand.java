@@ -57,7 +57,8 @@ final class ClusterCommand implements Runnable {
       @Option(
               names = "--shards",
               paramLabel = "N",
-              description = "Shard groups, at the first start (default: 6).")
+              description =
+                  "Shard groups, at the first start (default: 6, then as many as the nodes need).")
           Integer shards,
       @Option(
               names = "--routers",

@@ -150,7 +150,8 @@ final class DevCommand implements Callable<Integer> {
 
   private int start(Shutdown shutdown, PrintWriter out) throws StartupException {
     Ports ports = new Ports();
-    Layout layout = Layout.open(data, nodes, shards, ProcessLocation.LOOPBACK, ports);
+    // The nodes share one heap and one set of processors, so more groups would gain nothing.
+    Layout layout = Layout.open(data, nodes, shards, false, ProcessLocation.LOOPBACK, ports);
     Settings given = new Settings(settings);
     List<Integer> doors = ports.ofClients(layout.nodes().size(), given.lanes(), port, clientPort);
     out.println("cluster-aware clients: " + doorText(doors));

@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
  * finds the same one.
  *
  * @param nodes with their ports
- * @param groups number of groups
+ * @param shards the number of groups at the first start
+ * @param fixed whether that number stays, instead of following the cluster
  */
-public record Layout(List<NodeAddress> nodes, int shards) {
+public record Layout(List<NodeAddress> nodes, int shards, boolean fixed) {
   public static final String FILE = "cluster.yaml";
 
   /**
@@ -27,12 +28,14 @@ public record Layout(List<NodeAddress> nodes, int shards) {
    *
    * @param wantedNodes null: as it is, or three
    * @param wantedShards null: as it is, or six
+   * @param grows whether a new cluster without {@code wantedShards} adds groups by itself
    * @param ports of which the nodes get theirs
    */
   public static Layout open(
       Path dir,
       Integer wantedNodes,
       Integer wantedShards,
+      boolean grows,
       ProcessLocation processLocation,
       Ports ports)
       throws StartupException {
@@ -46,7 +49,8 @@ public record Layout(List<NodeAddress> nodes, int shards) {
     for (int id = 1; id <= (wantedNodes == null ? 3 : wantedNodes); id++) {
       nodes.add(new NodeAddress(id, processLocation.host("node" + id), ports.next(), ""));
     }
-    Layout layout = new Layout(nodes, wantedShards == null ? 6 : wantedShards);
+    Layout layout =
+        new Layout(nodes, wantedShards == null ? 6 : wantedShards, wantedShards != null || !grows);
     write(file, "# The layout of this cluster, written at its first start.\n" + layout.yaml());
     return layout;
   }
@@ -60,7 +64,10 @@ public record Layout(List<NodeAddress> nodes, int shards) {
     }
     NodeConfig config = NodeConfig.read(file, Map.of(), Map.of());
     Layout layout =
-        new Layout(config.get(NodeConfig.CLUSTER_NODES), config.get(NodeConfig.CLUSTER_SHARDS));
+        new Layout(
+            config.get(NodeConfig.CLUSTER_NODES),
+            config.get(NodeConfig.CLUSTER_SHARDS),
+            config.fixesShards());
     if (wantedNodes != null && wantedNodes != layout.nodes.size()) {
       throw new StartupException(
           dir
@@ -86,9 +93,8 @@ public record Layout(List<NodeAddress> nodes, int shards) {
   String yaml() {
     return "cluster.nodes: ["
         + nodes.stream().map(NodeAddress::toString).collect(Collectors.joining(", "))
-        + "]\ncluster.shards: "
-        + shards
-        + "\n";
+        + "]\n"
+        + (fixed ? "cluster.shards: " + shards + "\n" : "");
   }
 
   static void write(Path file, String text) throws StartupException {

@@ -101,7 +101,7 @@ public final class LocalCluster {
     }
     Ports ports = new Ports();
     ports.taken(first);
-    Layout layout = Layout.open(dir, wanted.nodes, wanted.shards, processLocation, ports);
+    Layout layout = Layout.open(dir, wanted.nodes, wanted.shards, true, processLocation, ports);
     List<Integer> doors =
         ports.ofClients(layout.nodes().size(), settings.lanes(), first, wanted.clientPort);
     String name =

@@ -266,6 +266,13 @@ final class Alerts {
         "No node of cluster "
             + NAME
             + " has room for {{ $value }} replicas and slots that have to move.");
+    warning(
+        "HotSlot",
+        10,
+        Condition.of(max(CLUSTER + ", slot", Q.gauge(MetricName.HOT_SLOT)), "> 0.5"),
+        "Slot {{ $labels.slot }} of cluster "
+            + NAME
+            + " takes more than half of a lane's time, and cannot be split.");
     critical(
         "ReplicaQuarantined",
         1,

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ConsoleState {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CONTROLLER_NANOS = SECOND_NANOS / 4;
 
   private final RouterLoop loop;
   private final List<CommandCounters> counters;
@@ -32,6 +33,8 @@ public final class ConsoleState {
   private @Nullable CompletableFuture<JsonObject> latest;
   private long latestAt;
   private long seconds;
+  private String placement = "";
+  private boolean isAsking;
 
   /** Records until the router stops. */
   public ConsoleState(List<RouterLoop> loops, Supplier<List<Member>> members) {
@@ -70,15 +73,37 @@ public final class ConsoleState {
     CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
     loop.clusterClient().askStatus(status::complete);
     latestAt = loop.now();
-    latest = status.thenApply(this::toJson);
+    latest = status.thenCombine(askController(), this::toJson);
     return latest;
   }
 
-  private JsonObject toJson(ClusterStatus cluster) {
+  /**
+   * The console must show a cluster without a controller too, so a late answer serves next time.
+   */
+  private CompletableFuture<String> askController() {
+    CompletableFuture<String> text = new CompletableFuture<>();
+    if (!isAsking && loop.clusterClient().table() != null) {
+      isAsking = true;
+      loop.clusterClient()
+          .askForChange(
+              List.of("REBALANCE", "STATUS"),
+              true,
+              answer -> {
+                isAsking = false;
+                placement = answer.done() ? answer.text() : "";
+                text.complete(placement);
+              });
+    }
+    loop.scheduler().schedule(() -> text.complete(placement), CONTROLLER_NANOS);
+    return text;
+  }
+
+  private JsonObject toJson(ClusterStatus cluster, String rebalanceStatus) {
     JsonObject state = new JsonObject();
     state.addProperty("time", loop.wallMicros() / 1000);
     state.add("traffic", traffic.toJson());
     state.add("events", events.toJson());
+    state.add("placement", PlacementJson.of(rebalanceStatus));
     Health health = new Health("down", "This router has not reached any node; start the nodes.");
     if (cluster.map() != null) {
       List<GroupView> groups = GroupView.of(cluster);

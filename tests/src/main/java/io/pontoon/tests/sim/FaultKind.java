@@ -95,11 +95,16 @@ public enum FaultKind {
   /** A prefix rule is added or removed, and keys in use move with it. */
   RULES,
   /** One lane or router loop stands still, also in the middle of a tick; the others go on. */
-  LANE_STALL;
+  LANE_STALL,
+  /**
+   * The controller adds, splits and merges groups and balances load by itself, at thresholds that a
+   * small world reaches. It moves thousands of slots, so it is asked for by name.
+   */
+  AUTO_SHARDS;
 
-  /** All that Pontoon promises to bear; the others are asked for by name. */
+  /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    return EnumSet.complementOf(EnumSet.of(CLOCK_BEYOND, LYING_DISK));
+    return EnumSet.complementOf(EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS));
   }
 
   public String word() {

@@ -6,9 +6,13 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.PlacementOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What users do to a cluster: slots, groups and nodes come and go. No fault, but a trial. */
@@ -44,7 +48,15 @@ final class MemberFaults {
       case GROUPS -> groups(map, chance);
       case LEAVE -> leave(map, chance);
       case RULES -> rules(map, chance);
+      case AUTO_SHARDS -> autoShards(map);
       default -> throw new IllegalArgumentException(fault.kind() + " is not done here");
+    }
+  }
+
+  private void autoShards(ClusterMap map) {
+    if (!PlacementOptions.hasAutoShards(map)) {
+      SortedMap<String, String> on = new TreeMap<>(Map.of(PlacementOptions.AUTO_SHARDS, "yes"));
+      nemesis.request(new MapChange.Configured(map.settings().revision(), on));
     }
   }
 

@@ -133,7 +133,7 @@ final class Nemesis {
       case SNAPSHOT -> snapshot(chance);
       case HAND_OVER -> handOver(chance);
       case MOVE -> move(chance);
-      case SLOTS, GROUPS, JOIN, LEAVE, RULES -> members.strike(fault, chance);
+      case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS -> members.strike(fault, chance);
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> {
         SimNode node = target(chance);

@@ -76,6 +76,7 @@ record Plan(
         .with(PlacementConfig.SLOT_MOVES, (int) chance.magnitude(1, 64))
         .with(PlacementConfig.SLOTS_PER_SECOND, (int) chance.magnitude(20, 5_000))
         .with(PlacementConfig.SLOT_MOVES_PER_GROUP, (int) chance.magnitude(1, 32))
+        .with(PlacementConfig.LOAD_MIN, 0)
         // Mostly manual: pins would soon leave few commands that span groups.
         .with(
             PlacementConfig.PINS,
@@ -181,7 +182,8 @@ record Plan(
     long syncNanos = chance.magnitude(100_000, 5 * MILLI);
     long thinkNanos = chance.magnitude(10 * MILLI, 200 * MILLI);
     boolean lostAreWiped = chance.chance(0.7);
-    List<Fault> faults = faults(settings, chance.stream("faults"), safety);
+    List<Fault> faults =
+        AutoShards.faults(faults(settings, chance.stream("faults"), safety), settings, safety);
     return new Plan(
         seed,
         nodes,
@@ -195,7 +197,7 @@ record Plan(
         latency,
         syncNanos,
         thinkNanos,
-        withPlacement(node, places),
+        AutoShards.config(withPlacement(node, places), settings, places),
         router,
         lostAreWiped,
         zones,

@@ -85,6 +85,10 @@ public final class TestCluster implements Target {
         new ArrayList<>(
             List.of("cluster", "start", "--dir", dir.toString(), "--port", Integer.toString(port)));
     words.addAll(List.of("--nodes", Integer.toString(nodes), "--shards", Integer.toString(shards)));
+    if (program.equals(Places.launcher())) {
+      // Tests choose keys by their group, so load must not move them.
+      words.addAll(List.of("--set", "placement.load-min=0"));
+    }
     words.addAll(List.of(more));
     return pontoon(words.toArray(String[]::new));
   }

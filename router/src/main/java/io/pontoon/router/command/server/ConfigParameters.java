@@ -221,7 +221,7 @@ final class ConfigParameters {
 
   private String refusal(ConfigOption option, String wanted) {
     return switch (option.scope()) {
-      case GROUPS, ROUTERS, ROUTER, NONE -> null;
+      case GROUPS, CONTROLLER, ROUTERS, ROUTER, NONE -> null;
       case SECURITY ->
           wanted.equalsIgnoreCase(value(option))
               ? null

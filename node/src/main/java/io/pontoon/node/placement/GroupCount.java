@@ -1,0 +1,221 @@
+package io.pontoon.node.placement;
+
+import io.pontoon.common.ring.HashRing;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.SlotOwners;
+import io.pontoon.node.meta.MapChange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.DoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Adds groups until every lane can lead one, and merges small ones while a node leaves. Slots move
+ * only to the new groups or from the merged ones, so that earlier splits are not undone.
+ */
+@NullMarked
+final class GroupCount {
+  /** A node with one lane leads two groups, so that moving a leader can shift part of its load. */
+  private static final int PER_NODE_MIN = 2;
+
+  private static final int GROUPS_MIN = 6;
+
+  /** Each group needs slots, and one of them to give away. */
+  private static final int GROUPS_MAX = SlotOwners.SLOTS / 2;
+
+  private static final int ADDED_AT_ONCE = 256;
+
+  /** Shares are passed to the ring as weights, in this fraction of a slot. */
+  private static final int WEIGHT_OF_SLOT = 64;
+
+  private final PlanBuilder plan;
+  private final ClusterLayout layout;
+  private final ClusterMap map;
+  private final GroupLoads loads;
+
+  /** The data groups that are not leaving. */
+  private final List<Integer> staying;
+
+  private final int copies;
+  private int lanes;
+  private int wanted;
+  private long replicasMax;
+
+  GroupCount(PlanBuilder plan, GroupLoads loads) {
+    this.plan = plan;
+    this.loads = loads;
+    layout = plan.clusterLayout;
+    map = layout.map;
+    staying =
+        IntStream.range(0, layout.holders.length)
+            .filter(g -> layout.groupId(g) != GroupInfo.META && !layout.groups.get(g).isLeaving())
+            .boxed()
+            .toList();
+    copies = Math.min(map.ring().replication(), IntStream.of(layout.takers).sum());
+    for (int node = 0; node < layout.takes.length; node++) {
+      LoadReport report = plan.space.report(node);
+      if (layout.takes[node] && report != null) {
+        lanes += report.lanes();
+        wanted += Math.min(Math.max(PER_NODE_MIN, report.lanes()), report.replicasMax() / copies);
+        replicasMax += report.replicasMax();
+      }
+    }
+    wanted = Math.clamp(wanted, GROUPS_MIN, GROUPS_MAX);
+  }
+
+  /** The number of replicas of a new group. */
+  int copies() {
+    return copies;
+  }
+
+  /** The number of groups that can still be added. */
+  int room() {
+    long byHeap = replicasMax / Math.max(1, copies) - layout.holders.length + 1;
+    int byIds = GroupInfo.ID_MAX + 1 - map.nextGroup();
+    return Math.clamp(
+        Math.min(byHeap, Math.min(byIds, GROUPS_MAX - staying.size())), 0, ADDED_AT_ONCE);
+  }
+
+  void adjust() {
+    if (staying.size() < wanted) {
+      add(Math.min(wanted - staying.size(), room()));
+    } else if (staying.size() > wanted && isNodeLeaving()) {
+      merge(staying.size() - wanted);
+    }
+  }
+
+  private boolean isNodeLeaving() {
+    return Arrays.stream(layout.holders)
+        .flatMapToInt(IntStream::of)
+        .anyMatch(node -> !map.nodes().get(node).isActive());
+  }
+
+  private String reason() {
+    return IntStream.of(layout.takers).sum()
+        + " nodes with "
+        + lanes
+        + " lanes need "
+        + wanted
+        + " groups";
+  }
+
+  private void add(int count) {
+    NewGroups places = new NewGroups(plan);
+    places.takeFromAll(count);
+    List<MapChange.AddGroup> added = new ArrayList<>();
+    while (added.size() < count) {
+      List<Integer> nodes = places.next(copies);
+      if (nodes.isEmpty()) {
+        break;
+      }
+      added.add(new MapChange.AddGroup(map.nextGroup() + added.size(), nodes));
+    }
+    if (added.isEmpty()) {
+      return;
+    }
+    RingEdit ring = new RingEdit(map.ring().wanted());
+    SlotOwners next =
+        ring(
+            level -> {
+              List<HashRing.Member> members = new ArrayList<>();
+              for (int g : staying) {
+                GroupInfo group = layout.groups.get(g);
+                members.add(
+                    member(group.id(), Math.min(ring.count(group.id()), level * group.weight())));
+              }
+              added.forEach(group -> members.add(member(group.group(), level)));
+              return members;
+            });
+    plan.reshape(
+        new MapChange.Reshape(map.ring().wanted(), next, added, List.of()),
+        "add " + PlanBuilder.groups(added.stream().map(MapChange.AddGroup::group).toList()),
+        reason());
+  }
+
+  /** Merged groups stay below half of the limits at which a group is split. */
+  private void merge(int surplus) {
+    double bytesMax = plan.placementLimits.thresholds().groupBytesMax() / 2.0;
+    double busyMax = GroupLoads.TOO_BUSY / 2;
+    List<Integer> small =
+        new ArrayList<>(
+            staying.stream()
+                .filter(g -> plan.space.size(g) < bytesMax && loads.busy(g) < busyMax)
+                .toList());
+    double needed =
+        Math.max(
+            small.stream().mapToDouble(plan.space::size).sum() / bytesMax,
+            small.stream().mapToDouble(loads::busy).sum() / busyMax);
+    int count = Math.min(surplus, small.size() - Math.max(1, (int) Math.ceil(needed)));
+    if (count <= 0) {
+      return;
+    }
+    List<Integer> retired = retire(small, count);
+    RingEdit ring = new RingEdit(map.ring().wanted());
+    boolean[] receives = new boolean[layout.holders.length];
+    small.forEach(g -> receives[g] = true);
+    List<Integer> left = new ArrayList<>(staying);
+    left.removeAll(retired);
+    SlotOwners next =
+        ring(
+            level ->
+                left.stream()
+                    .map(
+                        g -> {
+                          GroupInfo group = layout.groups.get(g);
+                          double filled = receives[g] ? level * group.weight() : 0;
+                          return member(group.id(), Math.max(ring.count(group.id()), filled));
+                        })
+                    .toList());
+    List<Integer> ids = retired.stream().map(layout::groupId).sorted().toList();
+    plan.reshape(
+        new MapChange.Reshape(map.ring().wanted(), next, List.of(), ids),
+        "merge " + PlanBuilder.groups(ids) + " into the others",
+        "a node is leaving, and " + reason());
+  }
+
+  /** Takes the smallest groups out of {@code small}, from the lanes that have the most groups. */
+  private List<Integer> retire(List<Integer> small, int count) {
+    int node =
+        IntStream.range(0, layout.takes.length).filter(n -> layout.takes[n]).findFirst().orElse(0);
+    int[] onLane = new int[plan.shares.lanes(node)];
+    staying.forEach(g -> onLane[plan.shares.lane(g, node)]++);
+    Comparator<Integer> order =
+        Comparator.<Integer>comparingInt(g -> -onLane[plan.shares.lane(g, node)])
+            .thenComparingLong(plan.space::size)
+            .thenComparing(Comparator.reverseOrder());
+    List<Integer> retired = new ArrayList<>();
+    while (retired.size() < count) {
+      Integer g = small.stream().min(order).orElseThrow();
+      small.remove(g);
+      onLane[plan.shares.lane(g, node)]--;
+      retired.add(g);
+    }
+    return retired;
+  }
+
+  private static HashRing.Member member(int group, double slots) {
+    return new HashRing.Member(
+        group, (int) (WEIGHT_OF_SLOT * Math.clamp(slots, 1, SlotOwners.SLOTS)));
+  }
+
+  /** The ring for the level, in slots of one group, at which the shares add up to all slots. */
+  private SlotOwners ring(DoubleFunction<List<HashRing.Member>> shares) {
+    double low = 0;
+    double high = SlotOwners.SLOTS;
+    while (high - low > 1.0 / WEIGHT_OF_SLOT) {
+      double level = (low + high) / 2;
+      long sum = shares.apply(level).stream().mapToLong(HashRing.Member::weight).sum();
+      if (sum < (long) WEIGHT_OF_SLOT * SlotOwners.SLOTS) {
+        low = level;
+      } else {
+        high = level;
+      }
+    }
+    int[] before = map.ring().wanted().toArray();
+    return new SlotOwners(HashRing.next(before, shares.apply(high), map.ring().virtualNodes()));
+  }
+}

@@ -1,0 +1,123 @@
+package io.pontoon.node.placement;
+
+import io.pontoon.node.placement.LeaderExchange.Step;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Relieves overloaded nodes by the cheapest means that helps: leaders move first, then the leaders'
+ * replicas, then slots. Each later means needs an overload that has lasted longer.
+ */
+@NullMarked
+final class LoadBalancer {
+  /** The number of a node's busiest groups, and of the coolest nodes, that a step considers. */
+  private static final int CANDIDATES = 8;
+
+  private static final double REPLICAS_AFTER = 1.5;
+  static final double SLOTS_AFTER = 2;
+
+  private final PlanBuilder plan;
+  private final ClusterLayout layout;
+  private final GroupLoads loads;
+  private final LeaderExchange exchange;
+
+  LoadBalancer(PlanBuilder plan, GroupLoads loads, LeaderExchange exchange) {
+    this.plan = plan;
+    this.layout = plan.clusterLayout;
+    this.loads = loads;
+    this.exchange = exchange;
+  }
+
+  void moveLeaders() {
+    for (int node : overloaded(1)) {
+      for (int g : busiest(node)) {
+        if (layout.free[g] && loads.isOverloaded(node) && plan.hasRoomForLeads()) {
+          carryOut(node, exchange.find(g, other -> isLighter(other, g), this::relieves));
+        }
+      }
+    }
+  }
+
+  /** Exchanges a busy leader for a quiet one of a node that has no replica of the busy group. */
+  void moveReplicas() {
+    for (int node : overloaded(REPLICAS_AFTER)) {
+      for (int g : busiest(node)) {
+        if (layout.free[g] && loads.isOverloaded(node)) {
+          carryOut(node, replicaExchange(g, node));
+        }
+      }
+    }
+  }
+
+  private List<Step> replicaExchange(int g, int node) {
+    for (int cool :
+        loads.coolestFirst().stream()
+            .filter(to -> plan.mayMove(g, node, to))
+            .limit(CANDIDATES)
+            .toList()) {
+      for (int quiet : exchange.led(cool)) {
+        List<Step> steps = List.of(new Step(g, node, cool), new Step(quiet, cool, node));
+        if (isLighter(quiet, g)
+            && plan.mayMove(quiet, cool, node)
+            && exchange.laneGain(steps) >= 0
+            && relieves(steps)) {
+          return steps;
+        }
+      }
+    }
+    return List.of();
+  }
+
+  void moveSlots() {
+    List<Integer> nodes = overloaded(SLOTS_AFTER);
+    // Weights are an operator's choice of the groups' shares.
+    if (!nodes.isEmpty() && layout.groups.stream().allMatch(group -> group.weight() <= 1)) {
+      SlotShedding shedding = new SlotShedding(plan, loads, exchange);
+      nodes.forEach(shedding::relieve);
+      shedding.finish();
+    }
+  }
+
+  /** The nodes whose overload has lasted so many times the usual delay, the worst first. */
+  private List<Integer> overloaded(double delays) {
+    return loads.coolestFirst().reversed().stream()
+        .filter(loads::isOverloaded)
+        .filter(node -> busiest(node).stream().limit(1).anyMatch(g -> plan.hasLasted(g, delays)))
+        .toList();
+  }
+
+  private List<Integer> busiest(int node) {
+    return exchange.led(node).stream()
+        .filter(g -> loads.work(g) > 0)
+        .sorted(Comparator.comparingLong(g -> -loads.work(g)))
+        .limit(CANDIDATES)
+        .toList();
+  }
+
+  private boolean isLighter(int one, int other) {
+    return loads.work(one) <= loads.work(other) / 2;
+  }
+
+  /** Whether the first node loses work, and all that gain some stay clearly below it. */
+  private boolean relieves(List<Step> steps) {
+    TreeMap<Integer, Long> gains = new TreeMap<>();
+    for (Step step : steps) {
+      gains.merge(step.from(), -loads.work(step.g()), Long::sum);
+      gains.merge(step.to(), loads.work(step.g()), Long::sum);
+    }
+    int source = steps.getFirst().from();
+    double limit = GroupLoads.WORTHWHILE * loads.level(source);
+    return loads.level(source, gains.getOrDefault(source, 0L)) < 0.99 * loads.level(source)
+        && gains.entrySet().stream()
+            .allMatch(
+                gain ->
+                    gain.getValue() <= 0 || loads.level(gain.getKey(), gain.getValue()) <= limit);
+  }
+
+  private void carryOut(int node, List<Step> steps) {
+    exchange.carryOut(steps, loads.overload(node));
+    steps.forEach(step -> loads.shift(step.from(), step.to(), loads.work(step.g())));
+  }
+}

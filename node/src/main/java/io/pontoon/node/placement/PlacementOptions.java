@@ -1,0 +1,20 @@
+package io.pontoon.node.placement;
+
+import io.pontoon.common.topology.ClusterMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The options of {@code CONFIG SET} that placement follows. */
+@NullMarked
+public final class PlacementOptions {
+  /** Whether the controller adds, splits and merges groups. */
+  public static final String AUTO_SHARDS = "auto-shards";
+
+  /** The zone in which groups should be led; empty for none. */
+  public static final String LEADER_ZONE = "leader-zone";
+
+  private PlacementOptions() {}
+
+  public static boolean hasAutoShards(ClusterMap map) {
+    return map.settings().text(AUTO_SHARDS).equals("yes");
+  }
+}

@@ -1,0 +1,145 @@
+package io.pontoon.node.server;
+
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.Pins;
+import io.pontoon.node.lane.Lane;
+import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.migration.SlotTraffic;
+import io.pontoon.node.placement.LoadReport;
+import io.pontoon.node.replica.Replica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Measures the load of one lane's replicas, on the lane's thread. The lane's processor time is
+ * shared among them by their counted work, so that no command has to read a clock.
+ */
+@NullMarked
+final class LaneLoad {
+  private static final long PERIOD_MIN_NANOS = 500_000_000;
+
+  /** The number of the busiest groups, and of the largest, whose slots are described. */
+  private static final int DESCRIBED = 4;
+
+  private record Measured(Replica replica, SlotStateMachine slots) {
+    long work() {
+      return slots.traffic().servedPerSecond();
+    }
+  }
+
+  private final Lane lane;
+  private final long largeBytes;
+  private final AtomicBoolean asked = new AtomicBoolean();
+  private volatile Map<Integer, LoadReport.Group> latest = Map.of();
+  private volatile long executed;
+  private boolean begun;
+  private long measuredAt;
+  private long threadNanos;
+
+  /** {@code largeBytes}: the size from which a group may be split. */
+  LaneLoad(Lane lane, long largeBytes) {
+    this.lane = lane;
+    this.largeBytes = largeBytes;
+  }
+
+  /** The groups that have work or are large, by ID, as of the last measurement. Any thread. */
+  Map<Integer, LoadReport.Group> latest() {
+    return latest;
+  }
+
+  /** The work a second that the lane executes, as leader or follower. Any thread. */
+  long executed() {
+    return executed;
+  }
+
+  /** Has the lane measure again. Any thread. */
+  void refresh(Pins pins) {
+    if (asked.compareAndSet(false, true)) {
+      lane.call(() -> measure(pins));
+    }
+  }
+
+  private void measure(Pins pins) {
+    asked.set(false);
+    long now = lane.monotonicNanos();
+    if (begun && now - measuredAt < PERIOD_MIN_NANOS) {
+      return;
+    }
+    long used = lane.threadNanos();
+    long period = begun ? now - measuredAt : 2 * PERIOD_MIN_NANOS;
+    double busy = begun ? Math.min(1, (double) (used - threadNanos) / period) : 0;
+    begun = true;
+    measuredAt = now;
+    threadNanos = used;
+    List<Measured> all = new ArrayList<>();
+    for (int i = 0; i < lane.replicas().size(); i++) {
+      Replica replica = lane.replicas().at(i);
+      SlotStateMachine slots = replica.slots().slots();
+      if (slots != null) {
+        slots.traffic().endPeriod(period);
+        all.add(new Measured(replica, slots));
+      }
+    }
+    latest = describe(all, busy, pins);
+  }
+
+  private Map<Integer, LoadReport.Group> describe(List<Measured> all, double busy, Pins pins) {
+    executed = all.stream().mapToLong(each -> each.slots.traffic().executedPerSecond()).sum();
+    all.removeIf(each -> each.work() == 0 && !isLarge(each));
+    all.sort(Comparator.comparingLong(Measured::work).reversed());
+    Map<Integer, LoadReport.Group> groups = new TreeMap<>();
+    int large = 0;
+    for (Measured each : all) {
+      double share = (double) each.slots.traffic().executedPerSecond() / Math.max(1, executed);
+      LoadReport.Group group =
+          new LoadReport.Group(
+              each.replica.group(),
+              each.replica.machine().usedBytes(),
+              each.work(),
+              (int) Math.round(1000 * busy * share),
+              groups.size() < DESCRIBED ? workQuantiles(each.slots.traffic(), pins) : List.of(),
+              isLarge(each) && large++ < DESCRIBED ? sizeQuantiles(each.slots, pins) : List.of());
+      groups.put(group.id(), group);
+    }
+    return groups;
+  }
+
+  /** What is left of slots that have moved away must not count. */
+  private boolean isLarge(Measured each) {
+    return each.replica.leads()
+        && each.replica.machine().usedBytes() > largeBytes
+        && each.slots.isAtRest();
+  }
+
+  private static List<Integer> workQuantiles(SlotTraffic traffic, Pins pins) {
+    TreeMap<Integer, Long> work = new TreeMap<>();
+    traffic.samples((slot, amount) -> work.merge(position(slot, pins), (long) amount, Long::sum));
+    return LoadReport.quantiles(work);
+  }
+
+  /** A slot's entries are its keys and the pages of its large values. */
+  private static List<Integer> sizeQuantiles(SlotStateMachine slots, Pins pins) {
+    TreeMap<Integer, Long> entries = new TreeMap<>();
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      long count = slots.keyspace().slotEntries(slot);
+      if (count > 0) {
+        entries.merge(position(slot, pins), count, Long::sum);
+      }
+    }
+    return LoadReport.quantiles(entries);
+  }
+
+  /** Pinned slots move with their anchor. */
+  private static int position(int slot, Pins pins) {
+    if (slot == SlotTraffic.NO_SLOT) {
+      return LoadReport.NO_SLOT;
+    }
+    int anchor = pins.anchorOf(slot);
+    return anchor == Pins.NO_ANCHOR ? slot : anchor;
+  }
+}

@@ -1,0 +1,205 @@
+package size;
+
+import io.pontoon.ops.client.RespConnection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Clusters that grow, shrink and balance their load. Every node has one lane. */
+final class Scaling {
+  private static final int RATE = 1_000;
+  private static final int SETTLE_SECONDS = 600;
+  private static final List<String> KEYS =
+      IntStream.range(0, 20_000).mapToObj(i -> "k" + i).toList();
+  private static final Pattern ROUTE_LEADER = Pattern.compile("primary_owner\\D+(\\d+)");
+
+  private Scaling() {}
+
+  private static Cluster start(Run run, int nodes, String... more) throws Exception {
+    List<String> options = new ArrayList<>(List.of("--nodes", "" + nodes, "--set", "lanes=1"));
+    options.addAll(List.of(more));
+    return new Cluster(run, "", options.toArray(String[]::new));
+  }
+
+  private static String status(Cluster cluster, String field) {
+    try (RespConnection connection = RespConnection.open(cluster.port)) {
+      List<String> fields = connection.call("REBALANCE", "STATUS").texts();
+      return fields.contains(field) ? fields.get(fields.indexOf(field) + 1) : "";
+    }
+  }
+
+  /** Waits until nothing moves, and the controller has decided nothing for some seconds. */
+  private static void settle(Cluster cluster) throws Exception {
+    int[] quiet = {0};
+    String[] last = {""};
+    boolean settled =
+        Run.await(
+            SETTLE_SECONDS,
+            1_000,
+            () -> {
+              String decision = status(cluster, "decision_1").replaceFirst("\\d+ s ago", "");
+              boolean rests =
+                  decision.equals(last[0])
+                      && status(cluster, "state").equals("balanced")
+                      && cluster.metric(1, "placement_pending") == 0;
+              last[0] = decision;
+              quiet[0] = rests ? quiet[0] + 1 : 0;
+              return quiet[0] > 10;
+            });
+    if (!settled) {
+      throw new IllegalStateException("placement does not come to rest: " + last[0]);
+    }
+  }
+
+  private static double[] byNode(Cluster cluster, int nodes, String metric) throws IOException {
+    double[] values = new double[nodes];
+    for (int node = 1; node <= nodes; node++) {
+      values[node - 1] = (double) cluster.metric(node, metric);
+    }
+    return values;
+  }
+
+  private static double most(double[] values) {
+    return Arrays.stream(values).max().orElseThrow();
+  }
+
+  private static double mean(double[] values) {
+    return Arrays.stream(values).average().orElseThrow();
+  }
+
+  /** How far the node that is furthest from the mean is from it, in percent. */
+  private static double deviation(Cluster cluster, int nodes, String metric) throws Exception {
+    double[] values = average(cluster, nodes, metric);
+    return 100
+        * most(Arrays.stream(values).map(value -> Math.abs(value / mean(values) - 1)).toArray());
+  }
+
+  /** Loads are averages over four seconds; this is the average of three of those. */
+  private static double[] average(Cluster cluster, int nodes, String metric) throws Exception {
+    double[] sums = new double[nodes];
+    for (int i = 0; i < 3; i++) {
+      Thread.sleep(i == 0 ? 0 : 4_000);
+      double[] values = byNode(cluster, nodes, metric);
+      Arrays.setAll(sums, node -> sums[node] + values[node] / 3);
+    }
+    return sums;
+  }
+
+  /** The changes are compared with the same load on nine nodes, which share the processors too. */
+  static void nodes(Run run) throws Exception {
+    try (Cluster cluster = start(run, 3)) {
+      Writer.fill(cluster.port, run.scaled(50_000), 1_000);
+      try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
+        Thread.sleep(20_000);
+        traffic.takeP99();
+        Thread.sleep(20_000);
+        double before = traffic.takeP99();
+        for (int node = 4; node <= 9; node++) {
+          cluster.command("add");
+        }
+        settle(cluster);
+        double growing = traffic.takeP99();
+        double leads = deviation(cluster, 9, "lane_load");
+        double holds = deviation(cluster, 9, "keys");
+        double steady = traffic.takeP99();
+        for (int node = 9; node > 3; node--) {
+          cluster.command("decommission", "node" + node);
+        }
+        settle(cluster);
+        double shrinking = traffic.takeP99();
+        Run.await(60, 1_000, () -> cluster.metric(1, "map_groups") == 7);
+        settle(cluster);
+        leads = Math.max(leads, deviation(cluster, 3, "lane_load"));
+        holds = Math.max(holds, deviation(cluster, 3, "keys"));
+        run.report(
+            "3 → 9 → 3 nodes under %d commands a second".formatted(RATE),
+            "load within %.0f %% and keys within %.0f %% of the share; %s; p99 %.0f ms growing, %.0f ms shrinking; steady %.0f ms with 3 nodes, %.0f ms with 9"
+                .formatted(leads, holds, traffic.errors(), growing, shrinking, before, steady),
+            "within 20 %; no error; p99 at most 2 × steady",
+            Math.max(leads, holds) <= 20
+                && !traffic.hasErrors()
+                && Math.max(growing, shrinking) <= 2 * Math.max(before, steady));
+      }
+    }
+  }
+
+  static void groups(Run run) throws Exception {
+    try (Cluster cluster = start(run, 3, "--shards", "6");
+        RespConnection connection = RespConnection.open(cluster.port)) {
+      int keys = run.scaled(50_000);
+      Writer.fill(cluster.port, keys, Writer.LARGE);
+      double began = Run.seconds();
+      connection.call("SHARDS", "ADD", "18");
+      Run.await(SETTLE_SECONDS, 250, () -> status(cluster, "state").equals("balanced"));
+      double seconds = Run.seconds() - began;
+      long found = connection.call("DBSIZE").number();
+      run.report(
+          "6 → 24 groups with %d MB".formatted((long) keys * Writer.LARGE / 1_000_000),
+          "%.0f s; %d of %d keys".formatted(seconds, found, keys),
+          "60 s",
+          seconds <= 60 && found == keys);
+    }
+  }
+
+  static void skew(Run run) throws Exception {
+    try (Cluster cluster = start(run, 6)) {
+      settle(cluster);
+      List<String> keys = new ArrayList<>();
+      try (RespConnection connection = RespConnection.open(cluster.port)) {
+        for (String key : KEYS.subList(0, 6_000)) {
+          Matcher leader = ROUTE_LEADER.matcher(connection.call("ROUTE", key).toString());
+          if (leader.find() && leader.group(1).equals("1")) {
+            keys.add(key);
+          }
+        }
+      }
+      try (Traffic traffic = new Traffic(cluster.port, keys, 2 * RATE)) {
+        double began = Run.seconds();
+        double unevenAt = began;
+        double ratio = 0;
+        while (Run.seconds() < began + 60) {
+          Thread.sleep(1_000);
+          double[] loads = byNode(cluster, 6, "lane_load");
+          ratio = most(loads) / mean(loads);
+          unevenAt = ratio <= 1.3 ? unevenAt : Run.seconds();
+        }
+        run.report(
+            "six nodes, all traffic on %d keys of one node's groups".formatted(keys.size()),
+            "at most 1.3 × the mean after %.0f s; %.2f × after 60 s; %s"
+                .formatted(unevenAt + 1 - began, ratio, traffic.errors()),
+            "1.3 × within 30 s",
+            unevenAt + 1 - began <= 30 && !traffic.hasErrors());
+      }
+    }
+  }
+
+  /** Work is counted, and taken relative to the load that the cluster has served meanwhile. */
+  static void busiestLane(Run run) throws Exception {
+    try (Cluster cluster = start(run, 3)) {
+      double[] work = new double[3];
+      int nodes = 3;
+      for (int i = 0; i < work.length; i++) {
+        for (; nodes < 3 << i; nodes++) {
+          cluster.command("add");
+        }
+        settle(cluster);
+        try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
+          Thread.sleep(10_000);
+          double busiest = most(average(cluster, nodes, "lane_work"));
+          work[i] = busiest / (nodes * mean(average(cluster, nodes, "lane_load")));
+          System.err.printf("%d nodes: %s%n", nodes, traffic.errors());
+        }
+      }
+      run.report(
+          "commands that the busiest lane executes for each one served, 3 → 6 → 12 nodes",
+          "%.2f, %.2f, %.2f: factors of %.2f and %.2f"
+              .formatted(work[0], work[1], work[2], work[1] / work[0], work[2] / work[1]),
+          "at most 0.6 at each doubling",
+          work[1] <= 0.6 * work[0] && work[2] <= 0.6 * work[1]);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.pontoon.tests.sim;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** What {@link FaultKind#AUTO_SHARDS} changes in a plan. Other plans stay as they are. */
+@NullMarked
+final class AutoShards {
+  private static final long SECOND = 1_000_000_000;
+
+  private AutoShards() {}
+
+  /** Slots move fast, and little data or load makes the controller act. */
+  static NodeConfig config(NodeConfig node, Settings settings, SimRandom random) {
+    if (!settings.faults().contains(FaultKind.AUTO_SHARDS)) {
+      return node;
+    }
+    SimRandom own = random.stream("auto-shards");
+    return node.with(PlacementConfig.SLOT_MOVES, 0)
+        .with(PlacementConfig.SLOT_MOVES_PER_NODE, 512)
+        .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 256)
+        .with(PlacementConfig.SLOTS_PER_SECOND, 20_000)
+        .with(PlacementConfig.GROUP_BYTES_MAX, own.magnitude(4 << 10, 4 << 20))
+        .with(PlacementConfig.LOAD_MIN, 5)
+        .with(PlacementConfig.LOAD_AFTER, (int) own.magnitude(300, 1_500));
+  }
+
+  /** The option is set again and again, because a request is lost while there is no controller. */
+  static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
+    if (!settings.faults().contains(FaultKind.AUTO_SHARDS)) {
+      return drawn;
+    }
+    List<Fault> faults = new ArrayList<>(drawn);
+    for (long at = SECOND; at < safetyNanos; at *= 2) {
+      faults.add(new Fault(FaultKind.AUTO_SHARDS, at, 0, at));
+    }
+    faults.sort(Comparator.comparingLong(Fault::at));
+    return List.copyOf(faults);
+  }
+}

@@ -1,0 +1,71 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.pontoon.node.controller.Controller;
+import io.pontoon.tests.together.Spread;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The controller adds, splits and merges groups and moves load by itself, under faults and beside
+ * transactions, scripts and blocked clients. {@code -Dsim.seed} sets the first world, {@code
+ * -Dsim.worlds} how many there are.
+ */
+@Tag("long")
+final class AutoShardsSimulationTest {
+  private static final long FIRST = Long.getLong("sim.seed", 1);
+
+  @Test
+  void whileNodesComeAndGoAndAreKilled() {
+    Set<String> decided = simulate("join,leave,kill,auto-shards", 3);
+    assertTrue(
+        decided.containsAll(List.of("add groups", "split group", "merge groups")),
+        decided.toString());
+  }
+
+  @Test
+  void underEveryFault() {
+    assertFalse(simulate("all,auto-shards", 4).isEmpty());
+  }
+
+  /** Returns the first two words of the controller's decisions. */
+  private static Set<String> simulate(String faults, int worlds) {
+    Logger root = (Logger) LoggerFactory.getLogger("ROOT");
+    Logger controller = (Logger) LoggerFactory.getLogger(Controller.class);
+    Level level = root.getLevel();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    root.setLevel(Level.OFF);
+    controller.setLevel(Level.INFO);
+    controller.addAppender(log);
+    try {
+      for (long seed = FIRST; seed < FIRST + Integer.getInteger("sim.worlds", worlds); seed++) {
+        Settings settings =
+            new Settings(4, 2, 4, 9, 12_000_000_000L, FaultKind.parse(faults))
+                .with(seed % 2 == 0 ? Spread.SCRIPTS : Spread.ALL_GROUPS)
+                .withWorkers(3);
+        Simulation.Outcome outcome = Simulation.run(seed, settings);
+        assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
+      }
+    } finally {
+      controller.detachAppender(log);
+      controller.setLevel(null);
+      root.setLevel(level);
+    }
+    Set<String> decided = new TreeSet<>();
+    log.list.forEach(
+        line ->
+            decided.add(line.getFormattedMessage().replaceFirst("placement: (\\S+ \\S+).*", "$1")));
+    return decided;
+  }
+}

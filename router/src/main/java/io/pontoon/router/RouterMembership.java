@@ -1,4 +1,6 @@
 package io.pontoon.router;
+import io.pontoon.common.membership.NodeFinder;
+import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
@@ -29,7 +31,8 @@ final class RouterMembership {
   private final RouterPorts ports;
   private final long id;
   private final GossipNetwork network;
-  private volatile Membership membership;
+  private final NodeFinder finder;
+private volatile Membership membership;
   private final AtomicReference<ClusterMap> map = new AtomicReference<>();
 
   /** {@code id}: under which it greets. */
@@ -48,7 +51,10 @@ final class RouterMembership {
             config.get(RouterConfig.CLUSTER_NAME),
             node -> true,
             () -> dropped.get().increment());
-    for (Member.State state : Member.State.values()) {
+    this.finder = new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), this::members);
+Hello hello = new Hello(Hello.Role.ROUTER, id, config.get(RouterConfig.CLUSTER_NAME));
+network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
+for (Member.State state : Member.State.values()) {
       metrics.gauge(
           MetricName.ROUTER_MEMBERS,
           state.name().toLowerCase(java.util.Locale.ROOT),
@@ -119,7 +125,7 @@ final class RouterMembership {
         map.getAndUpdate(
             known -> known == null || changed.epoch() > known.epoch() ? changed : known);
     // Gossip is not for each slot.
-    if (before == null || (changed.epoch() > before.epoch() && !changed.hasSamePlaces(before))) {
+    if (before == null || (changed.epoch() > before.epoch() && (!changed.hasSamePlaces(before) || changed.version() != before.version()))) {
       follow();
     }
   }
@@ -131,7 +137,11 @@ final class RouterMembership {
     while (joined != null && told != map.get()) {
       told = map.get();
       joined.nodes(told.nodes().stream().map(NodeInfo::id).toList());
-      joined.mapEpoch(told.epoch());
+      finder.follow(told.nodes());
+network.follow(told);
+if (Neighbors.isMesh(told)) {
+joined.mapEpoch(told.epoch());
+}
     }
   }
 

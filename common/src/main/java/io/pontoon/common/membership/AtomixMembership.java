@@ -54,7 +54,10 @@ public final class AtomixMembership implements Membership {
   /** Two members compare all that they know this often: news that got lost is found then. */
   private static final long SYNC_MILLIS = 2_000;
 
-  private static final long ROUTER_KEPT_NANOS = 10 * SWEEP_NANOS;
+  /** Above this many members the interval grows, so that the bytes per second stay the same. */
+private static final int SYNC_MEMBERS = 100;
+
+private static final long ROUTER_KEPT_NANOS = 10 * SWEEP_NANOS;
 
   /** Atomix means to resolve addresses; these only carry the member's name. */
   private static final int NO_PORT = 1;
@@ -123,7 +126,12 @@ public final class AtomixMembership implements Membership {
     onLoop(this::sweep, SWEEP_NANOS);
   }
 
-  private static Address address(String name) {
+  /** The interval at which a member fetches the whole list from another one. */
+public static long syncMillis(int members) {
+return SYNC_MILLIS * Math.max(SYNC_MEMBERS, members) / SYNC_MEMBERS;
+}
+
+private static Address address(String name) {
     return new Address(name, NO_PORT);
   }
 
@@ -170,7 +178,8 @@ public final class AtomixMembership implements Membership {
         log.debug("{}: {}", name, unreadable.getMessage());
       }
     }
-    if (memberList.seen(seen, now())) {
+    ((SwimMembershipProtocolConfig) protocol.config()).setSyncInterval(Duration.ofMillis(syncMillis(seen.size())));
+if (memberList.seen(seen, now())) {
       suspicionTimer.watch();
     }
   }

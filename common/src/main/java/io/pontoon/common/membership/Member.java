@@ -108,7 +108,13 @@ public record Member(
     return role == Hello.Role.NODE ? NODE + id : ROUTER + Long.toHexString(id);
   }
 
-  static boolean isRouter(String name) {
+  /** The ID in a node's name; 0 for any other name. */
+static int nodeId(String name) {
+boolean isNode = name.startsWith(NODE) && name.substring(NODE.length()).matches("[0-9]{1,9}");
+return isNode ? Integer.parseInt(name.substring(NODE.length())) : 0;
+}
+
+static boolean isRouter(String name) {
     return name.startsWith(ROUTER);
   }
 

@@ -103,7 +103,12 @@ final class LocalLink implements PeerLink {
       return between.open;
     }
 
-    /** Not at once: whoever sends is in the middle of something. */
+    @Override
+public boolean isInProcess() {
+return true;
+}
+
+/** Not at once: whoever sends is in the middle of something. */
     @Override
     public void send(ByteBuf frame) {
       loop.execute(() -> take(frame));

@@ -20,6 +20,11 @@ public interface PeerChannel {
 
   boolean isOpen();
 
+/** Whether the other end is a part of this process. */
+default boolean isInProcess() {
+return false;
+}
+
   /** Takes over a finished frame and sends it at once. */
   void send(ByteBuf frame);
 

@@ -29,7 +29,7 @@ public final class Frame {
   /** Who leads. Body: {@link LeaderInfo.Groups}. */
   public static final byte LEADER_INFO = 5;
 
-  /** Asks for the ClusterMap; empty body. */
+  /** Asks for a newer cluster map. Body: {@link MapRequest}. */
   public static final byte MAP_REQUEST = 6;
 
   /** The cluster map. Body: {@code ClusterMap}. */
@@ -152,7 +152,13 @@ public final class Frame {
   /** The answer to {@link #REFILL}: the groups that the sender leads. */
   public static final byte REFILL_REPLY = 81;
 
-  /** Bytes before the body. */
+  /** The sender closes this connection because it is unused; empty body. Since cluster version 7. */
+public static final byte IDLE = 90;
+
+/** From a node to the router loops that it sends the map. Body: {@link NodesDown}. */
+public static final byte NODES_DOWN = 91;
+
+/** Bytes before the body. */
   public static final int HEADER = 9;
 
   /** No frame may be longer, whatever its length field says. */

@@ -94,7 +94,13 @@ public final class ClusterVersion {
   /** From here on a backup asks the leaders to pause their slot migrations. */
   public static final int BACKUP_PREPARATION = 7;
 
-  /** From here on nodes report their load to the controller, and their progress while loading. */
+  /** From here on any change of the map is logged and sent as a {@link MapPatch}. */
+public static final int MAP_EDITS = 7;
+
+/** From here on a large cluster opens links on demand, see {@link Neighbors}. */
+public static final int LINKS_ON_DEMAND = 7;
+
+/** From here on nodes report their load to the controller, and their progress while loading. */
   public static final int LOAD_REPORTS = 7;
 
   /** From here on a log entry may limit a group to its share of the node's buffers. */

@@ -9,7 +9,7 @@ import java.util.List;
  * to a megabyte. It is sent to nodes and routers, and stored in the meta group's log.
  *
  * <p>A patch has one of two forms. Every cluster version understands {@code slotsEpoch}, {@code
- * owners} and {@code moves}, which describe slot moves only. From {@link MapPatch.EDITS_VERSION}
+ * owners} and {@code moves}, which describe slot moves only. From {@link ClusterVersion.MAP_EDITS}
  * on, {@code edits} can describe any change, and those three are then unused.
  *
  * @param base the epoch of the map that it follows
@@ -24,8 +24,7 @@ public record MapPatch(
     List<Owner> owners,
     List<SlotMove> moves,
     List<RecordEdits.Edit> edits) {
-  /** The first cluster version that understands edits. */
-  public static final int EDITS_VERSION = 7;
+  
 
   /** The first form repeats all moves, so edits are shorter when there are more than this. */
   private static final int MOVES_REPEATED_MAX = 8;
@@ -65,7 +64,7 @@ public record MapPatch(
       return null;
     }
     // Until the cluster has its ID, a receiver's map may be one that a node's settings produced.
-    boolean editable = before.version() >= EDITS_VERSION && before.clusterId() != 0;
+    boolean editable = before.version() >= ClusterVersion.MAP_EDITS && before.clusterId() != 0;
     if (!editable || after.moves().size() <= MOVES_REPEATED_MAX) {
       MapPatch slots = ofSlots(before, after);
       if (after.hasSamePlaces(before) && slots.on(before).equals(after)) {

@@ -81,12 +81,12 @@ class MapPatchTest {
 
   @Test
   void beforeVersionSevenThereIsNoneWhenMoreThanSlotsHasChanged() {
-    ClusterMap old = MAP.founded(MapPatch.EDITS_VERSION - 1);
+    ClusterMap old = MAP.founded(ClusterVersion.MAP_EDITS - 1);
     assertNull(MapPatch.between(old, old.rebalancing(false)), "paused");
     List<GroupInfo> groups = new ArrayList<>(old.groups());
     groups.set(1, groups.get(1).with(3));
     assertNull(MapPatch.between(old, old.next(old.nodes(), groups)), "weighed");
-    assertNull(MapPatch.between(old, old.upgraded(MapPatch.EDITS_VERSION)), "upgraded");
+    assertNull(MapPatch.between(old, old.upgraded(ClusterVersion.MAP_EDITS)), "upgraded");
     ClusterMap moving = moving(old, new SplittableRandom(1));
     assertEquals(List.of(), MapPatch.between(old, moving).edits());
   }

@@ -1,4 +1,7 @@
 package io.pontoon.node.lane;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
@@ -389,8 +392,9 @@ public final class Lane implements ReplicaHost {
 
   private void onMapChanged(LaneMessage.MapChanged changed) {
     settings = changed.map().settings().ofGroups();
-    parts.links().follow(changed.map());
+    
     replicaLifecycle.follow(changed.map(), changed.mayHost());
+parts.links().follow(changed.map(), neighbors(changed));
     laneTicker.mapChanged(changed.map(), parts.clock().monotonicNanos());
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.at(i);
@@ -403,7 +407,16 @@ public final class Lane implements ReplicaHost {
     }
   }
 
-  @Override
+  /** The lane that sends the heartbeats also carries all other messages of the node as a whole. */
+private BitSet neighbors(LaneMessage.MapChanged changed) {
+if (parts.heartbeat().usesLinks(parts.links())) {
+return Neighbors.ofNode(changed.map(), nodeId, changed.mayHost());
+}
+return Neighbors.ofGroups(
+changed.map(), IntStream.range(0, replicas.size()).mapToObj(i -> replicas.at(i).info()).toList());
+}
+
+@Override
   public void send(Replica replica, Message message) {
     int node = replica.isClosed() ? 0 : replica.info().nodeOf(message.to());
     if (node == nodeId) {

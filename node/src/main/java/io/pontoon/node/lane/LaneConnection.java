@@ -26,29 +26,30 @@ final class LaneConnection implements PeerHandler {
   private final NodeHeartbeat heartbeat;
   private final LeaderBroadcast leaderBroadcast;
   private final NodeMessageHandler nodeMessageHandler;
-  private final Supplier<byte[]> map;
+  
   private final BiConsumer<PeerChannel, NodeStatus.Request> statuses;
   private final ClientBatch batch = new ClientBatch();
 
   /** Each lane's replies to this router; null for another node, which may not send commands. */
   private ReplyOutbox.Router[] replies;
 
+/** Whether the other end closes this connection because it is unused, which is no failure. */
+private boolean idle;
+
   /**
    * @param lanes all of the node's
-   * @param map null until this node knows a map that it may send to others
    * @param statuses replies to requests for the node's status
    */
   LaneConnection(
       Lane own,
       Lane[] lanes,
-      Supplier<byte[]> map,
       BiConsumer<PeerChannel, NodeStatus.Request> statuses) {
     this.own = own;
     this.lanes = lanes;
     this.heartbeat = own.parts().heartbeat();
     this.leaderBroadcast = own.parts().leaderBroadcast();
     this.nodeMessageHandler = own.parts().nodeMessageHandler();
-    this.map = map;
+    
     this.statuses = statuses;
   }
 
@@ -57,21 +58,21 @@ final class LaneConnection implements PeerHandler {
     if (peer.hello().role() == Hello.Role.ROUTER) {
       replies = new ReplyOutbox.Router[lanes.length];
       Arrays.setAll(replies, lane -> lanes[lane].replies().router(peer));
-      sendMap(peer);
-      leaderBroadcast.joined(peer);
-    } else {
       nodeMessageHandler.onUp(peer);
-    }
+leaderBroadcast.joined(peer);
+} else {
+nodeMessageHandler.onUp(peer);
+}
   }
 
   @Override
   public void onDown(PeerChannel peer) {
     if (replies != null) {
       leaderBroadcast.left(peer);
-    } else {
-      heartbeat.onBroken(Math.clamp(peer.hello().id(), 0, Integer.MAX_VALUE));
-      nodeMessageHandler.onDown(peer);
-    }
+} else if (!idle) {
+heartbeat.onBroken(Math.clamp(peer.hello().id(), 0, Integer.MAX_VALUE));
+}
+nodeMessageHandler.onDown(peer);
   }
 
   @Override
@@ -112,7 +113,7 @@ final class LaneConnection implements PeerHandler {
         long id = Frame.message(FaultRequest.class, body).id();
         from.send(Frame.of(from.alloc(), Frame.FAULT_REPLY, FaultReply.notAllowed(id)));
       }
-      case Frame.MAP_REQUEST -> sendMap(from);
+      case Frame.IDLE -> idle = true;
       case Frame.STATUS_REQUEST ->
           statuses.accept(from, Frame.message(NodeStatus.Request.class, body));
       default -> nodeMessageHandler.onFrame(from, kind, body);
@@ -185,11 +186,5 @@ final class LaneConnection implements PeerHandler {
     }
   }
 
-  /** If there is no map yet, the peer gets it as soon as there is one. */
-  private void sendMap(PeerChannel to) {
-    byte[] bytes = map.get();
-    if (bytes != null) {
-      to.send(Frame.finish(Frame.begin(to.alloc(), Frame.MAP, bytes.length).writeBytes(bytes)));
-    }
-  }
+  
 }

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.topology.Neighbors;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerChannel;
@@ -33,21 +34,15 @@ import java.util.function.Supplier;
 public final class Lanes {
   private final List<Lane> lanes;
   private final Lane[] array;
-  private final LeaderBroadcast leaderBroadcast;
-  private final Supplier<byte[]> map;
   private final long startedMicros;
   private final long machineBytes;
-  private volatile ClusterMap told;
 
-  /** {@code map}: null until this node knows a map that it may send to others. */
-  public Lanes(List<Lane> lanes, Supplier<byte[]> map, long machineBytes) {
+  public Lanes(List<Lane> lanes, long machineBytes) {
     this.lanes = List.copyOf(lanes);
     this.array = lanes.toArray(Lane[]::new);
-    this.map = map;
     LaneContext parts = array[0].parts();
     this.startedMicros = parts.clock().wallMicros();
     this.machineBytes = machineBytes;
-    this.leaderBroadcast = parts.leaderBroadcast();
     parts.heartbeat().exchange(parts.fitness(), parts.memory().board());
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
@@ -172,55 +167,20 @@ public final class Lanes {
   public PeerHandler connection(Scheduler loop) {
     for (Lane lane : array) {
       if (lane.loop() == loop) {
-        return new LaneConnection(lane, array, map, (from, request) -> reply(lane, from, request));
+        return new LaneConnection(lane, array, (from, request) -> reply(lane, from, request));
       }
     }
     throw new IllegalStateException("a connection on a loop that is no lane");
   }
 
-  /**
-   * Tells all lanes of a new map, and also all routers, if this node is certain to be the one that
-   * the map names and more than slots has moved. Any thread.
-   */
-  public void mapChanged(ClusterMap changed, Supplier<byte[]> bytes, boolean mayHost) {
-    for (Lane lane : array) {
-      lane.mapChanged(changed, mayHost);
-    }
-    ClusterMap before = told;
-    told = changed;
-    if (mayHost && (before == null || !changed.hasSamePlaces(before))) {
-      tellRouters(Frame.MAP, bytes.get());
-    }
-  }
+/** Tells all lanes of a new map. Any thread. */
+public void mapChanged(ClusterMap changed, boolean mayHost) {
+for (Lane lane : array) {
+lane.mapChanged(changed, mayHost);
+}
+}
 
-  private void tellRouters(byte kind, byte[] body) {
-    leaderBroadcast.tell(
-        router -> Frame.finish(Frame.begin(router.alloc(), kind, body.length).writeBytes(body)));
-  }
-
-  /**
-   * Sends the map to all routers, and to the nodes that do not get it through the meta group. It is
-   * enough when one node does this. Any thread.
-   *
-   * @param kind {@link Frame#MAP} or {@link Frame#MAP_PATCH}, and {@code body} accordingly
-   */
-  public void tell(ClusterMap map, byte kind, byte[] body) {
-    tellRouters(kind, body);
-    array[0].call(() -> tellNodes(array[0].parts(), map, kind, body));
-  }
-
-  /** The nodes without a replica of the meta group. */
-  private static void tellNodes(LaneContext parts, ClusterMap map, byte kind, byte[] body) {
-    for (NodeInfo node : map.nodes()) {
-      boolean hears = map.group(GroupInfo.META).replicaOn(node.id()) != null;
-      if (!hears && parts.links().isWritable(node.id())) {
-        ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
-        parts.links().send(node.id(), Frame.finish(frame.writeBytes(body)));
-      }
-    }
-  }
-
-  /** Sends the same frame to every other node that is connected. Any thread. */
+/** Sends the same frame to every {@linkplain Neighbors neighbor} that is connected. Any thread. */
   public void sendAll(byte kind, byte[] body) {
     LaneContext parts = array[0].parts();
     array[0].call(
@@ -233,18 +193,17 @@ public final class Lanes {
                             Frame.begin(parts.allocator(), kind, body.length).writeBytes(body))));
   }
 
-  /** Sends a frame to one node; it is lost when that one is not connected. Any thread. */
-  public void send(int node, byte kind, byte[] body) {
-    LaneContext parts = array[0].parts();
-    array[0].call(
-        () ->
-            parts
-                .links()
-                .send(
-                    node,
-                    Frame.finish(
-                        Frame.begin(parts.allocator(), kind, body.length).writeBytes(body))));
-  }
+/** Sends a frame to one node; it is lost when that one is unreachable or slow. Any thread. */
+public void send(int node, byte kind, byte[] body) {
+LaneContext parts = array[0].parts();
+array[0].call(
+() -> {
+if (parts.links().isWritable(node)) {
+ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
+parts.links().send(node, Frame.finish(frame.writeBytes(body)));
+}
+});
+}
 
   /** Passes a frame's body from one group of this node to another; released there. Any thread. */
   public void toSelf(byte kind, int group, ByteBuf body) {

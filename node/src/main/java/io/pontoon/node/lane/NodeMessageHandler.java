@@ -20,7 +20,7 @@ public interface NodeMessageHandler {
   /** The replicas of this node that must not take part in their groups. */
   Quarantine quarantine();
 
-  /** A connection to or from another node was established. */
+  /** A connection to or from another node, or from a router loop, was established. */
   void onUp(PeerChannel node);
 
   /** A connection was closed. */

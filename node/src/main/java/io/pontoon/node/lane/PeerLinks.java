@@ -1,4 +1,7 @@
 package io.pontoon.node.lane;
+import java.util.BitSet;
+import io.pontoon.common.net.OnDemandLink;
+import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
@@ -17,19 +20,24 @@ import java.util.function.Supplier;
 /**
  * A lane's connections to the other nodes, on the lane's own thread. Raft messages are only sent on
  * them: the replies arrive on the other nodes' connections. Requests between nodes get their reply
- * on the same connection.
+ * on the same connection. Links to the lane's {@link Neighbors} stand; others open when they are
+ * used.
  */
 public final class PeerLinks {
   /** How much bulk data may be queued on a connection, and so delay a heartbeat. */
   private static final long BULK_BYTES = 1 << 20;
 
-  private final PeerNetwork network;
+  private static final long IDLE_NANOS = 10_000_000_000L;
+
+private final PeerNetwork network;
   private final Scheduler loop;
   private final Hello self;
   private final PeerHandler handler;
   private final IntFunction<PeerTarget> targets;
   private final int messageBytes;
-  private PeerLink[] links = new PeerLink[8];
+  private OnDemandLink[] links = new OnDemandLink[8];
+private BitSet known = new BitSet();
+private boolean closed;
   private Runnable drained = () -> {};
 
   /**
@@ -68,29 +76,39 @@ public final class PeerLinks {
     }
   }
 
-  /** Follows the cluster map: connects to new nodes, and disconnects from those that left. */
-  void follow(ClusterMap map) {
-    for (NodeInfo node : map.nodes()) {
-      if (node.id() != self.id()) {
-        connect(node.id());
-      }
-    }
-    for (int id = 0; id < links.length; id++) {
-      if (links[id] != null && map.node(id) == null) {
-        links[id].close();
-        links[id] = null;
-      }
-    }
-  }
+  /** Follows the cluster map: connects to the neighbors, and disconnects from nodes that left. */
+public void follow(ClusterMap map, BitSet neighbors) {
+known = Neighbors.all(map);
+known.clear((int) self.id());
+if (known.length() > links.length) {
+links = Arrays.copyOf(links, known.length());
+}
+for (int id = 0; id < links.length; id++) {
+if (known.get(id) && (links[id] != null || neighbors.get(id))) {
+link(id).keep(neighbors.get(id));
+} else if (links[id] != null) {
+links[id].close();
+links[id] = null;
+}
+}
+}
 
-  private void connect(int node) {
-    if (node >= links.length) {
-      links = Arrays.copyOf(links, node * 2);
-    }
-    if (links[node] == null) {
-      links[node] = network.connect(loop, targets.apply(node), self, handler);
-    }
-  }
+private OnDemandLink link(int node) {
+if (links[node] == null) {
+links[node] = new OnDemandLink(network, loop, targets.apply(node), self, handler, IDLE_NANOS);
+}
+return links[node];
+}
+
+/** The link to a node, opened if it was not; null when the map has no such node. */
+private OnDemandLink use(int node) {
+if (closed || node < 0 || !known.get(node)) {
+return null;
+}
+OnDemandLink link = link(node);
+link.use();
+return link;
+}
 
   int messageBytes() {
     return messageBytes;
@@ -101,18 +119,20 @@ public final class PeerLinks {
   }
 
   /** Whether the node's connection accepts more; while it does not, frames are better not built. */
-  boolean isWritable(int node) {
-    return node < links.length && links[node] != null && links[node].isWritable();
-  }
+  public boolean isWritable(int node) {
+OnDemandLink link = use(node);
+return link != null && link.isWritable();
+}
 
-  /** Sends a finished frame, and owns it; it is lost when the node is not connected. */
-  void send(int node, ByteBuf frame) {
-    if (node < links.length && links[node] != null) {
-      links[node].send(frame);
-    } else {
-      frame.release();
-    }
-  }
+/** Sends a finished frame, and owns it; it is lost when the node cannot be reached. */
+public void send(int node, ByteBuf frame) {
+OnDemandLink link = use(node);
+if (link != null) {
+link.send(frame);
+} else {
+frame.release();
+}
+}
 
   /** Sets what runs, on the lane's thread, when a node may accept more bulk data. */
   void onDrained(Runnable action) {
@@ -124,23 +144,24 @@ public final class PeerLinks {
    * behind much of it, so little is queued at a time.
    */
   boolean takesBulk(int node) {
-    PeerLink link = node < links.length ? links[node] : null;
-    return link != null && link.isUp() && link.waitingBytes() < BULK_BYTES;
+    OnDemandLink link = use(node);
+return link != null && (link.isUp() || link.isOpening()) && link.waitingBytes() < BULK_BYTES;
   }
 
   /** As {@link #send}, for a piece of bulk data. */
   void sendBulk(int node, ByteBuf frame) {
-    if (node < links.length && links[node] != null) {
-      links[node].send(frame, drained);
+    OnDemandLink link = use(node);
+if (link != null) {
+link.send(frame, drained);
     } else {
       frame.release();
     }
   }
 
-  /** Sends the same frame to every node that is connected. */
-  void sendAll(Supplier<ByteBuf> frame) {
-    for (PeerLink link : links) {
-      if (link != null && link.isWritable()) {
+  /** Sends the same frame to every neighbor that is connected. */
+public void sendAll(Supplier<ByteBuf> frame) {
+for (OnDemandLink link : links) {
+if (link != null && link.isKept() && link.isWritable()) {
         link.send(frame.get());
       }
     }
@@ -156,6 +177,7 @@ public final class PeerLinks {
   }
 
   void close() {
+closed = true;
     for (PeerLink link : links) {
       if (link != null) {
         link.close();

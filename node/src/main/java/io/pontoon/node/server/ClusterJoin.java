@@ -1,4 +1,7 @@
 package io.pontoon.node.server;
+import java.util.BitSet;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.config.HostPort;
@@ -22,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node comes to a cluster that there is. It asks its seeds, and with the first map all nodes,
+ * How a node comes to a cluster that there is. It asks its seeds, and with the first map its neighbors,
  * again and again until the map names it. Whoever is asked tells the map or why not; the leader of
  * the meta group changes it. Used on one loop.
  */
@@ -116,9 +119,11 @@ final class ClusterJoin {
     for (HostPort seed : config.get(NodeConfig.CLUSTER_SEEDS)) {
       connect(loop, seed);
     }
-    for (NodeInfo node : maps.map().nodes()) {
+    ClusterMap map = maps.map();
+BitSet neighbors = Neighbors.ofNode(map, (int) hello.id(), true);
+for (NodeInfo node : map.nodes()) {
       // Seeds may be but a few; whoever leads must be among those asked.
-      if (node.id() != hello.id()) {
+      if (node.id() != hello.id() && neighbors.get(node.id())) {
         connect(loop, new HostPort(node.host(), node.port()));
       }
     }

@@ -1,4 +1,6 @@
 package io.pontoon.node.server;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
@@ -17,7 +19,13 @@ import org.slf4j.LoggerFactory;
  * anybody here acts by it: of these, what a later run finds is never older than what an earlier one
  * did.
  */
-final class CurrentMap {
+public final class CurrentMap {
+/** Where the map is stored. */
+@FunctionalInterface
+public interface Storage {
+void save(Supplier<byte[]> encoded) throws IOException;
+}
+
   /** A map, and its bytes once somebody has wanted them: of most maps nobody does. */
   private static final class Kept {
     final ClusterMap map;
@@ -46,7 +54,14 @@ final class CurrentMap {
   private static final Logger log = LoggerFactory.getLogger(CurrentMap.class);
   private static final long SAVE_NANOS = 1_000_000_000;
 
-  private final NodeFiles files;
+  /** How many maps a replica of the meta group keeps as bases of patches for those who lag. */
+private static final int RECENT_COMMITTED = 64;
+
+/** The same for other nodes, which are rarely asked. */
+private static final int RECENT_RECEIVED = 4;
+
+private final Storage storage;
+private final ConcurrentSkipListMap<Long, ClusterMap> recent = new ConcurrentSkipListMap<>();
   private final Scheduler thread;
   private final Consumer<Exception> fatal;
   private BiConsumer<ClusterMap, ClusterMap> changed = (before, map) -> {};
@@ -61,18 +76,25 @@ final class CurrentMap {
    */
   CurrentMap(NodeFiles files, Scheduler thread, ClusterMap first, Consumer<Exception> fatal)
       throws IOException {
-    this.files = files;
-    this.thread = thread;
-    this.fatal = fatal;
-    ClusterMap saved = files.map();
-    this.kept = new Kept(saved != null ? saved : first, saved != null);
-  }
+    this(files.map(), first, encoded -> files.saveMap(encoded.get()), thread, fatal);
+}
+
+/** {@code saved}: the map that {@code storage} holds; null when it has none. */
+public CurrentMap(ClusterMap saved, ClusterMap first, Storage storage, Scheduler thread, Consumer<Exception> fatal) {
+this.storage = storage;
+this.thread = thread;
+this.fatal = fatal;
+this.kept = new Kept(saved != null ? saved : first, saved != null);
+if (saved != null) {
+recent.put(saved.epoch(), saved);
+}
+}
 
   /**
    * Says who is told of each change, on the files' thread: of the map before, null unless it was
    * agreed on, and of the new one. Before the first of them.
    */
-  void onChange(BiConsumer<ClusterMap, ClusterMap> listener) {
+  public void onChange(BiConsumer<ClusterMap, ClusterMap> listener) {
     changed = listener;
   }
 
@@ -80,18 +102,26 @@ final class CurrentMap {
    * Begins to take maps. Those offered earlier, by the replay of the meta group or by a peer, have
    * waited until now: the listener uses parts of the node that another thread was still creating.
    */
-  void start() {
+  public void start() {
     started = true;
     if (offered.get() != null) {
       thread.execute(this::take);
     }
   }
 
-  /** A map that was agreed on; by the meta group here, or another node has told it. Any thread. */
-  void offer(ClusterMap next) {
-    if (!kept.isBehind(next)) {
-      return;
-    }
+  /** A map that the meta group's replica on this node has applied. Any thread. */
+public void offer(ClusterMap next) {
+offer(next, RECENT_COMMITTED);
+}
+
+private void offer(ClusterMap next, int recentMax) {
+if (!kept.isBehind(next)) {
+return;
+}
+recent.put(next.epoch(), next);
+while (recent.size() > recentMax) {
+recent.pollFirstEntry();
+}
     ClusterMap waiting = offered.getAndUpdate(known -> newer(known, next));
     if (waiting == null && started) {
       thread.execute(this::take); // else somebody is on his way to take this one too
@@ -110,8 +140,8 @@ final class CurrentMap {
       if (foreign || !next.cluster().equals(known.cluster())) {
         log.warn("ignoring the map of another cluster, {}", next.cluster());
       } else {
-        offer(next);
-      }
+offer(next, RECENT_RECEIVED);
+}
     } catch (IllegalArgumentException damaged) {
       log.warn("received a map from another node: {}", damaged.getMessage());
     }
@@ -130,8 +160,13 @@ final class CurrentMap {
       return false;
     }
     if (patch.follows(newest)) {
-      offer(patch.on(newest));
-      return true;
+      try {
+offer(patch.on(newest), RECENT_RECEIVED);
+return true;
+} catch (IllegalArgumentException damaged) {
+log.warn("received a patch of the map from another node: {}", damaged.getMessage());
+return false;
+}
     }
     return patch.epoch() <= newest.epoch();
   }
@@ -178,7 +213,7 @@ final class CurrentMap {
    */
   private boolean save(Kept taken, Runnable again) {
     try {
-      files.saveMap(taken.bytes());
+      storage.save(taken::bytes);
       return true;
     } catch (Disk.NoSpaceException full) {
       log.warn(
@@ -194,17 +229,22 @@ final class CurrentMap {
   }
 
   /** Any thread. */
-  ClusterMap map() {
+  public ClusterMap map() {
     return kept.map;
   }
 
-  /** The map's bytes; not to be changed. Any thread. */
+  /** The agreed map of this epoch; null unless it is a recent one. Any thread. */
+ClusterMap recent(long epoch) {
+return recent.get(epoch);
+}
+
+/** The map's bytes; not to be changed. Any thread. */
   byte[] bytes() {
     return kept.bytes();
   }
 
   /** The epoch of the map that was agreed on; 0 when this node has not heard of one. Any thread. */
-  long agreedEpoch() {
+  public long agreedEpoch() {
     Kept now = kept;
     return now.agreed ? now.map.epoch() : 0;
   }

@@ -22,18 +22,18 @@ import java.util.List;
  */
 final class IdentityMessages {
   private final NodeIdentity nodeIdentity;
-  private final CurrentMap maps;
+  
   private final Scheduler thread;
 
   /** {@code thread}: of the node's files. */
-  IdentityMessages(NodeIdentity nodeIdentity, CurrentMap maps, Scheduler thread) {
+  IdentityMessages(NodeIdentity nodeIdentity, Scheduler thread) {
     this.nodeIdentity = nodeIdentity;
-    this.maps = maps;
+    
     this.thread = thread;
   }
 
   /**
-   * Body of {@link Frame#ANNOUNCE}, every second and when a connection is made. A node that is no
+   * Body of {@link Frame#ANNOUNCE}, to each neighbor every second and when a connection is made. A node that is no
    * member is answered {@link Noted}; one whose map is older is sent the newer, and one whose map
    * is newer is asked for it.
    *
@@ -73,7 +73,11 @@ final class IdentityMessages {
       nodeIdentity.controllerEndpoint().read(from, kind, body);
       return;
     }
-    if (from.hello().role() != Hello.Role.NODE) {
+    if (MapFeed.takes(kind)) {
+nodeIdentity.feed().read(from, kind, body);
+return;
+}
+if (from.hello().role() != Hello.Role.NODE) {
       throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     }
     if (GroupStanding.takes(kind)) {
@@ -116,12 +120,7 @@ final class IdentityMessages {
         String why = MessageCodec.decode(JoinRefused.class, bytes).why;
         thread.execute(() -> nodeIdentity.onJoinRefused(why));
       }
-      case Frame.MAP -> thread.execute(() -> maps.offer(bytes));
-      case Frame.MAP_PATCH -> {
-        MapPatch patch = MessageCodec.decode(MapPatch.class, bytes);
-        thread.execute(() -> follow(from, patch));
-      }
-      case Frame.MAP_REQUEST -> nodeIdentity.tellMap(from);
+      
       default ->
           throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     }
@@ -136,9 +135,5 @@ final class IdentityMessages {
         });
   }
 
-  private void follow(PeerChannel from, MapPatch patch) {
-    if (!maps.offer(patch)) {
-      send(from, Frame.MAP_REQUEST, new byte[0]);
-    }
-  }
+  
 }

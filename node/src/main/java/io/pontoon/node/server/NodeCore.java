@@ -124,7 +124,7 @@ public final class NodeCore {
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
       lanes =
           new Lanes(
-              makeLanes(snapshots, links, heartbeat), this::mapForOthers, ports.machineBytes());
+              makeLanes(snapshots, links, heartbeat),  ports.machineBytes());
       if (nodeIdentity.isMember()) {
         replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
       }
@@ -154,7 +154,7 @@ public final class NodeCore {
     NodeMeters.gauges(metrics, lanes, wal);
     NodeMeters.gauges(metrics, nodeIdentity);
     NodeMeters.gauges(metrics, ports.disk());
-    NodeMeters.gauges(metrics, maps::map);
+    NodeMeters.gauges(metrics, id(), maps::map);
     GroupMeters.gauges(metrics, lanes, config.get(NodeConfig.METRICS_GROUPS_MAX));
   }
 
@@ -194,7 +194,7 @@ public final class NodeCore {
       new TickSchedule(ports.clock(), lane, tick, NodeSettings.heartbeatMillis(config)).start();
     }
     walMaintenance.start();
-    membership.join(maps);
+    membership.join(maps, hello(), () -> ports.files().execute(this::publishDown));
     maps.start();
     refill.start(lanes);
     nodeIdentity.start();
@@ -225,19 +225,17 @@ public final class NodeCore {
   private void mapChanged(ClusterMap before, ClusterMap map) {
     membership.mapChanged(map);
     nodeIdentity.onMapChanged(map);
-    if (leaderBroadcast.leader(GroupInfo.META) == id()) {
-      MapPatch patch = before == null ? null : MapPatch.between(before, map);
-      if (patch == null) {
-        lanes.tell(map, Frame.MAP, maps.bytes());
-      } else {
-        lanes.tell(map, Frame.MAP_PATCH, MessageCodec.encode(patch));
-      }
-    }
+    nodeIdentity.feed().publish(before, map, leaderBroadcast.leader(GroupInfo.META) == id(), lanes::send);
+publishDown();
     controllerEndpoint.onMap();
     stopIfRemoved(map);
   }
 
-  /**
+  private void publishDown() {
+nodeIdentity.feed().publishDown(membership.members());
+}
+
+/**
    * One that lost its memory is no member, and waits to be taken in again; but once the map has no
    * node of its name nobody will: it joins anew, which it cannot without seeds.
    */
@@ -401,10 +399,7 @@ public final class NodeCore {
     }
   }
 
-  /** Before it is sure who this node is, its map is nothing to go by. */
-  private byte[] mapForOthers() {
-    return nodeIdentity.isMember() ? maps.bytes() : null;
-  }
+  
 
   /**
    * A disk that fails is not trusted again: the node stops, and is whole again once it has been

@@ -1,4 +1,6 @@
 package io.pontoon.node.server;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
@@ -60,6 +62,7 @@ final class NodeIdentity implements NodeMessageHandler {
   private final ConnectedNodes connectedNodes = new ConnectedNodes();
   private final RepeatedRefusal repeatedRefusal = new RepeatedRefusal();
   private final IdentityMessages frames;
+private final MapFeed feed;
   private final KnownDirectories known = new KnownDirectories();
   private Lanes lanes;
   private ControllerEndpoint controllerEndpoint;
@@ -107,7 +110,8 @@ final class NodeIdentity implements NodeMessageHandler {
     if (maps.map().node(self) == null) {
       identityVotes.taken(); // only the map can take in who was not there when all began
     }
-    this.frames = new IdentityMessages(this, maps, thread);
+    this.frames = new IdentityMessages(this, thread);
+this.feed = new MapFeed(self, maps, thread, this::isMember);
     learnStores();
     long agreed = storeInMap(self);
     if (member && agreed != NodeInfo.UNKNOWN && agreed != store) {
@@ -154,7 +158,11 @@ final class NodeIdentity implements NodeMessageHandler {
     return connectedNodes.isThere(node.id(), node.store(), clock.monotonicNanos());
   }
 
-  ControllerEndpoint controllerEndpoint() {
+  MapFeed feed() {
+return feed;
+}
+
+ControllerEndpoint controllerEndpoint() {
     return controllerEndpoint;
   }
 
@@ -302,7 +310,9 @@ final class NodeIdentity implements NodeMessageHandler {
       List<Mark> theirs = oldCopies.of((int) hello.id());
       IdentityMessages.send(node, Frame.ANNOUNCE, announcement(List.of(), theirs));
       thread.execute(() -> connectedNodes.up(hello, clock.monotonicNanos()));
-    }
+    } else {
+feed.onRouterUp(node);
+}
   }
 
   @Override
@@ -310,7 +320,9 @@ final class NodeIdentity implements NodeMessageHandler {
     Hello hello = node.hello();
     if (hello.role() == Hello.Role.NODE) {
       thread.execute(() -> connectedNodes.down(hello));
-    }
+    } else {
+feed.onRouterDown(node);
+}
   }
 
   @Override
@@ -367,18 +379,12 @@ final class NodeIdentity implements NodeMessageHandler {
         answerNoted(from);
       }
     }
-    if (epoch < maps.agreedEpoch()) {
-      tellMap(from);
-    } else if (epoch > maps.agreedEpoch()) {
-      IdentityMessages.send(from, Frame.MAP_REQUEST, new byte[0]);
-    }
-  }
+    feed.onEpoch(from, epoch);
+}
 
-  void tellMap(PeerChannel to) {
-    if (maps.agreedEpoch() > 0) {
-      IdentityMessages.send(to, Frame.MAP, maps.bytes());
-    }
-  }
+void tellMap(PeerChannel to) {
+feed.answer(to, MapRequest.WHOLE);
+}
 
   /** Returns whether it is on disk, without which nothing may be answered; it is asked again. */
   private boolean note(int node, long theirs) {
@@ -479,10 +485,11 @@ final class NodeIdentity implements NodeMessageHandler {
     if (!member && agreed == store) {
       admit();
     } else {
-      lanes.mapChanged(map, maps::bytes, member);
+      lanes.mapChanged(map, member);
     }
     pendingMapUpdates.tell();
-    if (!map.hasSamePlaces(announced)) { // else who leads the meta group tells all by itself
+    // This reaches a node that is cut off from the meta group's leader before the next tick does.
+if (Neighbors.isMesh(map) && !map.hasSamePlaces(announced)) {
       announce();
     }
   }
@@ -506,7 +513,7 @@ final class NodeIdentity implements NodeMessageHandler {
     } else {
       log.info("node {} has rejoined: its new replicas are catching up", self);
     }
-    lanes.mapChanged(maps.map(), maps::bytes, true);
+    lanes.mapChanged(maps.map(), true);
     announce();
   }
 

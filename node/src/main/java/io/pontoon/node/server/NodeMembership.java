@@ -1,4 +1,5 @@
 package io.pontoon.node.server;
+import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
@@ -103,8 +104,10 @@ final class NodeMembership {
         : Optional.of(new NodeFinder.Moved(self.id(), inMap, own));
   }
 
-  /** Once the node listens. */
-  void join(CurrentMap maps) {
+  /** Once the node listens. {@code onChange} is called on a loop whenever a member has changed. */
+void join(CurrentMap maps, Hello hello, Runnable onChange) {
+network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
+network.follow(maps.map());
     Membership joined =
         ports
             .membership()
@@ -119,7 +122,8 @@ final class NodeMembership {
     membership = joined;
     joined.onChange(
         member -> {
-          if (knowsMore(member, maps)) {
+onChange.run();
+if (knowsMore(member, maps)) {
             ports.files().schedule(() -> askForMap(member, maps), MAP_REQUEST_DELAY_NANOS);
           }
         });
@@ -160,6 +164,7 @@ final class NodeMembership {
   /** A map has been agreed on. */
   void mapChanged(ClusterMap map) {
     finder.follow(map.nodes());
+network.follow(map);
     Membership joined = membership;
     if (joined == null) {
       return;
@@ -171,7 +176,9 @@ final class NodeMembership {
     }
     // Slots move often, and gossip is not for that: it is for those who have long heard nothing.
     if (!samePlaces || now - toldAt >= EPOCH_NANOS) {
-      joined.mapEpoch(map.epoch());
+      if (Neighbors.isMesh(map)) { // else each member would hear of each change from every other
+joined.mapEpoch(map.epoch());
+}
       told = map;
       toldAt = now;
     }

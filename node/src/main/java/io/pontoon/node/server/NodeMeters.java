@@ -1,4 +1,5 @@
 package io.pontoon.node.server;
+import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.metrics.MetricName;
@@ -126,7 +127,7 @@ final class NodeMeters {
   }
 
   /** What the cluster map wants, and what is not so yet. */
-  static void gauges(Metrics metrics, Supplier<ClusterMap> map) {
+  static void gauges(Metrics metrics, int self, Supplier<ClusterMap> map) {
     metrics.gauge(
         MetricName.MAP_NODES, () -> map.get().nodes().stream().filter(NodeInfo::isActive).count());
     metrics.gauge(
@@ -142,17 +143,20 @@ final class NodeMeters {
         "slot",
         () -> map.get().slots().differentFrom(map.get().ring().targets()).length);
     metrics.gauge(MetricName.MAP_GROUPS, () -> map.get().groups().size());
-    metrics.table(
-        sink -> {
-          for (NodeInfo node : map.get().nodes()) {
-            sink.gauge(
-                MetricName.MAP_NODE_ACTIVE, Integer.toString(node.id()), node.isActive() ? 1 : 0);
-          }
-        });
+    metrics.table(sink -> nodeSeries(sink, self, map.get()));
     metrics.gauge(MetricName.PINNED_SLOTS, () -> map.get().ring().pins().entries().size());
   }
 
-  private static void sum(
+  /** In a large cluster only a few nodes export these, or their number would be its size squared. */
+static void nodeSeries(Metrics.Sink sink, int self, ClusterMap map) {
+if (Neighbors.isMesh(map) || Neighbors.holdsMeta(map, self)) {
+for (NodeInfo node : map.nodes()) {
+sink.gauge(MetricName.MAP_NODE_ACTIVE, Integer.toString(node.id()), node.isActive() ? 1 : 0);
+}
+}
+}
+
+private static void sum(
       Metrics metrics, MetricName name, Lanes lanes, ToLongFunction<LaneReport> part) {
     metrics.gauge(
         name,

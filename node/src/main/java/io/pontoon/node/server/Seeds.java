@@ -1,4 +1,7 @@
 package io.pontoon.node.server;
+import java.util.BitSet;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.config.HostPort;
@@ -84,14 +87,13 @@ final class Seeds {
     loop.schedule(() -> look(loop), PERIOD_NANOS);
   }
 
-  /** Whether this node is connected to no majority of those in the map. */
-  private boolean isAlone() {
-    long there =
-        maps.map().nodes().stream()
-            .filter(node -> node.id() == self.id() || isConnected(node.id()))
-            .count();
-    return there * 2 <= maps.map().nodes().size();
-  }
+  /** Whether this node is connected to no majority of its neighbors, itself included. */
+private boolean isAlone() {
+ClusterMap map = maps.map();
+BitSet neighbors = Neighbors.ofNode(map, (int) self.id(), true);
+long there = neighbors.stream().filter(node -> node == self.id() || isConnected(node)).count();
+return there * 2 <= neighbors.cardinality();
+}
 
   private boolean isConnected(long node) {
     return network.isConnected(Member.name(Hello.Role.NODE, node));

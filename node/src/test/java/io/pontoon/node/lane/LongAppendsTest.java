@@ -1,4 +1,6 @@
 package io.pontoon.node.lane;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.topology.ClusterMap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -86,7 +88,8 @@ class LongAppendsTest {
     Hello self = new Hello(Hello.Role.NODE, 1, "test", 1);
     PeerLinks links = new PeerLinks(network, node -> null, null, self, null, MESSAGE_BYTES);
     List<NodeInfo> nodes = List.of(new NodeInfo(1, "a", 1, ""), new NodeInfo(2, "b", 2, ""));
-    links.follow(Bootstrap.map("test", nodes, 1, 2, 8));
+    ClusterMap map = Bootstrap.map("test", nodes, 1, 2, 8);
+links.follow(map, Neighbors.all(map));
     return new PeerOutbox(
         UnpooledByteBufAllocator.DEFAULT,
         links,

@@ -53,6 +53,7 @@ public final class ClusterClient implements NodeSender {
   private static final long MAP_PAUSE_NANOS = 100_000_000L;
   private static final long MAP_AGE_NANOS = 5_000_000_000L;
   private static final int EARLY_MAX = 65_536;
+private static final int FIRST_MAP_SOURCES = 3;
 
   /** A status request does not wait longer than this for silent nodes. */
   private static final long STATUS_NANOS_MAX = 1_000_000_000L;
@@ -74,10 +75,12 @@ public final class ClusterClient implements NodeSender {
   private final NodeFinder finder;
   private final NodeLinks nodes;
   private final GroupLinks groups;
-  private final ReserveRound reserveRound;
+  private final GroupDemand demand;
+private final int ownNode;
+private final ReserveRound reserveRound;
   private RouteTable table;
 
-  /** Leader info that came before the first map. */
+  /** Leader info that came before the map that has its group. */
   private final List<LeaderInfo> early = new ArrayList<>();
 
   private final ReplySource replySource = new ReplySource();
@@ -121,7 +124,9 @@ public final class ClusterClient implements NodeSender {
         new GroupLinks(
             (group, replicas) ->
                 new GroupLink(group, replicas, settings, this, randomness, meters));
-    this.reserveRound = new ReserveRound(groups, nodes);
+    this.demand = new GroupDemand(nodes, groups, clock.monotonicNanos());
+this.ownNode = reading.node();
+this.reserveRound = new ReserveRound(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.mapAskedAt = clock.monotonicNanos();
     this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX));
@@ -180,8 +185,9 @@ public final class ClusterClient implements NodeSender {
     return table;
   }
 
-  /** The link to a group; null when the map does not know the group. */
-  public GroupLink link(int group) {
+  /** The link to a group, which then counts as in use; null when the map does not know the group. */
+public GroupLink link(int group) {
+demand.use(group);
     return groups.find(group);
   }
 
@@ -350,8 +356,8 @@ public final class ClusterClient implements NodeSender {
   /** The node believed to lead a group, the meta group among them; 0 when none is known. */
   @Override
   public int leader(int group) {
-    GroupLink link = link(group);
-    return group == GroupInfo.META ? changes.leader() : link == null ? 0 : link.leader();
+    GroupLink link = groups.find(group);
+return demand.leader(group, group == GroupInfo.META ? changes.leader() : link == null ? 0 : link.leader());
   }
 
   /**
@@ -359,7 +365,8 @@ public final class ClusterClient implements NodeSender {
    * another connection; 0: it is not reached now.
    */
   public long connectionToLeader(int group) {
-    NodeLink link = nodes.find(leader(group));
+    demand.use(group);
+NodeLink link = nodes.find(leader(group));
     return link == null || link.connection() == 0
         ? 0
         : (long) link.node() << 32 | link.connection();
@@ -421,6 +428,7 @@ public final class ClusterClient implements NodeSender {
       }
     }
     timedAt = now;
+demand.onTimer(now);
     waits |= !slotBarrier.isEmpty() || !later.isEmpty();
     slotBarrier.release();
     runLater();
@@ -447,7 +455,8 @@ public final class ClusterClient implements NodeSender {
   @Override
   public Sent send(
       int node, int group, long requestId, long session, long seq, long acked, Batch batch) {
-    NodeLink link = nodes.find(node);
+    demand.use(group);
+NodeLink link = nodes.find(node);
     return link == null
         ? Sent.DOWN
         : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
@@ -547,9 +556,10 @@ public final class ClusterClient implements NodeSender {
 
   void onLeaderInfo(LeaderInfo leaderInfo) {
     wake.run();
-    GroupLink link = link(leaderInfo.group());
+    GroupLink link = groups.find(leaderInfo.group());
     if (leaderInfo.group() == GroupInfo.META) {
       changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
+mapIsStale(); // the former leader may have ended before it sent its last change
     } else if (link != null) {
       link.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       GroupLink reserved = groups.findReserved(leaderInfo.group());
@@ -557,7 +567,7 @@ public final class ClusterClient implements NodeSender {
         reserveRound.onLeader(leaderInfo.group(), link.leader());
         reserved.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       }
-    } else if (table == null && early.size() < EARLY_MAX) {
+    } else if ((table == null || leaderInfo.group() >= table.map().nextGroup()) && early.size() < EARLY_MAX) {
       early.add(leaderInfo);
     }
   }
@@ -584,9 +594,10 @@ public final class ClusterClient implements NodeSender {
 
   void onNodeUp(NodeLink node) {
     wake.run();
-    if (table == null) {
-      node.askForMap();
-    }
+    // Without a map each answer is a whole one, so only the first few nodes are asked.
+if (table != null || nodes.up() <= FIRST_MAP_SOURCES) {
+node.askForMap();
+}
     for (GroupLink link : List.copyOf(groups.busy())) {
       link.onNodeUp(node.node(), clock.monotonicNanos());
     }
@@ -617,18 +628,20 @@ public final class ClusterClient implements NodeSender {
     }
     RouteTable before = table;
     table = before == null ? new RouteTable(map) : before.next(map);
-    if (before == null || !map.hasSamePlaces(before.map())) {
-      finder.follow(map.nodes());
-      nodes.connect(map.nodes());
+    if (before == null || !map.hasSamePlaces(before.map()) || map.version() != before.map().version()) {
+finder.follow(map.nodes());
+nodes.follow(map, ownNode);
       changes.replicas(RouteTable.nodesOf(map.group(GroupInfo.META)));
     }
     groups.follow(map);
+demand.follow(map);
     reads.follow(map);
     if (before != null && before.slotsEpoch() != table.slotsEpoch()) {
       holdMovedSlots(before);
     }
-    early.forEach(this::onLeaderInfo);
-    early.clear();
+    List<LeaderInfo> waited = List.copyOf(early);
+early.clear();
+waited.forEach(this::onLeaderInfo);
     mapListener.run();
     long now = clock.monotonicNanos();
     for (GroupLink link : List.copyOf(groups.busy())) {
@@ -649,8 +662,8 @@ public final class ClusterClient implements NodeSender {
     for (int slot : table.map().slots().differentFrom(before.map().slots())) {
       int group = before.groupOf(slot);
       reads.came(table.groupOf(slot), table.slotsEpoch());
-      if (link(group) != null) {
-        slotBarrier.begin(slot, link(group));
+      if (groups.find(group) != null) {
+slotBarrier.begin(slot, groups.find(group));
       }
     }
   }

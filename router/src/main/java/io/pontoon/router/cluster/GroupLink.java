@@ -204,7 +204,12 @@ public final class GroupLink {
     return leaderCache.leader();
   }
 
-  /** Bytes of commands that wait or are in flight. */
+  /** Sets the node to try first; only while the link is idle. */
+void assumeLeader(int node) {
+leaderCache.assume(node);
+}
+
+/** Bytes of commands that wait or are in flight. */
   public long waitingBytes() {
     return groupQueue.waitingBytes();
   }

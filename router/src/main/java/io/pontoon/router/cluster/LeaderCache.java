@@ -71,7 +71,12 @@ final class LeaderCache {
     backoff = backoffFirst;
   }
 
-  void lost() {
+  /** Takes a leader that no node has confirmed. */
+void assume(int node) {
+leader = node;
+}
+
+void lost() {
     leader = 0;
   }
 

@@ -1,4 +1,7 @@
 package io.pontoon.router.cluster;
+import io.pontoon.common.protocol.NodesDown;
+import io.pontoon.common.net.OnDemandLink;
+import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -31,14 +34,23 @@ final class NodeLink implements PeerHandler {
   private static final int FRAME_FIRST = 4 << 10;
   private static final int FRAME_FULL = 16 << 20;
 
-  private final int node;
+  private static final long IDLE_NANOS = 30_000_000_000L;
+
+private final int node;
   private final ClusterClient clusterClient;
   private final ByteBufAllocator allocator;
-  private final PeerLink peer;
+  private final OnDemandLink peer;
   private final ReplyBatch answer = new ReplyBatch();
-  private long found;
+  private PeerChannel channel;
+private long found;
   private int connections;
-  private ByteBuf frame;
+private boolean reportsLeaders;
+
+/** Whether gossip knows the node to be down; it counts while this link cannot tell. */
+private boolean reportedDown;
+
+  private boolean closed;
+private ByteBuf frame;
   private int frameBytes = FRAME_FIRST;
 
   NodeLink(
@@ -52,7 +64,7 @@ final class NodeLink implements PeerHandler {
     this.node = node;
     this.clusterClient = clusterClient;
     this.allocator = allocator;
-    this.peer = network.connect(loop, target, self, this);
+    this.peer = new OnDemandLink(network, loop, target, self, this, IDLE_NANOS);
   }
 
   int node() {
@@ -71,7 +83,37 @@ final class NodeLink implements PeerHandler {
     return peer.isUp();
   }
 
-  /** Which connection to the node is up, counted from 1; 0: none is. */
+  /** See {@link OnDemandLink#keep}. */
+void keep(boolean standing) {
+peer.keep(standing);
+}
+
+/** See {@link OnDemandLink#use}. */
+void use() {
+peer.use();
+}
+
+void reportedDown(boolean down) {
+reportedDown = down;
+}
+
+/** Whether the node is connected or, while the link is not open, is not known to be down. */
+boolean isReachable() {
+return peer.isOpen() && !peer.isOpening() ? peer.isUp() : !reportedDown;
+}
+
+/** Whether the node has sent the leaders of its groups, and will send each change. */
+boolean reportsLeaders() {
+return reportsLeaders && peer.isUp();
+}
+
+/** Opens the link, and returns whether a request sent now is likely to arrive. */
+private boolean takesRequest() {
+peer.use();
+return isReachable() && peer.isWritable();
+}
+
+/** Which connection to the node is up, counted from 1; 0: none is. */
   int connection() {
     return peer.isUp() ? connections : 0;
   }
@@ -108,8 +150,9 @@ final class NodeLink implements PeerHandler {
   }
 
   private NodeSender.Sent makeRoom(int length) {
-    if (!peer.isUp()) {
-      return NodeSender.Sent.DOWN;
+    peer.use();
+if (!peer.isUp()) {
+return peer.isOpening() ? NodeSender.Sent.FULL : NodeSender.Sent.DOWN;
     }
     if (!peer.isWritable()) {
       return NodeSender.Sent.FULL;
@@ -142,21 +185,23 @@ final class NodeLink implements PeerHandler {
     }
   }
 
-  void askForMap() {
-    if (peer.isUp()) {
-      peer.send(Frame.finish(Frame.begin(allocator, Frame.MAP_REQUEST, 0)));
+  /** It does not count as a use, or the regular request would keep idle links open. */
+void askForMap() {
+if (channel != null && peer.isUp()) {
+      RouteTable known = clusterClient.table();
+MapRequest request = known == null ? MapRequest.WHOLE : new MapRequest(known.map().clusterId(), known.epoch());
+channel.send(Frame.of(allocator, Frame.MAP_REQUEST, request));
     }
   }
 
   /** Returns false when the node cannot be reached now. */
   boolean askForStatus(NodeStatus.Request request) {
-    return peer.isUp()
-        && peer.isWritable()
-        && peer.send(Frame.of(allocator, Frame.STATUS_REQUEST, request));
+    return takesRequest() && peer.send(Frame.of(allocator, Frame.STATUS_REQUEST, request));
   }
 
   /** Returns false when the node cannot be reached now. */
   boolean ask(AdminRequest request) {
+peer.use(); // it is not queued: a change that may have been sent cannot be repeated
     return peer.isUp()
         && peer.isWritable()
         && peer.send(Frame.of(allocator, Frame.CHANGE, request));
@@ -164,12 +209,13 @@ final class NodeLink implements PeerHandler {
 
   /** Returns false when the node cannot be reached now. */
   boolean ask(FaultRequest request) {
-    return peer.isUp() && peer.send(Frame.of(allocator, Frame.FAULT, request));
+    peer.use();
+return isReachable() && peer.send(Frame.of(allocator, Frame.FAULT, request));
   }
 
   /** Returns false when the node cannot be reached now. */
   boolean ask(BackupRequest request) {
-    if (!peer.isUp() || !peer.isWritable()) {
+    if (!takesRequest()) {
       return false;
     }
     byte[] body = MessageCodec.encode(request);
@@ -183,8 +229,11 @@ final class NodeLink implements PeerHandler {
       case Frame.REPLY -> onReplies(body);
       case Frame.REPLY_PIECE -> clusterClient.onReplyPiece(node, body);
       case Frame.PAUSE -> clusterClient.onPause(node, Frame.message(PeerPauses.Pause.class, body));
-      case Frame.LEADER_INFO ->
-          Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
+      case Frame.LEADER_INFO -> {
+reportsLeaders = true;
+Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
+}
+case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);
       case Frame.STATUS -> clusterClient.onStatus(node, Frame.message(NodeStatus.Part.class, body));
       case Frame.CHANGE_REPLY ->
@@ -223,7 +272,8 @@ final class NodeLink implements PeerHandler {
 
   @Override
   public void onUp(PeerChannel up) {
-    found = up.hello().id();
+    channel = up;
+found = up.hello().id();
     connections++;
     clusterClient.onNodeUp(this);
   }
@@ -234,10 +284,14 @@ final class NodeLink implements PeerHandler {
       frame.release();
       frame = null;
     }
-    clusterClient.onNodeDown(this);
+    reportsLeaders = false;
+if (peer.isOpen() || closed) { // else it was idle, and the node has not failed
+clusterClient.onNodeDown(this);
+}
   }
 
   void close() {
+closed = true;
     if (frame != null) {
       frame.release();
       frame = null;

@@ -1,4 +1,9 @@
 package io.pontoon.router.cluster;
+import io.pontoon.common.protocol.NodesDown;
+import java.util.BitSet;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
+import java.util.Set;
 
 import io.pontoon.common.topology.NodeInfo;
 import java.util.ArrayDeque;
@@ -6,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The links of one loop to all nodes. */
+/** The links of one loop to the nodes. Those to its {@link Neighbors} stand; others open on demand. */
 public final class NodeLinks {
   /** Creates the link to a node, by its id. */
   private final IntFunction<NodeLink> maker;
@@ -20,10 +25,28 @@ public final class NodeLinks {
     this.maker = maker;
   }
 
-  /** Keeps a link to each of these nodes; replaces a link whose other end is another node. */
-  void connect(List<NodeInfo> wanted) {
+  /** Before the first map: keeps a link to each of these nodes. */
+void connect(List<NodeInfo> bootstrap) {
+add(bootstrap);
+Arrays.stream(all).forEach(link -> link.keep(true));
+}
+
+/** Keeps links to the loop's neighbors. {@code ownNode}: 0 in a separate router. */
+void follow(ClusterMap map, int ownNode) {
+add(map.nodes());
+BitSet neighbors = Neighbors.ofRouter(map, ownNode);
+for (NodeLink link : all) {
+// A node's own loops have no other source of the map, also while the map does not name it.
+link.keep(neighbors.get(link.node()) || link.node() == ownNode);
+}
+}
+
+/** Creates missing links, and replaces a link whose other end is another node. */
+private void add(List<NodeInfo> wanted) {
     for (NodeInfo node : wanted) {
-      byId = Arrays.copyOf(byId, Math.max(byId.length, node.id() + 1));
+      if (node.id() >= byId.length) {
+byId = Arrays.copyOf(byId, 2 * node.id());
+}
       NodeLink known = byId[node.id()];
       if (known != null && !known.isRight()) {
         known.close();
@@ -39,7 +62,7 @@ public final class NodeLinks {
     return id > 0 && id < byId.length ? byId[id] : null;
   }
 
-  /** Must not be modified; replaced by {@link #connect}. */
+  /** Must not be modified; replaced by {@link #follow}. */
   NodeLink[] all() {
     return all;
   }
@@ -65,17 +88,38 @@ public final class NodeLinks {
     return up;
   }
 
-  /** Whether a node is connected. */
-  public boolean isUp(int node) {
-    NodeLink link = find(node);
-    return link != null && link.isUp();
-  }
+  /** Whether a node is connected or, if no link to it is open, is not known to be down. */
+public boolean isUp(int node) {
+NodeLink link = find(node);
+return link != null && link.isReachable();
+}
 
-  /** Requests the map from one connected node, each time from the next. */
+/** Opens the link to a node, or keeps it open. */
+void use(int node) {
+NodeLink link = find(node);
+if (link != null) {
+link.use();
+}
+}
+
+boolean reportsLeaders(int node) {
+NodeLink link = find(node);
+return link != null && link.reportsLeaders();
+}
+
+void onDown(NodesDown down) {
+Set<Integer> ids = Set.copyOf(down.nodes());
+for (NodeLink link : all) {
+link.reportedDown(ids.contains(link.node()));
+}
+}
+
+/** Requests the map from one connected node, each time from the next. */
   void askForMap() {
     for (int i = 0; i < all.length; i++) {
-      NodeLink node = all[askNext++ % all.length];
-      if (node.isUp()) {
+      askNext = (askNext + 1) % all.length;
+NodeLink node = all[askNext];
+if (node.isUp()) {
         node.askForMap();
         return;
       }

@@ -7,7 +7,7 @@ interface NodeSender {
   /** Result of an attempt to send. */
   enum Sent {
     YES,
-    /** The connection's write buffer is full. */
+    /** The connection's write buffer is full, or the link is still opening. */
     FULL,
     /** There is no connection. */
     DOWN

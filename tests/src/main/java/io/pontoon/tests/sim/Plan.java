@@ -229,7 +229,7 @@ record Plan(
     return address(id, zones);
   }
 
-  private static NodeAddress address(int id, List<String> zones) {
+  static NodeAddress address(int id, List<String> zones) {
     return new NodeAddress(id, "127.0.0.1", FIRST_PORT + id - 1, zones.get(id - 1));
   }
 

@@ -1,4 +1,5 @@
 package io.pontoon.tests.sim;
+import java.util.function.BiConsumer;
 
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerHandler;
@@ -36,7 +37,7 @@ final class SimNetwork {
   private final long latency;
   private final NetworkQuality networkQuality = new NetworkQuality();
   private long frames;
-  private Consumer<SimConnection.Packet> tap = packet -> {};
+  private BiConsumer<SimConnection.End, SimConnection.Packet> tap = (from, packet) -> {};
 
   /** Where a life takes connections. */
   record Listening(
@@ -61,7 +62,12 @@ final class SimNetwork {
 
   /** Shows each packet that leaves an end. */
   void tap(Consumer<SimConnection.Packet> shown) {
-    tap = shown;
+    tapEnds((from, packet) -> shown.accept(packet));
+}
+
+/** The same, with the end that it leaves. */
+void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
+tap = shown;
   }
 
   /** The network as one life has it. */
@@ -196,7 +202,7 @@ final class SimNetwork {
   /** A packet leaves an end, in the order in which it was sent. */
   void leave(SimConnection.End from, SimConnection.Packet packet) {
     frames++;
-    tap.accept(packet);
+    tap.accept(from, packet);
     SimProcess here = from.processRun.process();
     SimProcess there = from.other().processRun.process();
     if (packet.kind() == Frame.GOSSIP) {

@@ -1,4 +1,8 @@
 package io.pontoon.tests.sim;
+import io.pontoon.tests.scale.ScaleModel;
+import io.pontoon.tests.scale.ScaleRun;
+import io.pontoon.tests.scale.ScaleReport;
+import io.pontoon.tests.scale.ScaleCluster;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
@@ -37,6 +41,8 @@ import picocli.CommandLine.ParameterException;
 public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SHRINKING_RUNS = 300;
   private static final int STACK_FRAMES = 12;
+private static final int SCALE_NODES_MIN = 6;
+private static final int SCALE_NODES_MAX = 1_000;
   private static final long PROGRESS_MILLIS = 2_000;
 
   @Option(
@@ -137,7 +143,16 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       description = "directory for the trace of a failed run; default: the current one")
   private Path traces;
 
-  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
+  @Option(
+names = "--scale",
+paramLabel = "NODES",
+arity = "0..1",
+split = ",",
+fallbackValue = "30,100,1000",
+description = "instead of faults: count messages, bytes, sockets and rounds in clusters of these sizes, with ten groups a node. Replicas are modelled; up to 30 nodes the full code runs too; default 30,100,1000")
+private List<Integer> scale;
+
+@CommandLine.Spec private CommandLine.Model.CommandSpec spec;
 
   private final Clock clock = Clock.system();
   private PrintWriter out;
@@ -151,7 +166,10 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     out = spec.commandLine().getOut();
-    Settings settings = settings();
+    if (scale != null) {
+return runScale();
+}
+Settings settings = settings();
     quiet();
     long first = seed != null ? seed : clock.wallMillis() * 1_000;
     out.printf(
@@ -169,11 +187,31 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     return CommandLine.ExitCode.SOFTWARE;
   }
 
-  private Settings settings() {
-    if (nodes < 1 || nodes > 9 || routers < 1 || clients < 1 || groups < 2 || seeds < 1) {
+  private int runScale() {
+if (scale.stream().anyMatch(size -> size < SCALE_NODES_MIN || size > SCALE_NODES_MAX)) {
+throw new ParameterException(
+spec.commandLine(), "--scale takes " + SCALE_NODES_MIN + " to " + SCALE_NODES_MAX + " nodes");
+}
+quiet();
+long used = seed != null ? seed : 1;
+ScaleReport report = new ScaleReport();
+for (int size : scale) {
+out.printf("%d nodes, %d groups, seed %d%n", size, size * ScaleCluster.GROUPS_PER_NODE, used);
+out.flush();
+if (size <= FullCluster.NODES_MAX) {
+report.add("full " + size, ScaleRun.of(new FullCluster(size, used)));
+}
+report.add("model " + size, ScaleRun.of(new ScaleModel(size, used)));
+}
+report.print(out);
+return CommandLine.ExitCode.OK;
+}
+
+private Settings settings() {
+    if (nodes < 1 || nodes > FullCluster.NODES_MAX || routers < 1 || clients < 1 || groups < 2 || seeds < 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "there must be 1 to 9 nodes, at least 2 groups, and at least 1 of the others");
+          "there must be 1 to " + FullCluster.NODES_MAX + " nodes, at least 2 groups, and at least 1 of the others");
     }
     if (workers < 0 || workers > 1_000) {
       throw new ParameterException(spec.commandLine(), "there must be 0 to 1000 workers");

@@ -1,4 +1,9 @@
 package io.pontoon.common.membership;
+import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.NodeInfo;
+import java.util.stream.IntStream;
+import io.pontoon.common.topology.GroupInfo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -259,4 +264,33 @@ class GossipNetworkTest {
     timers.pass();
     assertFalse(failed(unknown));
   }
+
+
+@Test
+void inALargeClusterTheMetaGroupRelaysToRoutersAndOnlyStandingLinksBreak() {
+List<NodeInfo> nodes = IntStream.rangeClosed(1, 30).mapToObj(id -> new NodeInfo(id, "h", id, "")).toList();
+ClusterMap map = Bootstrap.map("test", nodes, 1, 3, 1);
+int relayId = map.group(GroupInfo.META).replicas().getFirst().node();
+GossipNetwork far = network("node-20");
+far.follow(map);
+Line relay = node(relayId);
+Line other = node(21);
+far.joined(other);
+far.joined(relay);
+far.send(far.frame(GossipFrame.Kind.SAID, 0, "router-a", "gossip", new byte[3]));
+assertEquals(List.of(), other.sent);
+
+GossipNetwork meta = network("node-" + relayId);
+meta.follow(map);
+Line router = router(0xa);
+meta.joined(router);
+meta.take(node(20), relay.sent.getFirst());
+network("router-a").take(node(relayId), router.sent.getFirst());
+assertEquals("node-20", heard.getFirst().from());
+
+far.parted(other);
+far.parted(relay);
+assertFalse(far.isBroken("node-21"));
+assertTrue(far.isBroken("node-" + relayId));
+}
 }

@@ -1,4 +1,6 @@
 package io.pontoon.tests.fuzz;
+import io.pontoon.common.protocol.NodesDown;
+import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -59,7 +61,9 @@ final class FrameBodies {
     all.put(Frame.REPLY, FrameBodies::replies);
     all.put(Frame.RAFT, FrameBodies::raft);
     all.put(Frame.LEADER_INFO, message(LeaderInfo.Groups.class));
-    all.put(Frame.MAP_REQUEST, body -> {});
+    all.put(Frame.MAP_REQUEST, MapRequest::read);
+all.put(Frame.IDLE, body -> {});
+all.put(Frame.NODES_DOWN, message(NodesDown.class));
     all.put(Frame.MAP, message(ClusterMap.class));
     all.put(Frame.SNAPSHOT_CHUNK, method(named(LANE + "SnapshotChunk"), "read"));
     all.put(Frame.SNAPSHOT_REPLY, message(named(LANE + "SnapshotChunk$Reply")));

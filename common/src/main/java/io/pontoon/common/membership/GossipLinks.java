@@ -1,0 +1,70 @@
+package io.pontoon.common.membership;
+import java.util.function.IntFunction;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
+import io.pontoon.common.net.OnDemandLink;
+import java.util.TreeMap;
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.PeerNetwork;
+import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.protocol.Hello;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+
+/**
+ * Short-lived links for gossip with nodes that this process has no other connection to. Used on one
+ * loop.
+ */
+@NullMarked
+final class GossipLinks {
+  /** Probes go to each member in turn, so a link is rarely needed twice. */
+  private static final long IDLE_NANOS = 1_000_000_000;
+
+  /**
+   * A broadcast would open a link to every member. Beyond this number it reaches only those that are
+   * connected, among them the meta group's nodes, and the others hear of it by gossip.
+   */
+  private static final int RUMOR_LINKS_MAX = 24;
+
+  /** Probes have room above {@link #RUMOR_LINKS_MAX}, since a lost one raises a suspicion. */
+  private static final int LINKS_MAX = 64;
+
+  private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+  private final PeerNetwork network;
+  private final Scheduler loop;
+  private final Hello self;
+  private final IntFunction<PeerTarget> targets;
+  private final Runnable dropped;
+  private final Map<Integer, OnDemandLink> links = new TreeMap<>();
+
+  GossipLinks(PeerNetwork network, Scheduler loop, Hello self, IntFunction<PeerTarget> targets, Runnable dropped) {
+    this.network = network;
+    this.loop = loop;
+    this.self = self;
+    this.targets = targets;
+    this.dropped = dropped;
+  }
+
+  /** Any thread. */
+  void send(int node, GossipFrame frame) {
+    loop.execute(
+        () -> {
+          OnDemandLink link = link(node, frame.kind() == GossipFrame.Kind.SAID ? RUMOR_LINKS_MAX : LINKS_MAX);
+          ByteBuf written = link == null ? null : frame.write(HEAP);
+          if (link == null || written == null || !link.send(written)) {
+            dropped.run();
+          }
+        });
+  }
+
+  private @Nullable OnDemandLink link(int node, int linksMax) {
+    links.values().removeIf(link -> !link.isOpen());
+    if (links.size() < linksMax && !links.containsKey(node)) {
+      links.put(node, new OnDemandLink(network, loop, targets.apply(node), self, (_, _, _) -> {}, IDLE_NANOS));
+    }
+    return links.get(node);
+  }
+}

@@ -1,0 +1,25 @@
+package io.pontoon.common.protocol;
+import org.jspecify.annotations.NullMarked;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * Body of {@link Frame#MAP_REQUEST}: the map that the sender has. The answer is a patch if
+ * possible, and nothing if there is no newer map. Builds before cluster version 7 send an empty
+ * body, and answer every request with the whole map.
+ *
+ * @param epoch 0 when the sender has no map
+ */
+@NullMarked
+public record MapRequest(long clusterId, long epoch) {
+  /** The request of a sender that has no map. */
+  public static final MapRequest WHOLE = new MapRequest(0, 0);
+
+  /**
+   * Decodes a frame's body.
+   *
+   * @throws IllegalArgumentException when it is damaged
+   */
+  public static MapRequest read(ByteBuf body) {
+    return body.isReadable() ? Frame.message(MapRequest.class, body) : WHOLE;
+  }
+}

@@ -1,0 +1,183 @@
+package io.pontoon.node.server;
+import io.pontoon.common.topology.MapPatch;
+import io.pontoon.common.protocol.NodesDown;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.net.PeerChannel;
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.membership.Member;
+import io.pontoon.common.env.Scheduler;
+import java.util.List;
+import io.pontoon.common.topology.GroupInfo;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.protocol.Hello;
+import org.jspecify.annotations.Nullable;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.protocol.MapRequest;
+import io.pontoon.common.topology.ClusterVersion;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.netty.buffer.ByteBufUtil;
+
+/**
+ * Distributes the cluster map. Each change has one source: the meta group's leader sends its patch
+ * to all nodes and connected router loops. In a cluster that is no mesh, each node passes it on to
+ * the loops of its own process, which have no link to that leader. A receiver that has missed a
+ * change asks any node, and gets a patch from its own epoch if that is a recent one.
+ *
+ * <p>Frames are read on event loops; {@link #publish} and {@link #publishDown} belong to the thread
+ * of the {@link CurrentMap}.
+ */
+@NullMarked
+public final class MapFeed {
+  /** Sends a frame to a node. */
+  @FunctionalInterface
+  public interface Nodes {
+    void send(int node, byte kind, byte[] body);
+  }
+
+  private final int self;
+  private final CurrentMap maps;
+  private final Scheduler thread;
+  private final BooleanSupplier isMember;
+  private final List<PeerChannel> routers = new CopyOnWriteArrayList<>();
+  private NodesDown down = new NodesDown(List.of());
+
+  /** {@code isMember}: until then this node's map may be one that its settings produced. */
+  public MapFeed(int self, CurrentMap maps, Scheduler thread, BooleanSupplier isMember) {
+    this.self = self;
+    this.maps = maps;
+    this.thread = thread;
+    this.isMember = isMember;
+  }
+
+  /** A router loop has connected. */
+  public void onRouterUp(PeerChannel router) {
+    routers.add(router);
+    if (maps.map().version() < ClusterVersion.MAP_EDITS) {
+      answer(router, MapRequest.WHOLE); // an earlier build does not ask after it has reconnected
+    } else if (!Neighbors.isMesh(maps.map())) {
+      thread.execute(() -> sendDown(router));
+    }
+  }
+
+  public void onRouterDown(PeerChannel router) {
+    routers.remove(router);
+  }
+
+  /** Whether frames of this kind are for {@link #read}. */
+  public static boolean takes(byte kind) {
+    return kind == Frame.MAP || kind == Frame.MAP_PATCH || kind == Frame.MAP_REQUEST;
+  }
+
+  /**
+   * Handles a frame.
+   *
+   * @throws IllegalArgumentException when it is damaged, or its sender may not send it
+   */
+  public void read(PeerChannel from, byte kind, ByteBuf body) {
+    if (kind == Frame.MAP_REQUEST) {
+      answer(from, MapRequest.read(body));
+    } else if (from.hello().role() != Hello.Role.NODE) {
+      throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
+    } else if (kind == Frame.MAP) {
+      byte[] bytes = ByteBufUtil.getBytes(body);
+      thread.execute(() -> maps.offer(bytes));
+    } else {
+      MapPatch patch = Frame.message(MapPatch.class, body);
+      thread.execute(
+          () -> {
+            if (!maps.offer(patch)) {
+              // A patch for this very epoch was unusable, so another one would be too.
+              ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
+            }
+          });
+    }
+  }
+
+  /** Another node has announced the epoch of its map: the one that lags gets the difference. */
+  public void onEpoch(PeerChannel node, long epoch) {
+    if (epoch > maps.agreedEpoch()) {
+      ask(node, ownRequest());
+    } else {
+      answer(node, new MapRequest(maps.map().clusterId(), epoch));
+    }
+  }
+
+  private MapRequest ownRequest() {
+    return new MapRequest(maps.map().clusterId(), maps.agreedEpoch());
+  }
+
+  private static void ask(PeerChannel node, MapRequest request) {
+    node.send(Frame.of(node.alloc(), Frame.MAP_REQUEST, request));
+  }
+
+  /** Sends what the other end lacks of this node's map. If there is none yet, it asks again. */
+  void answer(PeerChannel to, MapRequest request) {
+    boolean isRouter = to.hello().role() == Hello.Role.ROUTER;
+    boolean hasMap = isRouter ? isMember.getAsBoolean() : maps.agreedEpoch() > 0;
+    ClusterMap map = maps.map();
+    if (!hasMap || request.epoch() >= map.epoch() || !to.isWritable()) {
+      return;
+    }
+    ClusterMap theirs = maps.recent(request.epoch());
+    Update update = update(request.clusterId() == map.clusterId() ? theirs : null, map);
+    IdentityMessages.send(to, update.kind, update.body);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Update(byte kind, byte[] body) {}
+
+  private Update update(@Nullable ClusterMap before, ClusterMap map) {
+    MapPatch patch = before == null ? null : MapPatch.between(before, map);
+    return patch == null
+        ? new Update(Frame.MAP, maps.bytes())
+        : new Update(Frame.MAP_PATCH, MessageCodec.encode(patch));
+  }
+
+  /** This node's map has changed; {@code before} is null unless it was agreed on. */
+  public void publish(@Nullable ClusterMap before, ClusterMap map, boolean leadsMeta, Nodes nodes) {
+    boolean passesOn = !Neighbors.isMesh(map) && isMember.getAsBoolean();
+    List<PeerChannel> loops =
+        routers.stream().filter(router -> leadsMeta || (passesOn && router.isInProcess())).toList();
+    if (!leadsMeta && loops.isEmpty()) {
+      return;
+    }
+    Update update = update(before, map);
+    loops.forEach(loop -> IdentityMessages.send(loop, update.kind, update.body));
+    if (leadsMeta) {
+      GroupInfo meta = map.group(GroupInfo.META);
+      for (NodeInfo node : map.nodes()) {
+        if (meta.replicaOn(node.id()) == null) { // the meta group's replicas have it in their log
+          nodes.send(node.id(), update.kind, update.body);
+        }
+      }
+    }
+  }
+
+  /** Tells the loops that rely on this node which nodes are down, if that has changed. */
+  public void publishDown(List<Member> members) {
+    if (Neighbors.isMesh(maps.map())) {
+      return;
+    }
+    NodesDown now =
+        new NodesDown(
+            members.stream()
+                .filter(member -> member.role() == Hello.Role.NODE)
+                .filter(node -> node.state() == Member.State.DEAD || node.state() == Member.State.LEFT)
+                .map(node -> Math.toIntExact(node.id()))
+                .toList());
+    if (!now.equals(down)) {
+      down = now;
+      routers.forEach(this::sendDown);
+    }
+  }
+
+  private void sendDown(PeerChannel router) {
+    if (router.isInProcess() || Neighbors.holdsMeta(maps.map(), self)) {
+      router.send(Frame.of(router.alloc(), Frame.NODES_DOWN, down));
+    }
+  }
+}

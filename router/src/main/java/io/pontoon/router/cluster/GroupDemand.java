@@ -1,0 +1,93 @@
+package io.pontoon.router.cluster;
+import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.ClusterMap;
+import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.topology.Neighbors;
+
+/**
+ * Opens one loop's links for the groups that it uses, in a cluster that is no {@linkplain
+ * Neighbors#isMesh mesh}. A group in use has links to all its replicas, so that a new leader is
+ * heard of at once. For any other group the leader is taken from the map.
+ */
+@NullMarked
+final class GroupDemand {
+  /** The links of a group in use are marked this often, far more often than they expire. */
+  private static final long PERIOD_NANOS = 1_000_000_000;
+
+  private final NodeLinks nodes;
+  private final GroupLinks groups;
+
+  /** Null in a mesh. */
+  private @Nullable ClusterMap map;
+
+  /** By group: the last period in which it was used. */
+  private long[] usedIn = {};
+
+  private long period = 1;
+  private long periodAt;
+
+  GroupDemand(NodeLinks nodes, GroupLinks groups, long now) {
+    this.nodes = nodes;
+    this.groups = groups;
+    this.periodAt = now;
+  }
+
+  void follow(ClusterMap changed) {
+    map = Neighbors.isMesh(changed) ? null : changed;
+    period++;
+    if (map != null && usedIn.length <= changed.groups().getLast().id()) {
+      usedIn = Arrays.copyOf(usedIn, changed.groups().getLast().id() + 1);
+    }
+  }
+
+  void onTimer(long now) {
+    if (now - periodAt >= PERIOD_NANOS) {
+      periodAt = now;
+      period++;
+    }
+  }
+
+  /** The loop sends to this group, or waits for something from it. */
+  void use(int group) {
+    if (map == null || group < 0 || group >= usedIn.length || usedIn[group] == period) {
+      return;
+    }
+    GroupInfo info = map.group(group);
+    GroupLink link = groups.find(group);
+    if (link != null && link.idle()) {
+      link.assumeLeader(leader(group, link.leader()));
+    }
+    usedIn[group] = period;
+    if (info != null) {
+      info.replicas().forEach(replica -> nodes.use(replica.node()));
+    }
+  }
+
+  /**
+   * The group's leader; 0 when none is known. {@code cached} is current only while a replica's node
+   * reports to this loop. Otherwise the answer is the first voter that is not down: the map names
+   * the intended leader first, and any other replica redirects to the real one.
+   */
+  int leader(int group, int cached) {
+    if (map == null || group < 0 || group >= usedIn.length || (cached != 0 && usedIn[group] == period)) {
+      return cached;
+    }
+    GroupInfo info = map.group(group);
+    if (info == null) {
+      return cached;
+    }
+    int likely = 0;
+    for (GroupInfo.ReplicaInfo replica : info.replicas()) {
+      if (replica.role() == GroupInfo.Role.JOINING) {
+        continue;
+      }
+      if (nodes.reportsLeaders(replica.node())) {
+        return cached;
+      }
+      likely = likely == 0 && nodes.isUp(replica.node()) ? replica.node() : likely;
+    }
+    return likely;
+  }
+}

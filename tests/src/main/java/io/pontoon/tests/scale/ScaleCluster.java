@@ -1,0 +1,57 @@
+package io.pontoon.tests.scale;
+import io.pontoon.node.meta.MapChange;
+import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.topology.ClusterMap;
+import java.util.OptionalInt;
+
+/**
+ * A simulated cluster as {@link ScaleRun} drives it. It has {@link #GROUPS_PER_NODE} groups for each
+ * founding node, three replicas of each, and one router loop. Times are simulated nanoseconds.
+ */
+@NullMarked
+public interface ScaleCluster extends AutoCloseable {
+  int GROUPS_PER_NODE = 10;
+  int ZONES = 3;
+
+  /** Node IDs start at 1, and zones take turns. */
+  static String zoneOf(int node) {
+    return "zone" + (node - 1) % ZONES;
+  }
+
+  long now();
+
+  void run(long nanos);
+
+  /** The newest agreed map. */
+  ClusterMap map();
+
+  /** Whether every running node and the router loop have the newest map. */
+  boolean isMapEverywhere();
+
+  /** Counts all frames from now on. */
+  void countInto(Traffic traffic);
+
+  /** The open connections of a node, inbound and outbound. */
+  int sockets(int node);
+
+  /** Asks the meta group for a change. */
+  void request(MapChange change);
+
+  /** Starts one more node, which joins. */
+  void addNode();
+
+  /** Stops a node for good. */
+  void kill(int node);
+
+  /** Turns the periodic traffic on or off. A cluster that cannot save that work ignores it. */
+  default void periodicTraffic(boolean on) {}
+
+  /** Connects the router loop to every node, as its clients would. */
+  void useEveryGroup();
+
+  /** The rounds in which replicas have moved so far; empty if moves do not run in rounds. */
+  OptionalInt rounds();
+
+  @Override
+  void close();
+}

@@ -158,6 +158,9 @@ public static final byte IDLE = 90;
 /** From a node to the router loops that it sends the map. Body: {@link NodesDown}. */
 public static final byte NODES_DOWN = 91;
 
+/** The new commit indexes of a lane's groups; only to nodes whose heartbeats carry leases. */
+public static final byte COMMITS = 92;
+
 /** Bytes before the body. */
   public static final int HEADER = 9;
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
-import java.util.BitSet;
+
+import io.pontoon.node.replica.NodeLeases;import java.util.BitSet;
 import java.util.stream.IntStream;
 import io.pontoon.common.topology.Neighbors;
 
@@ -601,7 +602,12 @@ changed.map(), IntStream.range(0, replicas.size()).mapToObj(i -> replicas.at(i).
   }
 
   @Override
-  public Eviction evictionOf(Replica replica) {
+public NodeLeases leases() {
+return parts.heartbeat().leases();
+}
+
+@Override
+public Eviction evictionOf(Replica replica) {
     return laneTicker.memory().evictionOf(replica);
   }
 

@@ -80,7 +80,8 @@ nodeMessageHandler.onDown(peer);
     switch (kind) {
       case Frame.CLIENT, Frame.REPLY_FETCH, Frame.BACKUP_REQUEST -> toLanes(from, kind, body);
       case Frame.RAFT,
-          Frame.RAFT_PIECE,
+Frame.COMMITS,
+Frame.RAFT_PIECE,
           Frame.SNAPSHOT_CHUNK,
           Frame.SNAPSHOT_REPLY,
           Frame.SLOT_PIECE,
@@ -171,6 +172,7 @@ nodeMessageHandler.onDown(peer);
         body.skipBytes(batch.length());
       }
       case Frame.RAFT -> RaftWire.skip(body);
+case Frame.COMMITS -> body.skipBytes(Math.min(CommitNotices.BYTES, body.readableBytes()));
       default -> body.skipBytes(body.readableBytes());
     }
   }

@@ -83,7 +83,8 @@ final class LaneTicker {
     long since = now - this.now;
     this.now = now;
     this.wallMillis = wallMillis;
-    checksums.tick(now);
+    parts.heartbeat().leases().laneTicked(this, now);
+checksums.tick(now);
     memory.tick(now, wallMillis);
     snapshots.tick(now);
     pollPeers();

@@ -45,10 +45,11 @@ public final class NodeHeartbeat {
    *
    * @param interval between two heartbeats to one node
    * @param silence after which a node counts as unreachable
-   * @param driftPercent how far clocks' rates may differ
+   * @param promise how long a voter keeps from voting after it has supported a leader
+* @param driftPercent how far clocks' rates may differ
    * @param run a number that tells this node's runs apart, not 0
    */
-  public record Settings(long interval, long silence, int driftPercent, long run) {}
+  public record Settings(long interval, long silence, long promise, int driftPercent, long run) {}
 
   /** A wall clock that differs from the cluster's time by more than this is logged, ms. */
   private static final long FAR = 1_000;
@@ -65,7 +66,8 @@ public final class NodeHeartbeat {
    *     them
    * @param demand what the sender needs evicted
    * @param samples of the groups that the sender leads and the receiver hosts
-   */
+* @param token see {@link HeartbeatLeases}
+*/
   private record Message(
       Heartbeat heartbeat,
       long wallMillis,
@@ -75,7 +77,7 @@ public final class NodeHeartbeat {
       int syncMinMillis,
       int syncMaxMillis,
       EvictionDemand demand,
-      List<EvictionBoard.Sample> samples) {}
+      List<EvictionBoard.Sample> samples, long token) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -94,6 +96,7 @@ public final class NodeHeartbeat {
   private final FailureDetector failureDetector;
   private final PeerPauses pauses = new PeerPauses();
   private final ClockGuard guard;
+private final HeartbeatLeases leases;
   private final ClusterClock time;
   private volatile ClusterClock.Time shown;
 
@@ -141,7 +144,8 @@ public final class NodeHeartbeat {
     this.roundTrip = metrics.histogram(MetricName.HEARTBEAT_ROUND_TRIP);
     this.mismatches = metrics.counter(MetricName.CHECKSUM_MISMATCHES);
     this.failureDetector = new FailureDetector(settings.silence());
-    this.guard = new ClockGuard(settings.run(), settings.driftPercent());
+    this.leases = new HeartbeatLeases(settings);
+this.guard = new ClockGuard(settings.run(), settings.driftPercent());
     this.time = new ClusterClock(clock.monotonicNanos(), clock.wallMillis());
     this.shown = time.time();
     metrics.gauge(MetricName.LEASE_TRUSTED, () -> leaseTrusted ? 1 : 0);
@@ -192,6 +196,7 @@ public final class NodeHeartbeat {
       if (!changed.contains(node)) {
         failureDetector.forget(node);
         guard.forget(node);
+leases.lost(node);
         forgetFitness(node);
         time.forget(node);
         view = view.heard(node, true).clockTrusted(node, true);
@@ -218,7 +223,11 @@ public final class NodeHeartbeat {
     pauses.onPause(node, Frame.message(PeerPauses.Pause.class, body), clock.monotonicNanos());
   }
 
-  PeerPauses pauses() {
+  HeartbeatLeases leases() {
+return leases;
+}
+
+PeerPauses pauses() {
     return pauses;
   }
 
@@ -339,7 +348,8 @@ public final class NodeHeartbeat {
       fitness.told(
           node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
     }
-    evictions.told(node, message.demand, message.samples, at);
+    leases.take(node, heartbeat, message.token, at);
+evictions.told(node, message.demand, message.samples, at);
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
@@ -398,7 +408,8 @@ public final class NodeHeartbeat {
               own.syncMinMillis(),
               own.syncMaxMillis(),
               evictions.own(),
-              samples.stream().filter(each -> isHostedBy(node, each.group())).toList());
+              samples.stream().filter(each -> isHostedBy(node, each.group())).toList(),
+leases.give(node, heartbeat, view.isHeard(node)));
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }
@@ -406,7 +417,8 @@ public final class NodeHeartbeat {
   private void heard(int node, boolean heard, String why) {
     view = view.heard(node, heard);
     if (!heard) {
-      time.forget(node);
+leases.lost(node);
+time.forget(node);
       forgetFitness(node);
     }
     if (heard) {

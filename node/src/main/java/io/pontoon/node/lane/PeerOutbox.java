@@ -23,6 +23,7 @@ final class PeerOutbox {
   private final ByteBufAllocator allocator;
   private final PeerLinks links;
   private final LongAppends longOnes;
+private final CommitNotices commits;
   private ByteBuf[] frames = new ByteBuf[8];
   private int[] open = new int[8];
   private int openCount;
@@ -33,14 +34,19 @@ final class PeerOutbox {
     this.allocator = allocator;
     this.links = links;
     this.longOnes = new LongAppends(allocator, links);
-    this.messages = messages;
+    this.commits = new CommitNotices(allocator, links);
+this.messages = messages;
   }
 
   void add(int node, int group, Message added) {
     if (!links.isWritable(node)) {
       return; // the same as a message lost on the way, which Raft handles
     }
-    Message message = longOnes.pass(node, group, added);
+    if (added instanceof Message.Commit commit) {
+commits.add(node, group, commit);
+return;
+}
+Message message = longOnes.pass(node, group, added);
     if (message == null) {
       messages.increment();
       return;
@@ -79,6 +85,7 @@ final class PeerOutbox {
       }
     }
     openCount = 0;
-    longOnes.flush();
+messages.add(commits.flush());
+longOnes.flush();
   }
 }

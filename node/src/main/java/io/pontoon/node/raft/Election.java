@@ -27,6 +27,7 @@ final class Election {
   private final LeaderRole leaderRole;
   private final ReadIndexes readIndexes;
   private final Jitter jitter;
+private final Pledge pledge;
 
   /**
    * The configuration whose voters are asked in the current election, and each one's vote by
@@ -63,6 +64,7 @@ final class Election {
     this.leaderRole = leaderRole;
     this.readIndexes = readIndexes;
     this.jitter = jitter;
+this.pledge = new Pledge(config);
     timeout = isNewborn() && config.preferred() ? 1 : followerTimeout();
   }
 
@@ -80,8 +82,30 @@ final class Election {
     return raftState.term == 0 && log.last() == 0;
   }
 
-  void tick(long now) {
-    elapsed++;
+  Pledge pledge() {
+return pledge;
+}
+
+/** Whether the leader has been silent for so long that the pledge to it should end. */
+boolean doubtsLeader(long now, boolean leaderHeard) {
+return !leaderHeard || (!pledge.trusts(raftState.leader) && !isWithinPromise(now));
+}
+
+/** The pledge becomes a promise from the node's last support on, and an election follows it. */
+void onWithdrawn(long now, long supportedAt) {
+pledge.end();
+if (!isWithinPromise(now) || supportedAt + config.promiseNanos() - promiseEnd > 0) {
+promise(supportedAt);
+}
+long left = Math.max(0, promiseEnd - now);
+elapsed = 0;
+timeout = (int) (left * config.electionTicks() / Math.max(1, config.promiseNanos()))
++ jitter.between(1, Math.max(2, config.electionTicks() / 4));
+}
+
+void tick(long now) {
+elapsed++;
+pledge.tick();
     if (raftState.isLeader()) {
       if (elapsed >= config.electionTicks()) {
         elapsed = 0;
@@ -100,7 +124,8 @@ final class Election {
    * starts an election.
    */
   void wake(long now, boolean leaderHeard) {
-    elapsed = 0;
+elapsed = 0;
+pledge.awaitLeader();
     if (leaderHeard) {
       timeout = followerTimeout();
       promise(now);
@@ -121,8 +146,9 @@ final class Election {
       becomeFollower(raftState.term, leader);
     }
     elapsed = 0;
-    wanted = false;
-    promise(now);
+wanted = false;
+promise(now);
+pledge.heardLeader(leader, raftState.term);
   }
 
   private void promise(long now) {
@@ -131,6 +157,10 @@ final class Election {
   }
 
   private boolean isPromised(long now) {
+return isWithinPromise(now) || pledge.leader() != HardState.NOBODY;
+}
+
+private boolean isWithinPromise(long now) {
     promised = promised && now - promiseEnd < 0;
     return promised;
   }

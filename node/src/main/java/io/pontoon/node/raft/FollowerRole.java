@@ -94,7 +94,14 @@ final class FollowerRole {
     return index < log.floor() ? term > log.term(log.floor()) : term != log.term(index);
   }
 
-  long conflictIndex() {
+  void onCommit(Message.Commit commit) {
+if (commit.index() > log.commit() && log.matches(commit.index(), commit.term())) {
+log.commitTo(commit.index());
+outbox.markDirty();
+}
+}
+
+long conflictIndex() {
     return conflictIndex;
   }
 

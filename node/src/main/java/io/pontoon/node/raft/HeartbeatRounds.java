@@ -25,6 +25,11 @@ final class HeartbeatRounds {
   private boolean forfeited;
   private long leaseEnd;
 
+/** Whether node heartbeats have given a lease as well, and up to when. */
+private boolean supported;
+
+private long supportEnd;
+
   HeartbeatRounds(long leaseNanos) {
     this.leaseNanos = leaseNanos;
   }
@@ -35,7 +40,8 @@ final class HeartbeatRounds {
     confirmed = 0;
     wanted = false;
     leasedBy = 0;
-    forfeited = false;
+supported = false;
+forfeited = false;
   }
 
   void begin(long now) {
@@ -72,13 +78,29 @@ final class HeartbeatRounds {
     return true;
   }
 
-  boolean leaseValid(long now) {
-    return leasedBy > 0 && !forfeited && now - leaseEnd < 0;
+  /** The nodes of a majority support this leader for so much longer. */
+void supportedFor(long now, long nanos) {
+supported = true;
+supportEnd = now + Math.min(nanos, leaseNanos);
+}
+
+/** Whether the beginning of this round is still known. */
+boolean remembers(long round) {
+return current - round < REMEMBERED;
+}
+
+long began(long round) {
+return began[slot(round)];
+}
+
+boolean leaseValid(long now) {
+return !forfeited && ((leasedBy > 0 && now - leaseEnd < 0) || (supported && now - supportEnd < 0));
   }
 
   /** The set of trusted clocks has changed: the lease must be renewed by {@link #confirm}. */
   void dropLease() {
-    leasedBy = 0;
+leasedBy = 0;
+supported = false;
   }
 
   /**

@@ -67,7 +67,32 @@ public final class RaftCore {
   }
 
   /**
-   * The host can read the entries after this position from disk; see {@link Ready.Fetch}. Until it
+* The host's heartbeats support other nodes, so this replica keeps a {@link Pledge} to its leader.
+* Only before the first step.
+*/
+public void useNodeLeases() {
+assert !started : "a leader relies on every reply";
+election.pledge().enable();
+}
+
+/**
+* The leader for whose node the host must now end its support, and then step {@link
+* Input.Withdrawn}; 0 for none.
+*/
+public int doubtedLeader() {
+int leader = election.pledge().leader();
+return leader != HardState.NOBODY && !hibernation.isAsleep() && election.doubtsLeader(now, peerReachability.isHeard(leader))
+? leader
+: HardState.NOBODY;
+}
+
+/** The leader whose lease may rely on this replica through its node's support; 0 for none. */
+public int pledgedLeader() {
+return election.pledge().leader();
+}
+
+/**
+* The host can read the entries after this position from disk; see {@link Ready.Fetch}. Until it
    * says so, a follower that needs entries which have left memory gets a snapshot.
    */
   public void storedAfter(long index, long term) {
@@ -113,7 +138,10 @@ public final class RaftCore {
       case Input.Fetched fetched -> fetched(fetched);
       case Input.Heard(int replica, boolean heard) -> heard(replica, heard);
       case Input.ClockTrusted(int replica, boolean trusted) -> clockTrusted(replica, trusted);
-      case Input.TransferLeadership(int to) -> transferLeadership(to);
+      case Input.Supported support -> supported(support);
+case Input.Vouched(boolean vouched) -> election.pledge().vouched(vouched);
+case Input.Withdrawn(long supportedAt) -> election.onWithdrawn(now, supportedAt);
+case Input.TransferLeadership(int to) -> transferLeadership(to);
       case Input.Halt() -> halt();
     }
   }
@@ -180,12 +208,18 @@ public final class RaftCore {
     }
   }
 
-  private void read(long ticket, ReadMode mode, long atLeast) {
+  private void supported(Input.Supported support) {
+if (raftState.isLeader()) {
+leaderRole.onSupported(now, support);
+}
+}
+
+private void read(long ticket, ReadMode mode, long atLeast) {
     boolean granted =
         switch (mode) {
           case LOCAL -> atLeast <= log.commit();
           case INDEX, ALL -> false;
-          case LEASE -> !raftState.isLeader();
+          case LEASE -> !raftState.isLeader() || (isLeased(now) && atLeast <= log.commit());
         };
     if (!granted) {
       wake();
@@ -259,7 +293,8 @@ public final class RaftCore {
     }
     if (hibernation.isAsleep() && !hibernation.sleepsThrough(message)) {
       wakeFor(message);
-    }
+}
+election.pledge().notice(message);
     if (message instanceof Message.Vote vote
         && !vote.leadershipTransfer()
         && vote.term() >= raftState.term
@@ -270,8 +305,7 @@ public final class RaftCore {
       switch (message) {
         case Message.PreVote _ -> {}
         case Message.PreVoteReply reply when reply.granted() -> {}
-        case Message.Append _, Message.InstallSnapshot _ ->
-            election.becomeFollower(message.term(), message.from());
+        case Message.Append _, Message.InstallSnapshot _, Message.Commit _ -> election.becomeFollower(message.term(), message.from());
         case Message.PreVoteReply _,
             Message.Vote _,
             Message.VoteReply _,
@@ -286,7 +320,8 @@ public final class RaftCore {
         case Message.Append _ -> followerRole.rejectStaleLeader(message.from());
         case Message.PreVote asked -> election.onPreVote(now, asked);
         case Message.InstallSnapshot _,
-            Message.PreVoteReply _,
+Message.Commit _,
+Message.PreVoteReply _,
             Message.Vote _,
             Message.VoteReply _,
             Message.AppendReply _,
@@ -351,7 +386,8 @@ public final class RaftCore {
         readIndexes.onReadIndex(asked);
       }
       case Message.ReadIndexReply reply -> readIndexes.onReadIndexReply(reply);
-      case Message.TimeoutNow _ -> election.onTimeoutNow();
+      case Message.Commit commit -> followerRole.onCommit(commit);
+case Message.TimeoutNow _ -> election.onTimeoutNow();
     }
   }
 

@@ -47,6 +47,7 @@ public final class Replica {
   private final LocalReads reads;
   private final Proposals proposals;
   private final RunOrder runs;
+private final ReplicaLeases leases;
   private final SlotMigrations slots;
   private final ReplicaRules rules;
   private final TransactionResolver transactions;
@@ -80,7 +81,8 @@ public final class Replica {
     this.raft = raft;
     this.machine = restored.machine();
     this.proposals = new Proposals(this, config, host, raft, seeds);
-    this.runs = new RunOrder(this, config, raft, proposals);
+    this.leases = new ReplicaLeases(this, raft, host.leases());
+this.runs = new RunOrder(this, config, raft, proposals);
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
@@ -270,7 +272,14 @@ public final class Replica {
     }
   }
 
-  /** The order of runs over several groups. */
+  /** Renews a leader's lease from the node heartbeats if it has expired. */
+void renewLease() {
+if (raft.leads() && !raft.isLeased(now)) {
+leases.refresh();
+}
+}
+
+/** The order of runs over several groups. */
   RunOrder runs() {
     return runs;
   }
@@ -291,7 +300,9 @@ public final class Replica {
   public void onMessage(Message message) {
     if (message instanceof Message.Append append) {
       leaderCommit = Math.max(leaderCommit, append.commit());
-    }
+} else if (message instanceof Message.Commit commit) {
+leaderCommit = Math.max(leaderCommit, commit.index());
+}
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()
         && (!host.logSpace().takesEntries(append.bytes())
@@ -327,7 +338,8 @@ public final class Replica {
                 || transactions.isBusy());
     due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
-      boolean patient = host.awaitsPause(this) || host.defersElection(this);
+leases.refresh();
+boolean patient = host.awaitsPause(this) || host.defersElection(this);
       raft.step(now, patient ? new Input.PatientTick() : new Input.Tick());
       housekeeping();
       transactions.tick(slots.map());
@@ -450,9 +462,10 @@ public final class Replica {
       }
       if (proposals.isDue() && proposals.mayPropose()) {
         proposals.propose();
-      }
-    }
-    reads.count();
+}
+}
+leases.withdrawIfDoubted();
+reads.count();
     host.meters().keys().add(machine.counts(), leads());
     snapshots.disposeArrived(); // the core did not use it
   }
@@ -580,14 +593,18 @@ public final class Replica {
         && last.role() == Ready.Role.LEADER
         && (next.role() != Ready.Role.LEADER || next.term() != last.term())) {
       proposals.leadershipLost(leaderNode());
-    }
+if (next.term() == last.term()) {
+leases.leaderEnded();
+}
+}
     host.onSoftState(this, next);
   }
 
   /** The replica stops: waiting clients are told that the outcome is unknown. */
   public void close() {
     closed = true;
-    runs.close();
+leases.close();
+runs.close();
     backlog.clear();
     proposals.leadershipLost(0);
     proposals.refuse(Status.NOT_LEADER, 0);

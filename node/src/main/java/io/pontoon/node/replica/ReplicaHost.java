@@ -178,7 +178,12 @@ public interface ReplicaHost {
     return Eviction.NONE;
   }
 
-  /** The share of the eviction that falls to the group of a replica that leads. */
+  /** The leases between this node and the others. */
+default NodeLeases leases() {
+return NodeLeases.NONE;
+}
+
+/** The share of the eviction that falls to the group of a replica that leads. */
   default Eviction evictionOf(Replica replica) {
     return eviction();
   }

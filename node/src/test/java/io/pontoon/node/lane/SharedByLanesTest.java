@@ -43,7 +43,7 @@ class SharedByLanesTest {
   private final NodeHeartbeat heartbeat =
       new NodeHeartbeat(
           1,
-          new NodeHeartbeat.Settings(100 * MILLI, 300 * MILLI, 10, 1),
+          new NodeHeartbeat.Settings(100 * MILLI, 300 * MILLI, 200 * MILLI, 10, 1),
           clock,
           UnpooledByteBufAllocator.DEFAULT,
           null,

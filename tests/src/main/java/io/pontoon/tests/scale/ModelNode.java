@@ -151,7 +151,7 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
 
   /** Sends heartbeats, announcements and gossip for as long as {@code on} holds. */
   void startPeriodicTraffic(BooleanSupplier on) {
-    NodeHeartbeat.Settings settings = new NodeHeartbeat.Settings(HEARTBEAT_NANOS, 3 * HEARTBEAT_NANOS, 10, random.nextLong() | 1);
+    NodeHeartbeat.Settings settings = new NodeHeartbeat.Settings(HEARTBEAT_NANOS, 3 * HEARTBEAT_NANOS, 2 * HEARTBEAT_NANOS, 10, random.nextLong() | 1);
     Metrics metrics = new Metrics(MetricName.Of.NODE, Integer.toString(id));
     NodeHeartbeat started = new NodeHeartbeat(id, settings, world, ModelWorld.HEAP, lanes.getFirst(), quarantine, metrics);
     started.follow(maps.map(), world.monotonicNanos());

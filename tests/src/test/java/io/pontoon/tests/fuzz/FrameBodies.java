@@ -62,6 +62,7 @@ final class FrameBodies {
     all.put(Frame.RAFT, FrameBodies::raft);
     all.put(Frame.LEADER_INFO, message(LeaderInfo.Groups.class));
     all.put(Frame.MAP_REQUEST, MapRequest::read);
+all.put(Frame.COMMITS, method(named(LANE + "CommitNotices"), "read"));
 all.put(Frame.IDLE, body -> {});
 all.put(Frame.NODES_DOWN, message(NodesDown.class));
     all.put(Frame.MAP, message(ClusterMap.class));

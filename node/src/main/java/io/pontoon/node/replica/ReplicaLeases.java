@@ -1,0 +1,69 @@
+package io.pontoon.node.replica;
+
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.raft.Input;
+import io.pontoon.node.raft.RaftCore;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Connects a replica's Raft core with the {@link NodeLeases}. Owned by the replica's lane. */
+@NullMarked
+final class ReplicaLeases {
+  private final Replica replica;
+  private final RaftCore raft;
+  private final NodeLeases leases;
+  private boolean vouched;
+
+  ReplicaLeases(Replica replica, RaftCore raft, NodeLeases leases) {
+    this.replica = replica;
+    this.raft = raft;
+    this.leases = leases;
+    if (leases != NodeLeases.NONE) {
+      raft.useNodeLeases();
+    }
+  }
+
+  /** Tells the core what the latest node heartbeats mean for it. */
+  void refresh() {
+    if (raft.leads()) {
+      refreshSupport();
+    } else if (leases.isVouchedBy(replica.leaderNode()) != vouched) {
+      vouched = !vouched;
+      raft.step(replica.now(), new Input.Vouched(vouched));
+    }
+  }
+
+  private void refreshSupport() {
+    List<GroupInfo.ReplicaInfo> members = replica.info().replicas();
+    for (int i = 0; i < members.size(); i++) {
+      GroupInfo.ReplicaInfo member = members.get(i);
+      if (member.id() != replica.replica()) {
+        NodeLeases.Support support = leases.supportOf(member.node(), replica.now());
+        boolean vouches = leases.vouchesTo(member.node());
+        raft.step(replica.now(), new Input.Supported(member.id(), support.since(), support.until(), vouches));
+      }
+    }
+  }
+
+  /** Frees the replica for an election once it doubts its leader. */
+  void withdrawIfDoubted() {
+    int leader = raft.doubtedLeader();
+    if (leader != 0) {
+      long supportedAt = leases.withdraw(replica.info().nodeOf(leader), replica.now());
+      raft.step(replica.now(), new Input.Withdrawn(supportedAt));
+    }
+  }
+
+  void leaderEnded() {
+    leases.leaderEnded(replica.now());
+  }
+
+  /** A replica that is opened again knows nothing of its pledge. */
+  void close() {
+    if (raft.leads()) {
+      leaderEnded();
+    } else if (raft.pledgedLeader() != 0) {
+      leases.withdraw(replica.info().nodeOf(raft.pledgedLeader()), replica.now());
+    }
+  }
+}

@@ -112,6 +112,12 @@ public static final int LINKS_ON_DEMAND = 7;
   /** From here on SCAN and KEYS ask groups for ranges of slots. */
   public static final int SLOT_SCANS = 7;
 
+/** From here on nodes answer a status request with totals if it asks for them. */
+public static final int GROUP_TOTALS = 7;
+
+/** From here on a shard channel lives in the group of its slot. */
+public static final int SHARD_SLOTS = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

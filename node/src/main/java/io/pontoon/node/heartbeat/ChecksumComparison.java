@@ -71,7 +71,16 @@ public final class ChecksumComparison {
             theirs -> kept.stream().filter(v -> v.checksum().equals(theirs)).count() > voters / 2);
   }
 
-  /** This node has taken one. */
+  /** The other nodes' checksums of a group that this node can compare with one of its own. */
+public List<GroupChecksum> comparable(int group) {
+ArrayDeque<GroupChecksum> taken = own.getOrDefault(group, new ArrayDeque<>());
+return votes.getOrDefault(group, new ArrayDeque<>()).stream()
+.map(Vote::checksum)
+.filter(theirs -> taken.stream().anyMatch(theirs::isOfSameState))
+.toList();
+}
+
+/** This node has taken one. */
   public void taken(GroupChecksum checksum) {
     ArrayDeque<GroupChecksum> kept =
         own.computeIfAbsent(checksum.group(), group -> new ArrayDeque<>(KEPT));

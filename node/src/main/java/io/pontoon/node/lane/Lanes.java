@@ -156,14 +156,25 @@ public final class Lanes {
     if (request.checksums()) {
       wantChecksums();
     }
-    if (request.id() != 0 && from.isWritable()) {
-      LaneContext parts = asked.parts();
-      status(asked.nodeId(), parts.clock().monotonicNanos(), parts.wal().status())
-          .frames(request.id(), from.alloc(), from::send);
-    }
-  }
+    if (request.id() == 0 || !from.isWritable()) {
+return;
+}
+if (!request.totals()) {
+status(asked).frames(request.id(), from.alloc(), from::send);
+return;
+}
+TotalsCollector collector = new TotalsCollector(request.slotsEpoch());
+collector.count(lanes, array.length - 1, () -> {
+NodeStatus status = status(array[0]);
+status.with(collector.totals(status, array[0].parts().heartbeat().checksums())).frames(request.id(), from.alloc(), from::send);
+});
+}
 
-  /** The handler for a new connection on this event loop. */
+private NodeStatus status(Lane lane) {
+return status(lane.nodeId(), lane.monotonicNanos(), lane.parts().wal().status());
+}
+
+/** The handler for a new connection on this event loop. */
   public PeerHandler connection(Scheduler loop) {
     for (Lane lane : array) {
       if (lane.loop() == loop) {

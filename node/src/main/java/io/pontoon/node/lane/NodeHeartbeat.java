@@ -223,7 +223,12 @@ leases.lost(node);
     pauses.onPause(node, Frame.message(PeerPauses.Pause.class, body), clock.monotonicNanos());
   }
 
-  HeartbeatLeases leases() {
+  /** Only on the lane that runs the heartbeat. */
+ChecksumComparison checksums() {
+return checksums;
+}
+
+HeartbeatLeases leases() {
 return leases;
 }
 

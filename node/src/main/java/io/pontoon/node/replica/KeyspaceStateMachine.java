@@ -67,7 +67,12 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.evictor = new Evictor(keyspace, slots.table()::serves);
   }
 
-  public Keyspace keyspace() {
+  /** Whether its key counts need not wait for a lock, and fit a map with this slots epoch. */
+boolean isCountable(long slotsEpoch) {
+return transactions.locks().isIdle() && !slots.table().mustCheck(slotsEpoch);
+}
+
+public Keyspace keyspace() {
     return keyspace;
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.node.store.Keyspace;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
@@ -272,7 +273,15 @@ this.runs = new RunOrder(this, config, raft, proposals);
     }
   }
 
-  /** Renews a leader's lease from the node heartbeats if it has expired. */
+  /** The keys, if a strong read routed by this slots epoch could count them at once; else null. */
+public Keyspace countableKeys(long slotsEpoch) {
+renewLease();
+return raft.isLeased(now) && raft.status().commit() == appliedIndex && machine instanceof KeyspaceStateMachine keys && keys.isCountable(slotsEpoch)
+? keys.keyspace()
+: null;
+}
+
+/** Renews a leader's lease from the node heartbeats if it has expired. */
 void renewLease() {
 if (raft.leads() && !raft.isLeased(now)) {
 leases.refresh();

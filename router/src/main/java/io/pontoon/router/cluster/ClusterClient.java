@@ -52,7 +52,8 @@ public final class ClusterClient implements NodeSender {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
   private static final long MAP_PAUSE_NANOS = 100_000_000L;
   private static final long MAP_AGE_NANOS = 5_000_000_000L;
-  private static final int EARLY_MAX = 65_536;
+  private static final int DETAILED_GROUPS_MAX = 8;
+private static final int EARLY_MAX = 65_536;
 private static final int FIRST_MAP_SOURCES = 3;
 
   /** A status request does not wait longer than this for silent nodes. */
@@ -68,6 +69,7 @@ private static final int FIRST_MAP_SOURCES = 3;
   private final PeerPauses pauses = new PeerPauses();
   private long timedAt;
   private final StatusCollector statusCollector;
+private final StatusCollector totalsCollector;
   private final AdminClient changes;
   private final BackupRequests backups;
   private final FaultRequests faults;
@@ -129,7 +131,8 @@ this.ownNode = reading.node();
 this.reserveRound = new ReserveRound(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.mapAskedAt = clock.monotonicNanos();
-    this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX));
+    this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), false);
+this.totalsCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), true);
     this.faults = new FaultRequests(nodes, clock, settings.deadline());
     this.backups = new BackupRequests(STATUS_NANOS_MAX);
     this.changes =
@@ -223,8 +226,18 @@ demand.use(group);
     }
   }
 
-  /**
-   * Sends a request to the leader of the meta group and passes the result to {@code then}.
+  /** Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices. */
+public boolean prefersTotals() {
+return table != null && table.map().version() >= ClusterVersion.GROUP_TOTALS && table.groups().length > DETAILED_GROUPS_MAX;
+}
+
+/** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
+public void askTotals(Consumer<ClusterStatus> then) {
+totalsCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
+}
+
+/**
+* Sends a request to the leader of the meta group and passes the result to {@code then}.
    *
    * @param harmless whether it may be executed twice
    */
@@ -411,7 +424,7 @@ NodeLink link = nodes.find(leader(group));
 
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
-    boolean waits = statusCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
+    boolean waits = statusCollector.onTimer(now) | totalsCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
     waits |= backups.onTimer(now) | faults.onTimer(now) | downloads.onTimer(now);
     if (reserveRound.isOpen()) {
       waits = true;
@@ -575,6 +588,7 @@ mapIsStale(); // the former leader may have ended before it sent its last change
   void onStatus(int node, NodeStatus.Part part) {
     wake.run();
     statusCollector.onPart(node, part);
+totalsCollector.onPart(node, part);
   }
 
   void onChangeReply(int node, AdminReply reply) {
@@ -606,6 +620,7 @@ node.askForMap();
   void onNodeDown(NodeLink node) {
     wake.run();
     statusCollector.onDown(node.node());
+totalsCollector.onDown(node.node());
     reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());
     changes.onNodeDown(node.node(), clock.monotonicNanos());

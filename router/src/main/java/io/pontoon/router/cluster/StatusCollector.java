@@ -20,7 +20,16 @@ final class StatusCollector {
   private static final String NO_ANSWER = "no answer in time";
 
   private final long patienceNanos;
-  private Round round;
+  private final boolean totals;
+private Round round;
+
+/** Requests for totals that came during a round, which may have counted keys before them. */
+private final List<Consumer<ClusterStatus>> next = new ArrayList<>();
+
+private ClusterMap nextMap;
+private IntFunction<NodeLink> nextLinks;
+private long nextAt;
+
   private long asked;
 
   private static final class Round {
@@ -39,7 +48,10 @@ final class StatusCollector {
     }
   }
 
-  StatusCollector(long patienceNanos) {
+  /** {@code totals}: whether it asks for totals; a request then never joins a running round. */
+StatusCollector(long patienceNanos, boolean totals) {
+this.totals = totals;
+this.asked = totals ? Long.MIN_VALUE : 0; // the two collectors of a loop share the replies
     this.patienceNanos = patienceNanos;
   }
 
@@ -49,16 +61,25 @@ final class StatusCollector {
    * @param links the link to a node; null when there is none
    */
   void ask(ClusterMap map, IntFunction<NodeLink> links, long now, Consumer<ClusterStatus> then) {
-    if (round != null) {
-      round.waiting.add(then);
-      return;
-    }
-    Round begun = new Round(++asked, map, now + patienceNanos);
-    round = begun;
-    begun.waiting.add(then);
+    if (round == null) {
+begin(map, links, now, List.of(then));
+} else if (totals) {
+next.add(then);
+nextMap = map;
+nextLinks = links;
+nextAt = now;
+} else {
+round.waiting.add(then);
+}
+}
+
+private void begin(ClusterMap map, IntFunction<NodeLink> links, long now, List<Consumer<ClusterStatus>> waiting) {
+Round begun = new Round(++asked, map, now + patienceNanos);
+round = begun;
+begun.waiting.addAll(waiting);
     for (NodeInfo node : map.nodes()) {
       NodeLink link = links.apply(node.id());
-      if (link == null || !link.askForStatus(new NodeStatus.Request(begun.id, false))) {
+      if (link == null || !link.askForStatus(new NodeStatus.Request(begun.id, false, totals, map.slotsEpoch()))) {
         begun.silent.put(node.id(), NO_CONNECTION);
       }
     }
@@ -107,7 +128,13 @@ final class StatusCollector {
       boolean connected = status != null || !ended.silent.containsKey(node.id());
       answers.add(new ClusterStatus.Answer(node, status, silence, connected));
     }
-    ClusterStatus result = new ClusterStatus(ended.map, answers);
+    ClusterStatus result = new ClusterStatus(ended.map, answers, totals);
+if (!next.isEmpty()) {
+List<Consumer<ClusterStatus>> waiting = List.copyOf(next);
+next.clear();
+// A round that ran to its deadline must leave the next one time to get replies.
+begin(nextMap, nextLinks, Math.max(nextAt, ended.deadline - patienceNanos / 2), waiting);
+}
     for (Consumer<ClusterStatus> then : ended.waiting) {
       then.accept(result);
     }

@@ -1,5 +1,7 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.router.status.ReplicationSummary;
+import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.router.cluster.ClusterStatus;
@@ -15,11 +17,11 @@ public final class ClusterInfo {
   private static final String ZEROS = "0".repeat(40);
 
   private final ClusterStatus cluster;
-  private final List<GroupView> groups;
+  
 
   public ClusterInfo(ClusterStatus cluster) {
     this.cluster = cluster;
-    this.groups = GroupView.of(cluster);
+    
   }
 
   private static void line(StringBuilder to, String name, Object value) {
@@ -34,11 +36,13 @@ public final class ClusterInfo {
    */
   public void replication(StringBuilder to, String replicationId, long end) {
     line(to, "role", "master");
-    StringBuilder slaves = new StringBuilder();
+    ReplicationSummary summary = ReplicationSummary.of(cluster);
+StringBuilder slaves = new StringBuilder();
     int count = 0;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
-      if (answer.status() != null && follows(answer.node().id())) {
-        slave(slaves, count++, answer, end);
+      GroupTotals.Lag lag = summary.lags().get(answer.node().id());
+if (answer.status() != null && lag != null) {
+slave(slaves, count++, answer, lag, end);
       }
     }
     line(to, "connected_slaves", count);
@@ -52,33 +56,13 @@ public final class ClusterInfo {
     line(to, "repl_backlog_size", 0);
     line(to, "repl_backlog_first_byte_offset", 0);
     line(to, "repl_backlog_histlen", 0);
-    summary(to);
+    summary(to, summary);
   }
 
-  private boolean follows(int node) {
-    for (GroupView group : groups) {
-      for (GroupView.Member member : group.members()) {
-        if (member.node() == node && member != group.leader()) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  private void slave(StringBuilder to, int number, ClusterStatus.Answer answer, long end) {
-    int node = answer.node().id();
-    long behind = 0;
-    boolean snapshot = false;
-    for (GroupView group : groups) {
-      for (GroupView.Member member : group.members()) {
-        if (member.node() == node) {
-          behind += group.lag(member);
-          snapshot |= getsSnapshot(group, node);
-        }
-      }
-    }
-    line(
+  private static void slave(StringBuilder to, int number, ClusterStatus.Answer answer, GroupTotals.Lag lag, long end) {
+int node = answer.node().id();
+long behind = lag.entries();
+line(
         to,
         "slave" + number,
         "ip="
@@ -86,7 +70,7 @@ public final class ClusterInfo {
             + ",port="
             + answer.node().port()
             + ",state="
-            + (snapshot ? "send_bulk" : "online")
+            + (lag.snapshot() ? "send_bulk" : "online")
             + ",offset="
             + (end - behind)
             + ",lag="
@@ -97,16 +81,8 @@ public final class ClusterInfo {
             + behind);
   }
 
-  private static boolean getsSnapshot(GroupView group, int node) {
-    return group.leader() != null
-        && group.leader().status().followers().stream()
-            .anyMatch(
-                follower ->
-                    follower.node() == node && follower.state().equalsIgnoreCase("snapshot"));
-  }
-
-  private void summary(StringBuilder to) {
-    StringBuilder silent = new StringBuilder();
+  private void summary(StringBuilder to, ReplicationSummary summary) {
+StringBuilder silent = new StringBuilder();
     int answered = 0;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       if (answer.status() != null) {
@@ -123,39 +99,21 @@ public final class ClusterInfo {
     line(to, "pontoon_nodes", cluster.nodes().size());
     line(to, "pontoon_nodes_answered", answered);
     line(to, "pontoon_nodes_silent", silent);
-    line(to, "pontoon_groups", groups.size());
-    line(
-        to,
-        "pontoon_groups_without_leader",
-        groups.stream().filter(group -> group.leader() == null).count());
-    line(
-        to,
-        "pontoon_groups_not_fully_answered",
-        groups.stream().filter(group -> group.answered() < group.members().size()).count());
-    line(to, "pontoon_max_lag_entries", groups.stream().mapToLong(this::maxLag).max().orElse(0));
-    for (GroupView.Verdict verdict : GroupView.Verdict.values()) {
-      line(
-          to,
-          "pontoon_groups_checksums_" + verdict.word(),
-          groups.stream().filter(group -> group.agreement().verdict() == verdict).count());
-    }
-  }
+    line(to, "pontoon_groups", summary.groups());
+line(to, "pontoon_groups_without_leader", summary.withoutLeader());
+line(to, "pontoon_groups_not_fully_answered", summary.notFullyAnswered());
+line(to, "pontoon_max_lag_entries", summary.lagMax());
+for (GroupView.Verdict verdict : GroupView.Verdict.values()) {
+line(to, "pontoon_groups_checksums_" + verdict.word(), summary.checksums().getOrDefault(verdict, 0L));
+}
+}
 
-  /** Highest lag among the replicas whose nodes replied. */
-  private long maxLag(GroupView group) {
-    return group.members().stream()
-        .filter(member -> member.status() != null)
-        .mapToLong(group::lag)
-        .max()
-        .orElse(0);
-  }
-
-  public void raft(StringBuilder to) {
+public void raft(StringBuilder to) {
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       node(to, answer);
     }
-    for (GroupView group : groups) {
-      group(to, group);
+    for (GroupView group : GroupView.of(cluster)) {
+group(to, group);
       for (GroupView.Member member : group.members()) {
         member(to, group, member);
       }

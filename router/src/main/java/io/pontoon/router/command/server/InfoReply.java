@@ -81,12 +81,15 @@ final class InfoReply {
     return sections;
   }
 
-  /** Whether the status of the nodes is needed. */
-  static boolean needsStatus(Set<String> sections) {
-    return sections.contains("replication")
-        || sections.contains("raft")
-        || sections.contains("node")
-        || sections.contains("storage")
+  /** Whether the nodes' totals do not suffice. */
+static boolean needsReplicas(Set<String> sections) {
+return sections.contains("raft") || sections.contains("node") || sections.contains("storage");
+}
+
+/** Whether the status of the nodes is needed. */
+static boolean needsStatus(Set<String> sections) {
+return sections.contains("replication")
+|| needsReplicas(sections)
         || sections.contains("memory")
         || sections.contains("stats");
   }

@@ -1,5 +1,6 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.protocol.NodeData;
@@ -71,7 +72,8 @@ final class MemoryReport {
     List<ReplicaStatus> replicas =
         GroupView.of(cluster).stream().flatMap(group -> newest(group).stream()).toList();
     keys = replicas.stream().mapToLong(ReplicaStatus::keys).sum();
-    datasetBytes = Math.min(usedBytes, replicas.stream().mapToLong(ReplicaStatus::dataBytes).sum());
+    long led = cluster.totals().stream().mapToLong(GroupTotals::dataBytes).sum();
+datasetBytes = Math.min(usedBytes, led + replicas.stream().mapToLong(ReplicaStatus::dataBytes).sum());
   }
 
   /**

@@ -1,0 +1,51 @@
+package io.pontoon.common.protocol;
+
+import io.pontoon.common.codec.WhenAbsent;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sums over the groups that one node leads, which INFO uses instead of each replica's status.
+ *
+ * @param replicas how many the node has, in any role
+ * @param signature of the groups that it leads
+ * @param lastIndexes the sum of their last log indexes
+ * @param lagMax the most entries that a follower which replies lacks
+ * @param lags one for each node whose followers lack entries
+ * @param counted the signature of the groups whose keys were counted under a lease
+ * @param keys for each database, the number of those keys and how many of them expire
+ */
+@NullMarked
+public record GroupTotals(
+    int replicas,
+    int led,
+    long signature,
+    long dataBytes,
+    long lastIndexes,
+    long lagMax,
+    List<Lag> lags,
+    int checksumsEqual,
+    int checksumsDiffer,
+    long counted,
+    List<Long> keys) {
+  @WhenAbsent
+  public static final GroupTotals NONE = new GroupTotals(0, 0, 0, 0, 0, 0, List.of(), 0, 0, 0, List.of());
+
+  /** The entries that one node's followers lack, and whether one of them receives a snapshot. */
+  public record Lag(int node, long entries, boolean snapshot) {
+    public Lag and(Lag other) {
+      return new Lag(node, entries + other.entries, snapshot || other.snapshot);
+    }
+  }
+
+  public GroupTotals {
+    lags = List.copyOf(lags);
+    keys = List.copyOf(keys);
+  }
+
+  /** A set's signature is the sum of these, so a group that is missing or counted twice shows. */
+  public static long signatureOf(int group) {
+    long mixed = (group + 1L) * 0x9e3779b97f4a7c15L;
+    return (mixed ^ (mixed >>> 29)) * 0xbf58476d1ce4e5b9L;
+  }
+}

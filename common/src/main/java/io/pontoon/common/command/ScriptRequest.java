@@ -44,7 +44,10 @@ public final class ScriptRequest {
    */
   public static final int WHOLE_GROUP = 32;
 
-  private static final int HEADER = 41;
+  /** A shard channel lives in the group of its slot. */
+public static final int SHARD_SLOTS = 64;
+
+private static final int HEADER = 41;
 
   private ScriptRequest() {}
 

@@ -6,7 +6,7 @@ public enum ChannelKind {
   PATTERN("p"),
   SHARD("s");
 
-  /** The slot that all channels belong to, and move with: that of the empty key. */
+  /** The slot of the empty key. Channels and patterns belong to it, and before cluster version 7 shard channels too. */
   public static final int SLOT = 0;
 
   /**

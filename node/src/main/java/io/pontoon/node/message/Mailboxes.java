@@ -1,5 +1,7 @@
 package io.pontoon.node.message;
 
+import java.nio.charset.StandardCharsets;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.message.ChannelKind;
@@ -40,7 +42,7 @@ public final class Mailboxes {
 
   private final TreeMap<Long, Mailbox> open = new TreeMap<>();
   private final LinkedHashSet<Long> dropped = new LinkedHashSet<>();
-  private final SubscriptionTable subscriptions = new SubscriptionTable();
+  private final SlotSubscriptions subscriptions = new SlotSubscriptions();
   private List<Mailbox> forEvents = List.of();
   private List<Mailbox> forInvalidations = List.of();
   private long posted;
@@ -87,9 +89,41 @@ public final class Mailboxes {
     return dropped.contains(id);
   }
 
-  public SubscriptionTable subscriptions() {
-    return subscriptions;
-  }
+  /** Those of {@link ChannelKind#SLOT}. */
+public SubscriptionTable subscriptions() {
+return subscriptions(ChannelKind.SLOT);
+}
+
+/** Those of a slot, to be read only. */
+public SubscriptionTable subscriptions(int slot) {
+return subscriptions.of(slot);
+}
+
+/** The table with a channel's subscribers. Those from before cluster version 7 are in one slot. */
+SubscriptionTable subscriptionsOf(ChannelKind kind, String channel) {
+if (kind == ChannelKind.SHARD) {
+SubscriptionTable own = subscriptions(Slots.plain(channel.getBytes(StandardCharsets.ISO_8859_1)));
+if (own.subscribers(kind, channel) > 0) {
+return own;
+}
+}
+return subscriptions();
+}
+
+/** Sets the number of a loop's subscribers; false, and nothing is done, when that does not fit. */
+public boolean subscribe(int slot, ChannelKind kind, String name, long mailbox, int count, long heapMax) {
+return subscriptions.set(slot, kind, name, mailbox, count, heapMax);
+}
+
+/** The names that have subscribers in any slot of this group. */
+public Collection<String> names(ChannelKind kind) {
+Set<String> names = subscriptions().names(kind);
+if (kind == ChannelKind.SHARD) {
+names = new LinkedHashSet<>(names);
+names.addAll(subscriptions.shardNames());
+}
+return names;
+}
 
   /** Sets what a loop is told of keys, unless a later version is known. */
   public void follow(Mailbox mailbox, Mailbox.Interest interest) {
@@ -193,12 +227,15 @@ public final class Mailboxes {
     }
     ByteWriter to = new ByteWriter(256);
     writeDropped(to);
-    List<Mailbox> concerned =
+SubscriptionTable table = subscriptions(slot);
+Set<Long> subscribed = table.shardMailboxes();
+List<Mailbox> concerned =
         all().stream()
             .filter(
                 each ->
                     slot == ChannelKind.SLOT
-                        || each.interest.events()
+|| subscribed.contains(each.id())
+|| each.interest.events()
                         || each.interest.invalidations())
             .toList();
     to.putVarint(concerned.size());
@@ -207,8 +244,8 @@ public final class Mailboxes {
       mailbox.interest.write(to);
       to.putVarint(mailbox.end());
     }
-    if (slot == ChannelKind.SLOT) {
-      (withSubscriptions ? subscriptions : new SubscriptionTable()).write(to);
+    if (slot == ChannelKind.SLOT || !table.isEmpty()) {
+(withSubscriptions ? table : new SubscriptionTable()).write(to);
     }
     return to.toBytes();
   }
@@ -218,9 +255,7 @@ public final class Mailboxes {
    * many for it; mostly none.
    */
   public List<byte[]> subscriptionPieces(int slot) {
-    return slot != ChannelKind.SLOT || subscriptions.fitsOneEntry()
-        ? List.of()
-        : subscriptions.pieces();
+    return subscriptions(slot).fitsOneEntry() ? List.of() : subscriptions(slot).pieces();
   }
 
   /**
@@ -228,9 +263,9 @@ public final class Mailboxes {
    *
    * @throws IllegalArgumentException when it is cut off
    */
-  public void takeSubscriptions(byte[] piece) {
-    if (piece.length > 0) {
-      subscriptions.read(new ByteReader(piece, 0, piece.length));
+  public void takeSubscriptions(int slot, byte[] piece) {
+if (piece.length > 0) {
+subscriptions.change(slot, table -> table.read(new ByteReader(piece, 0, piece.length)));
     }
   }
 
@@ -254,17 +289,17 @@ public final class Mailboxes {
         post(arrived, List.of(mailbox), now);
       }
     }
-    if (slot == ChannelKind.SLOT) {
-      subscriptions.read(from);
-      subscriptions.removeAll(id -> !open.containsKey(id));
+    if (slot == ChannelKind.SLOT || from.hasMore()) {
+subscriptions.change(slot, table -> {
+table.read(from);
+table.removeAll(id -> !open.containsKey(id));
+});
     }
   }
 
   /** A slot is another group's for good, or begins to arrive anew. */
   public void slotGone(int slot) {
-    if (slot == ChannelKind.SLOT) {
-      subscriptions.clear();
-    }
+    subscriptions.change(slot, SubscriptionTable::clear);
   }
 
   private void writeDropped(ByteWriter to) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.message;
 
+import java.util.TreeSet;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Glob;
@@ -15,8 +16,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * For each channel and pattern, how many subscribers each router loop has. Empty but in the group
- * that holds {@link ChannelKind#SLOT}.
+ * For each channel and pattern, how many subscribers each router loop has, in one slot.
  */
 public final class SubscriptionTable {
   /** A table of this size fits one log entry when the slot moves. It is always allowed. */
@@ -166,7 +166,29 @@ public final class SubscriptionTable {
     return sum;
   }
 
-  boolean fitsOneEntry() {
+  long heapBytes() {
+return bytes + size * (HEAP_OVERHEAD - OVERHEAD);
+}
+
+/** Whether this mailbox has subscribed to the name. */
+boolean has(ChannelKind kind, String name, long mailbox) {
+long[] loops = counts.get(kind).getOrDefault(name, NONE);
+for (int at = 0; at < loops.length; at += 2) {
+if (loops[at] == mailbox) {
+return true;
+}
+}
+return false;
+}
+
+/** The mailboxes that have subscribed to a shard channel. */
+Set<Long> shardMailboxes() {
+Set<Long> mailboxes = new TreeSet<>();
+counts.get(ChannelKind.SHARD).values().forEach(loops -> sum(loops, mailboxes::add));
+return mailboxes;
+}
+
+boolean fitsOneEntry() {
     return bytes <= ENTRY_BYTES_MAX;
   }
 

@@ -193,7 +193,7 @@ public final class SlotStateMachine {
       table.take(slot);
       mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
     } else {
-      mailboxes.takeSubscriptions(piece.mailboxes());
+      mailboxes.takeSubscriptions(slot, piece.mailboxes());
     }
     keyspace.hide(slot, !piece.last());
     return piece.last() ? piece.stamp() : Long.MIN_VALUE;
@@ -209,7 +209,7 @@ public final class SlotStateMachine {
     if (piece.last()) {
       new Mailboxes().takeOver(piece.slot(), piece.from(), piece.mailboxes(), 0);
     } else {
-      new Mailboxes().takeSubscriptions(piece.mailboxes());
+      new Mailboxes().takeSubscriptions(piece.slot(), piece.mailboxes());
     }
   }
 

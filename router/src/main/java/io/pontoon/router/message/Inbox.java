@@ -1,5 +1,6 @@
 package io.pontoon.router.message;
 
+import java.util.BitSet;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
@@ -15,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A loop's mailboxes at all groups as one stream of notices. It reads at the group that has the
- * channels and, once the loop follows keys, at every group. What a slot's former group has posted
+ * A loop's mailboxes at all groups as one stream of notices. It reads at the groups that have its
+* channels and, once the loop follows keys, at every group. What a slot's former group has posted
  * comes before what its next one has.
  */
 final class Inbox {
@@ -46,6 +47,9 @@ final class Inbox {
   private final Map<Integer, MailboxReader> readers = new TreeMap<>();
 
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+
+/** The slots in which subscriptions were changed since the inbox was opened. */
+private final BitSet slots = new BitSet();
 
   /** Of the mailboxes; 0 while closed. */
   private long id;
@@ -82,8 +86,18 @@ final class Inbox {
     return id;
   }
 
-  /** 0 while closed. */
-  long id() {
+  /** As {@link #open()}, and reads at whichever group has this slot. */
+long open(int slot) {
+if (!slots.get(slot)) {
+slots.set(slot);
+known = null;
+loop.wake();
+}
+return open();
+}
+
+/** 0 while closed. */
+long id() {
     return id;
   }
 
@@ -92,6 +106,7 @@ final class Inbox {
         .keySet()
         .forEach(group -> requests.toGroup(group, "close_mailbox", Requests.UNHEARD, id));
     readers.clear();
+slots.clear();
     id = 0;
     known = null;
     version = 0;
@@ -181,7 +196,7 @@ final class Inbox {
     }
     if (known != cluster.table()) {
       known = cluster.table();
-      reader(known.groupOf(ChannelKind.SLOT));
+      slots.stream().forEach(slot -> reader(known.groupOf(slot)));
       if (version > 0) {
         Arrays.stream(known.groups()).forEach(group -> ask(reader(group)));
       }

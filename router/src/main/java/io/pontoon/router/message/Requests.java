@@ -1,5 +1,7 @@
 package io.pontoon.router.message;
 
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Sends the internal commands of this package to groups; those for the channels' slot keep their
+ * Sends the internal commands of this package to groups; those for a slot's channels keep their
  * order when it moves. Owned by one loop.
  */
 final class Requests {
@@ -37,7 +39,9 @@ final class Requests {
   private final ClusterClient cluster;
   private final MessageLoop loop;
   private final Map<String, CommandSpec> rows = new HashMap<>();
-  private final List<Runnable> held = new ArrayList<>();
+  
+/** By slot: commands that wait for those sent to its former group. */
+private final Map<Integer, List<Runnable>> held = new HashMap<>();
 
   Requests(CommandTable table, ClusterClient cluster, MessageLoop loop) {
     this.table = table;
@@ -80,31 +84,47 @@ final class Requests {
     send(group, command, args(Arrays.stream(numbers).mapToObj(Long::toString).toList()), sink);
   }
 
-  /** Sends a command to the group that has the channels. */
-  void toChannels(String command, ChannelKind kind, List<String> words, ReplySink sink) {
-    List<String> all = new ArrayList<>(words.size() + 2);
-    all.add("");
-    all.add(Integer.toString(kind.ordinal()));
-    all.addAll(words);
-    Args args = args(all);
-    held.add(() -> send(cluster.table().groupOf(ChannelKind.SLOT), command, args, sink));
-    if (held.size() == 1) {
-      release();
-    }
-  }
+  /** Whether shard channels live in their own slots, by this loop's map. */
+boolean hasShardSlots() {
+return cluster.table().map().version() >= ClusterVersion.SHARD_SLOTS;
+}
 
-  private void release() {
-    if (cluster.slotBarrier().isHeld(ChannelKind.SLOT)) {
-      cluster.slotBarrier().await(this::release);
-      return;
-    }
-    for (int i = 0; i < held.size(); i++) { // a sink may add more
-      held.get(i).run();
-    }
-    held.clear();
-  }
+/** The slot that has the subscribers of a name; {@code bySlot}: see {@link #hasShardSlots}. */
+static int slotOf(ChannelKind kind, String name, boolean bySlot) {
+return kind == ChannelKind.SHARD && bySlot ? Slots.plain(name.getBytes(StandardCharsets.ISO_8859_1)) : ChannelKind.SLOT;
+}
 
-  private void send(int group, String command, Args args, ReplySink sink) {
+/** The key by which a command names the slot of its channels. */
+static byte[] keyOf(int slot) {
+return slot == ChannelKind.SLOT ? new byte[0] : Slots.keyOf(slot);
+}
+
+/** Sends a command to the group that has the channels of a slot. */
+void toChannels(int slot, String command, ChannelKind kind, List<String> words, ReplySink sink) {
+List<String> all = new ArrayList<>(words.size() + 2);
+all.add(new String(keyOf(slot), StandardCharsets.ISO_8859_1));
+all.add(Integer.toString(kind.ordinal()));
+all.addAll(words);
+Args args = args(all);
+List<Runnable> queue = held.computeIfAbsent(slot, _ -> new ArrayList<>());
+queue.add(() -> send(cluster.table().groupOf(slot), command, args, sink));
+if (queue.size() == 1) {
+release(slot, queue);
+}
+}
+
+private void release(int slot, List<Runnable> queue) {
+if (cluster.slotBarrier().isHeld(slot)) {
+cluster.slotBarrier().await(() -> release(slot, queue));
+return;
+}
+for (int i = 0; i < queue.size(); i++) { // a sink may add more
+queue.get(i).run();
+}
+held.remove(slot);
+}
+
+private void send(int group, String command, Args args, ReplySink sink) {
     loop.wake();
     CommandSpec row = rows.computeIfAbsent(command, table::internal);
     GroupLink link = cluster.link(group);

@@ -117,8 +117,10 @@ public final class ExecRouting {
       } else if (spec.id() == time.id()) {
         byte[] micros = ByteBuffer.allocate(Long.BYTES).putLong(context.micros()).array();
         words.add(encode(time, 0, Args.of(List.of(micros))));
-      } else {
-        words.add(exec.bytes(i));
+      } else if (spec.hasShardChannels() && context.version() >= ClusterVersion.SHARD_SLOTS) {
+words.add(encode(spec, CommandCodec.SHARD_SLOT, CompoundCommand.held(exec, i)));
+} else {
+words.add(exec.bytes(i));
       }
       size += sizeBound(words.getLast());
       if (size > UploadHeader.COMMAND_MAX - Long.SIZE) {

@@ -48,7 +48,7 @@ final class MessageWork {
       List.of(
           new Topic("", "plain", "plain"),
           new Topic("P", "mat*", "matched"),
-          new Topic("S", "shard", "shard"),
+          new Topic("S", "{a}shard", "{a}shard"),
           new Topic("", SET, SET),
           new Topic("", EXPIRED, EXPIRED));
 
@@ -180,7 +180,9 @@ final class MessageWork {
         Topic topic = TOPICS.get(client.chance().below(3));
         Call publish =
             new Call(topic.prefix.equals("S") ? "SPUBLISH" : "PUBLISH", topic.channel, text);
-        expect(topic.channel, text, "of " + client.number(), publish);
+        // Shard channels are ordered only within their slot.
+String sequence = topic.prefix.equals("S") ? topic.channel : "of ";
+expect(topic.channel, text, sequence + client.number(), publish);
         calls.add(publish);
       }
       return calls;

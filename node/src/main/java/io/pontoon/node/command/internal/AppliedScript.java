@@ -60,7 +60,8 @@ final class AppliedScript {
   /** Whether no key need be checked: the group owns all slots, and nothing is locked. */
   private final boolean reachesAllKeys;
 
-  private final boolean isTimed;
+  private final boolean hasShardSlots;
+private final boolean isTimed;
   private final long sentMicros;
 
   /** Bytes of its arguments if they came in pieces: it may hold them and pass them on for free. */
@@ -104,7 +105,8 @@ final class AppliedScript {
     this.permissions = permissions;
     this.sliced = scope.sliced();
     this.uploaded = sliced == null && x.isUploaded() ? CommandCodec.sizeBound(x.args) : 0;
-    this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
+    this.hasShardSlots = ScriptRequest.has(x.args, ScriptRequest.SHARD_SLOTS);
+this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
     this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
     this.database = x.database();
@@ -232,8 +234,9 @@ final class AppliedScript {
     if (sliced != null) {
       sliced.published(CommandCodec.sizeBound(args));
     }
-    if (hasWholeGroup && scope.hasChannels()) {
-      if (scope.publish(spec, args) != null) {
+    int slot = ScriptScope.homeOf(spec, args, hasShardSlots);
+if (hasWholeGroup && scope.hasChannels(slot)) {
+if (scope.publish(spec, args, slot) != null) {
         x.reply.integer(0);
       }
     } else if (isResultUsed) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.message.ChannelKind;
@@ -74,8 +75,13 @@ public final class MessageCommands {
     return (int) Math.min(number(x, i), Integer.MAX_VALUE);
   }
 
-  private static SubscriptionTable subscriptions(Execution x) {
-    return x.events.mailboxes().subscriptions();
+  /** The first argument is a key that names the slot. */
+private static int slot(Execution x) {
+return Slots.plain(x.args.array(), x.args.offset(0), x.args.length(0));
+}
+
+private static SubscriptionTable subscriptions(Execution x) {
+return x.events.mailboxes().subscriptions(slot(x));
   }
 
   /** For a command that posts or changes who is told: the events before it are posted first. */
@@ -126,7 +132,7 @@ public final class MessageCommands {
     boolean fits = true;
     for (int i = 4; i + 1 < x.args.count(); i += 2) {
       fits &=
-          subscriptions(x).set(kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1), heapMax);
+          mailboxes.subscribe(slot(x), kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1), heapMax);
     }
     if (!fits) {
       x.reply.error(TOO_MANY);
@@ -139,7 +145,7 @@ public final class MessageCommands {
   }
 
   private static void listChannels(Execution x, ChannelKind kind) {
-    Collection<String> names = subscriptions(x).names(kind);
+    Collection<String> names = x.events.mailboxes().names(kind);
     long bytes = names.stream().mapToLong(String::length).sum();
     if (x.args.count() > 2) {
       String pattern = x.args.text(2);

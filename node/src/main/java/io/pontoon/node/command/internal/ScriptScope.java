@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
@@ -105,18 +106,23 @@ final class ScriptScope {
     x.reply.bulk(Long.toString(micros % 1_000_000));
   }
 
-  /** Whether this group has the subscriptions, and so posts messages itself. */
-  boolean hasChannels() {
-    return x.script.slots().owns(ChannelKind.SLOT);
-  }
+  /** The slot that has a message's subscribers; {@code bySlot}: shard channels have their own. */
+static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
+return bySlot && spec.hasShardChannels() ? Slots.plain(args.array(), args.offset(0), args.length(0)) : ChannelKind.SLOT;
+}
 
-  /**
-   * If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
-   * receivers. Returns null, or instead the error of PUBLISH.
-   */
-  @Nullable String publish(CommandSpec spec, Args args) {
-    SubscriptionTable subscriptions = x.events.mailboxes().subscriptions();
-    if (!x.events.mailboxes().makeRoom(x.now)) {
+/** Whether this group has the subscriptions of a slot, and so posts their messages itself. */
+boolean hasChannels(int slot) {
+return x.script.slots().owns(slot);
+}
+
+/**
+* If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
+* receivers. Returns null, or instead the error of PUBLISH.
+*/
+@Nullable String publish(CommandSpec spec, Args args, int slot) {
+SubscriptionTable subscriptions = x.events.mailboxes().subscriptions(slot);
+if (!x.events.mailboxes().makeRoom(x.now)) {
       return MessageCommands.UNREAD;
     }
     if (!subscriptions.canMatch(args.length(0))) {
@@ -124,7 +130,7 @@ final class ScriptScope {
     }
     spend(subscriptions.matchSteps(args.length(0)) / MATCH_STEPS_OF_STEP);
     ChannelKind kind = spec.hasShardChannels() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
-    x.reply.integer(x.events.publish(kind, args.text(0), args.bytes(1)));
+    x.reply.integer(x.events.publish(slot, kind, args.text(0), args.bytes(1)));
     return null;
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
@@ -76,7 +77,7 @@ final class ScriptedTransaction {
       CommandCodec.readArgs(args.array(), at, at + args.length(i), each.args);
       each.database(CommandCodec.flags(args.array(), at) >>> CommandCodec.DATABASE_SHIFT);
       each.beginWithin(x, compound.command(args, i), i - first);
-      ScriptRefusal refusal = runOne(each, scope, i - first);
+      ScriptRefusal refusal = runOne(each, CommandCodec.flags(args.array(), at), scope, i - first);
       if (refusal != null) {
         return refusal;
       }
@@ -85,7 +86,7 @@ final class ScriptedTransaction {
     return null;
   }
 
-  private @Nullable ScriptRefusal runOne(Execution each, ScriptScope scope, int place) {
+  private @Nullable ScriptRefusal runOne(Execution each, int flags, ScriptScope scope, int place) {
     CommandSpec spec = each.spec();
     if (ScriptRequest.is(spec)) {
       return scripts.run(each, scope);
@@ -94,14 +95,23 @@ final class ScriptedTransaction {
       commands.run(each);
     } else if (!Publications.takes(spec)) {
       scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
-    } else if (!scope.hasChannels()) {
-      scope.deferred().addQueued(spec, each.args, place);
-      each.reply.integer(0);
-    } else if (scope.budget() <= 0) {
-      return ScriptRefusal.OVER_BUDGET;
     } else {
-      String error = scope.publish(spec, each.args);
-      if (error != null) {
+int slot = ScriptScope.homeOf(spec, each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
+return publish(each, slot, scope, place);
+}
+return null;
+}
+
+/** Routers expect only the group of the channels' slot to publish within a transaction. */
+private static @Nullable ScriptRefusal publish(Execution each, int slot, ScriptScope scope, int place) {
+if (!scope.hasChannels(ChannelKind.SLOT) || !scope.hasChannels(slot)) {
+scope.deferred().addQueued(each.spec(), each.args, place);
+each.reply.integer(0);
+} else if (scope.budget() <= 0) {
+return ScriptRefusal.OVER_BUDGET;
+} else {
+String error = scope.publish(each.spec(), each.args, slot);
+if (error != null) {
         each.reply.error(error);
       }
     }

@@ -86,7 +86,7 @@ public final class PubSubCommands {
   private void ask(Request request, String command, ChannelKind kind) {
     List<String> words = words(request.args());
     request.afterEarlier(
-        own -> bus.send(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
+        own -> bus.ask(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
   }
 
   /** A script or a transaction that publishes is in its place already. */
@@ -114,22 +114,23 @@ public final class PubSubCommands {
     bus.send("publish", kind, words, new Publication(bytes, sink));
   }
 
-  /** PUBLISH or SPUBLISH as a step of a pipeline: a write to the group of the channels. */
+  /** PUBLISH or SPUBLISH as a step of a pipeline: a write to the group of its channel. */
   private final class Publish extends Step {
     private final ChannelKind kind;
-    private final Request command;
+    private final int slot;
+private final Request command;
 
     Publish(Request request, ChannelKind kind) {
       super(request);
       this.kind = kind;
       Args args = request.args();
-      this.command =
-          request.with(publish, MessageBus.toPublish(kind, args.bytes(0), args.bytes(1)));
+      this.slot = kind == ChannelKind.SHARD ? bus.slotOf(kind, args.text(0)) : ChannelKind.SLOT;
+this.command = request.with(publish, MessageBus.toPublish(slot, kind, args.bytes(0), args.bytes(1)));
     }
 
     @Override
     protected int route(RouteTable routes) {
-      return publishing > PUBLISHING_MAX ? ALONE : routes.groupOf(ChannelKind.SLOT);
+      return publishing > PUBLISHING_MAX ? ALONE : routes.groupOf(slot);
     }
 
     @Override

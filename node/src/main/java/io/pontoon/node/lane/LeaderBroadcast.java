@@ -38,6 +38,13 @@ public final class LeaderBroadcast {
     routers.remove(router);
   }
 
+  /** Sends a frame to every router. */
+  void tell(java.util.function.Function<PeerChannel, ByteBuf> frame) {
+    for (PeerChannel router : routers) {
+      router.send(frame.apply(router));
+    }
+  }
+
   /** The node that leads a group, as far as this node knows; 0 when unknown. */
   public int leader(int group) {
     LeaderInfo leaderInfo = byGroup.get(group);

@@ -1,5 +1,11 @@
 package io.pontoon.ops.transfer;
 
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.Iterator;
+import java.util.ArrayDeque;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.BackupPart;
@@ -29,18 +35,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Saves all keys of a cluster, as they are at one moment, in one dump file that every Redis reads.
  * All groups take their snapshots at that moment, while clients wait for some milliseconds; then
- * these are fetched one after the other and written as keys.
+ * these are fetched, several at a time, and written as keys in order.
  */
 public final class BackupFile {
   private static final Logger log = LoggerFactory.getLogger(BackupFile.class);
 
-  /** What the directory beside the file ends with, which holds one group's snapshot. */
+  /** What the directory beside the file ends with, which holds the fetched snapshots. */
   private static final String SNAPSHOT = ".snapshot";
 
   /** Nodes forget snapshots that nobody has asked for in two minutes. */
   private static final int STILL_WANTED_SECONDS = 20;
 
-  /** How often a backup starts, if snapshots are lost before they have been fetched. */
+  /** How many snapshots are fetched, or wait on disk, while one is written as keys. */
+private static final int FETCHED_AHEAD = 3;
+
+/** How often a backup starts, if snapshots are lost before they have been fetched. */
   private static final int STARTS_MAX = 5;
 
   /**
@@ -153,7 +162,7 @@ public final class BackupFile {
       SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
       long keys =
           new DumpFile(file, clusterName, time, parts.size(), server)
-              .save(to -> write(cluster, name, parts, store, to));
+              .save(to -> write(name, parts, store, to));
       saved = true;
       return new Saved(keys, Files.size(file), parts.size(), begun.parts().get(2).number());
     } finally {
@@ -187,42 +196,66 @@ public final class BackupFile {
     }
   }
 
-  private long write(
-      RespConnection cluster,
-      String name,
-      List<BackupPart> parts,
-      SnapshotStore store,
-      RdbWriter to)
-      throws IOException {
-    long keys = 0;
-    for (BackupPart part : parts) {
-      fetch(cluster, name, part, store);
-      left.remove(part);
-      progress = "writing the keys of group " + part.group();
-      SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-      try (SnapshotReader snapshot = store.open(id)) {
-        keys += SnapshotExport.write(snapshot, part, to);
-      }
-      store.deleteBefore(part.group(), Long.MAX_VALUE);
-    }
-    warnings = to.warnings();
+  private long write(String name, List<BackupPart> parts, SnapshotStore store, RdbWriter to) throws IOException {
+long keys = 0;
+ArrayDeque<Future<?>> fetches = new ArrayDeque<>();
+Iterator<BackupPart> unfetched = parts.iterator();
+try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+try {
+for (BackupPart part : parts) {
+while (fetches.size() <= FETCHED_AHEAD && unfetched.hasNext()) {
+BackupPart next = unfetched.next();
+fetches.add(threads.submit(() -> fetch(name, next, store)));
+}
+progress = "fetching group " + part.group() + "; " + left.size() + " groups are left";
+await(fetches.remove());
+progress = "writing the keys of group " + part.group();
+SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
+try (SnapshotReader snapshot = store.open(id)) {
+keys += SnapshotExport.write(snapshot, part, to);
+}
+store.deleteBefore(part.group(), Long.MAX_VALUE);
+}
+} finally {
+threads.shutdownNow();
+}
+}
+warnings = to.warnings();
     progress = "reading it again";
     return keys;
   }
 
-  private void fetch(RespConnection cluster, String name, BackupPart part, SnapshotStore store)
-      throws IOException {
-    String place = part.group() + "@" + part.node();
-    progress = "waiting for the snapshot of group " + part.group();
-    Reply facts = piece(cluster, name, place, -1);
-    long size = facts.parts().get(0).number();
+  private static void await(Future<?> fetch) throws IOException {
+try {
+fetch.get();
+} catch (ExecutionException failed) {
+switch (failed.getCause()) {
+case IOException cause -> throw cause;
+case RuntimeException cause -> throw cause;
+default -> throw new IllegalStateException(failed);
+}
+} catch (InterruptedException interrupted) {
+Thread.currentThread().interrupt();
+throw new TransferException("the backup was interrupted", interrupted);
+}
+}
+
+/** On a connection of its own, so that several nodes send at once. */
+private BackupPart fetch(String name, BackupPart part, SnapshotStore store) throws IOException {
+try (RespConnection cluster = from.connect()) {
+fetch(cluster, name, part, store);
+}
+left.remove(part);
+return part;
+}
+
+private static void fetch(RespConnection cluster, String name, BackupPart part, SnapshotStore store) throws IOException {
+String place = part.group() + "@" + part.node();
+Reply facts = piece(cluster, name, place, -1);
+long size = facts.parts().get(0).number();
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
     try (SnapshotReceiver file = store.receive(id, facts.parts().get(1).number(), size)) {
       while (!file.complete()) {
-        progress =
-            String.format(
-                "fetching group %d: %d%% of %d MiB; %d groups follow",
-                part.group(), 100 * file.position() / size, size >> 20, left.size() - 1);
         byte[] bytes = piece(cluster, name, place, file.position()).bytes();
         if (bytes.length == 0) {
           throw new TransferException("the snapshot of group " + part.group() + " ends too early");

@@ -39,10 +39,11 @@ import java.util.function.Consumer;
  * are let go, and it begins again. One for each loop.
  */
 public final class BackupCut {
-  /** So long keys are held at the most. */
+  /** So long keys are held at the most, and a little longer for each group. */
   private static final long HOLD_NANOS = 1_000_000_000;
 
-  private static final long ASK_AGAIN_NANOS = 2_000_000;
+  private static final long HOLD_NANOS_OF_GROUP = 2_000_000;
+private static final long ASK_AGAIN_NANOS = 2_000_000;
   private static final long PAUSE_NANOS = 100_000_000;
   private static final long PREPARE_AGAIN_NANOS = 20_000_000;
   private static final int STALLS_MAX = 20;
@@ -150,7 +151,7 @@ public final class BackupCut {
 
     void begin() {
       after(
-          HOLD_NANOS,
+HOLD_NANOS + HOLD_NANOS_OF_GROUP * round.groups().size(),
           () -> {
             of.stalls++;
             again("BUSY no backup: groups " + open + " did not answer in time", PAUSE_NANOS);

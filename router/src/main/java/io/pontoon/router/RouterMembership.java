@@ -1,6 +1,4 @@
 package io.pontoon.router;
-import io.pontoon.common.membership.NodeFinder;
-import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
@@ -8,12 +6,14 @@ import io.pontoon.common.membership.GossipNetwork;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.membership.MembershipSettings;
+import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,7 +32,7 @@ final class RouterMembership {
   private final long id;
   private final GossipNetwork network;
   private final NodeFinder finder;
-private volatile Membership membership;
+  private volatile Membership membership;
   private final AtomicReference<ClusterMap> map = new AtomicReference<>();
 
   /** {@code id}: under which it greets. */
@@ -52,9 +52,9 @@ private volatile Membership membership;
             node -> true,
             () -> dropped.get().increment());
     this.finder = new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), this::members);
-Hello hello = new Hello(Hello.Role.ROUTER, id, config.get(RouterConfig.CLUSTER_NAME));
-network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
-for (Member.State state : Member.State.values()) {
+    Hello hello = new Hello(Hello.Role.ROUTER, id, config.get(RouterConfig.CLUSTER_NAME));
+    network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
+    for (Member.State state : Member.State.values()) {
       metrics.gauge(
           MetricName.ROUTER_MEMBERS,
           state.name().toLowerCase(java.util.Locale.ROOT),
@@ -125,7 +125,9 @@ for (Member.State state : Member.State.values()) {
         map.getAndUpdate(
             known -> known == null || changed.epoch() > known.epoch() ? changed : known);
     // Gossip is not for each slot.
-    if (before == null || (changed.epoch() > before.epoch() && (!changed.hasSamePlaces(before) || changed.version() != before.version()))) {
+    if (before == null
+        || (changed.epoch() > before.epoch()
+            && (!changed.hasSamePlaces(before) || changed.version() != before.version()))) {
       follow();
     }
   }
@@ -138,10 +140,10 @@ for (Member.State state : Member.State.values()) {
       told = map.get();
       joined.nodes(told.nodes().stream().map(NodeInfo::id).toList());
       finder.follow(told.nodes());
-network.follow(told);
-if (Neighbors.isMesh(told)) {
-joined.mapEpoch(told.epoch());
-}
+      network.follow(told);
+      if (Neighbors.isMesh(told)) {
+        joined.mapEpoch(told.epoch());
+      }
     }
   }
 

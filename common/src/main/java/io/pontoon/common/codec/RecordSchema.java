@@ -97,7 +97,7 @@ final class RecordSchema implements Schema<Object[]> {
       return new Form(
           0, (out, n, v) -> out.writeSInt32(n, (int) v, false), (in, b) -> in.readSInt32());
     }
-    if (plain == long.class) {
+    if (plain == long.class || plain == Long.class) {
       return new Form(
           0L, (out, n, v) -> out.writeSInt64(n, (long) v, false), (in, b) -> in.readSInt64());
     }

@@ -36,8 +36,8 @@ public final class CommandCodec {
    */
   public static final int ALLOW_OOM = 2;
 
-/** Of a queued SPUBLISH, in the same bit: its channel lives in the group of its slot. */
-public static final int SHARD_SLOT = 2;
+  /** Of a queued SPUBLISH, in the same bit: its channel lives in the group of its slot. */
+  public static final int SHARD_SLOT = 2;
 
   /**
    * The command is no use of its keys, for eviction. Only a hint: {@link #flags} leaves it out, and

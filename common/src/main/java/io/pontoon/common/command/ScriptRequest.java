@@ -45,9 +45,9 @@ public final class ScriptRequest {
   public static final int WHOLE_GROUP = 32;
 
   /** A shard channel lives in the group of its slot. */
-public static final int SHARD_SLOTS = 64;
+  public static final int SHARD_SLOTS = 64;
 
-private static final int HEADER = 41;
+  private static final int HEADER = 41;
 
   private ScriptRequest() {}
 

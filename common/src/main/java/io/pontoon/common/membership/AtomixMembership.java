@@ -55,9 +55,9 @@ public final class AtomixMembership implements Membership {
   private static final long SYNC_MILLIS = 2_000;
 
   /** Above this many members the interval grows, so that the bytes per second stay the same. */
-private static final int SYNC_MEMBERS = 100;
+  private static final int SYNC_MEMBERS = 100;
 
-private static final long ROUTER_KEPT_NANOS = 10 * SWEEP_NANOS;
+  private static final long ROUTER_KEPT_NANOS = 10 * SWEEP_NANOS;
 
   /** Atomix means to resolve addresses; these only carry the member's name. */
   private static final int NO_PORT = 1;
@@ -127,11 +127,11 @@ private static final long ROUTER_KEPT_NANOS = 10 * SWEEP_NANOS;
   }
 
   /** The interval at which a member fetches the whole list from another one. */
-public static long syncMillis(int members) {
-return SYNC_MILLIS * Math.max(SYNC_MEMBERS, members) / SYNC_MEMBERS;
-}
+  public static long syncMillis(int members) {
+    return SYNC_MILLIS * Math.max(SYNC_MEMBERS, members) / SYNC_MEMBERS;
+  }
 
-private static Address address(String name) {
+  private static Address address(String name) {
     return new Address(name, NO_PORT);
   }
 
@@ -178,8 +178,9 @@ private static Address address(String name) {
         log.debug("{}: {}", name, unreadable.getMessage());
       }
     }
-    ((SwimMembershipProtocolConfig) protocol.config()).setSyncInterval(Duration.ofMillis(syncMillis(seen.size())));
-if (memberList.seen(seen, now())) {
+    ((SwimMembershipProtocolConfig) protocol.config())
+        .setSyncInterval(Duration.ofMillis(syncMillis(seen.size())));
+    if (memberList.seen(seen, now())) {
       suspicionTimer.watch();
     }
   }

@@ -1,17 +1,18 @@
 package io.pontoon.common.membership;
-import java.util.function.IntFunction;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.buffer.ByteBufAllocator;
-import io.pontoon.common.net.OnDemandLink;
-import java.util.TreeMap;
+
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.net.PeerTarget;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.OnDemandLink;
 import io.pontoon.common.net.PeerNetwork;
-import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Short-lived links for gossip with nodes that this process has no other connection to. Used on one
@@ -23,8 +24,8 @@ final class GossipLinks {
   private static final long IDLE_NANOS = 1_000_000_000;
 
   /**
-   * A broadcast would open a link to every member. Beyond this number it reaches only those that are
-   * connected, among them the meta group's nodes, and the others hear of it by gossip.
+   * A broadcast would open a link to every member. Beyond this number it reaches only those that
+   * are connected, among them the meta group's nodes, and the others hear of it by gossip.
    */
   private static final int RUMOR_LINKS_MAX = 24;
 
@@ -40,7 +41,12 @@ final class GossipLinks {
   private final Runnable dropped;
   private final Map<Integer, OnDemandLink> links = new TreeMap<>();
 
-  GossipLinks(PeerNetwork network, Scheduler loop, Hello self, IntFunction<PeerTarget> targets, Runnable dropped) {
+  GossipLinks(
+      PeerNetwork network,
+      Scheduler loop,
+      Hello self,
+      IntFunction<PeerTarget> targets,
+      Runnable dropped) {
     this.network = network;
     this.loop = loop;
     this.self = self;
@@ -52,7 +58,8 @@ final class GossipLinks {
   void send(int node, GossipFrame frame) {
     loop.execute(
         () -> {
-          OnDemandLink link = link(node, frame.kind() == GossipFrame.Kind.SAID ? RUMOR_LINKS_MAX : LINKS_MAX);
+          OnDemandLink link =
+              link(node, frame.kind() == GossipFrame.Kind.SAID ? RUMOR_LINKS_MAX : LINKS_MAX);
           ByteBuf written = link == null ? null : frame.write(HEAP);
           if (link == null || written == null || !link.send(written)) {
             dropped.run();
@@ -63,7 +70,9 @@ final class GossipLinks {
   private @Nullable OnDemandLink link(int node, int linksMax) {
     links.values().removeIf(link -> !link.isOpen());
     if (links.size() < linksMax && !links.containsKey(node)) {
-      links.put(node, new OnDemandLink(network, loop, targets.apply(node), self, (_, _, _) -> {}, IDLE_NANOS));
+      links.put(
+          node,
+          new OnDemandLink(network, loop, targets.apply(node), self, (_, _, _) -> {}, IDLE_NANOS));
     }
     return links.get(node);
   }

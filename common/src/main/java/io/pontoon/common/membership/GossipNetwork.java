@@ -1,8 +1,4 @@
 package io.pontoon.common.membership;
-import java.util.BitSet;
-import java.util.function.IntFunction;
-import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
@@ -14,13 +10,17 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.ring.HashRing;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import java.net.InetSocketAddress;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * port of its own, and what cuts a link cuts it too.
  *
  * <p>A router takes no links: it is reached on those that it made, and what one router says to
- * another is handed on by a node. In a cluster that is no {@linkplain Neighbors#isMesh mesh}, a link
- * to a node is opened when it is needed, and the meta group's nodes relay what is for a router. Any
- * thread.
+ * another is handed on by a node. In a cluster that is no {@linkplain Neighbors#isMesh mesh}, a
+ * link to a node is opened when it is needed, and the meta group's nodes relay what is for a
+ * router. Any thread.
  */
 public final class GossipNetwork implements PeerNetwork {
   private static final Logger log = LoggerFactory.getLogger(GossipNetwork.class);
@@ -59,17 +59,17 @@ public final class GossipNetwork implements PeerNetwork {
   private final Set<String> strangers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger turn = new AtomicInteger();
   private volatile Receiver receiver = frame -> {};
-private volatile GossipLinks onDemand;
+  private volatile GossipLinks onDemand;
 
-/** Null while this process keeps a link to every node. */
-private volatile Standing standing;
+  /** Null while this process keeps a link to every node. */
+  private volatile Standing standing;
 
-/**
- * The standing links of this process.
- *
- * @param relays the nodes that every router is connected to
- */
-private record Standing(BitSet nodes, List<String> relays) {}
+  /**
+   * The standing links of this process.
+   *
+   * @param relays the nodes that every router is connected to
+   */
+  private record Standing(BitSet nodes, List<String> relays) {}
 
   /**
    * @param self this process's greeting
@@ -112,30 +112,33 @@ private record Standing(BitSet nodes, List<String> relays) {}
   }
 
   /** Sets how links are opened on demand, and the loop that they live on. */
-public void openLinksWith(Scheduler loop, Hello hello, IntFunction<PeerTarget> targets) {
-onDemand = new GossipLinks(this, loop, hello, targets, dropped);
-}
+  public void openLinksWith(Scheduler loop, Hello hello, IntFunction<PeerTarget> targets) {
+    onDemand = new GossipLinks(this, loop, hello, targets, dropped);
+  }
 
-/** The map has changed, and with it perhaps the standing links of this process. */
-public void follow(ClusterMap map) {
-if (Neighbors.isMesh(map)) {
-standing = null;
-return;
-}
-BitSet relays = Neighbors.ofRouter(map, 0);
-standing = new Standing(
-routes ? Neighbors.ofNode(map, Member.nodeId(self), true) : relays,
-relays.stream().mapToObj(id -> Member.name(Hello.Role.NODE, id)).toList());
-}
+  /** The map has changed, and with it perhaps the standing links of this process. */
+  public void follow(ClusterMap map) {
+    if (Neighbors.isMesh(map)) {
+      standing = null;
+      return;
+    }
+    BitSet relays = Neighbors.ofRouter(map, 0);
+    standing =
+        new Standing(
+            routes ? Neighbors.ofNode(map, Member.nodeId(self), true) : relays,
+            relays.stream().mapToObj(id -> Member.name(Hello.Role.NODE, id)).toList());
+  }
 
-/** Whether a connection to this member should exist at all times. */
-private boolean isStanding(String member) {
-Standing now = standing;
-return now == null
-|| (Member.isRouter(member) ? now.relays.contains(self) : now.nodes.get(Member.nodeId(member)));
-}
+  /** Whether a connection to this member should exist at all times. */
+  private boolean isStanding(String member) {
+    Standing now = standing;
+    return now == null
+        || (Member.isRouter(member)
+            ? now.relays.contains(self)
+            : now.nodes.get(Member.nodeId(member)));
+  }
 
-/** Stands before a connection's handler. */
+  /** Stands before a connection's handler. */
   private final class Ear implements PeerHandler {
     private final PeerHandler handler;
 
@@ -216,18 +219,18 @@ return now == null
   /** Sends it, or drops it and counts that: gossip is said again, or heard from others. */
   public void send(GossipFrame frame) {
     PeerChannel way = open(frame.to());
-GossipLinks links = onDemand;
-if (way == null && Member.isRouter(frame.to())) {
-way = routes && isStanding(frame.to()) ? null : anyNode();
-} else if (way == null && links != null && !isStanding(frame.to())) {
-links.send(Member.nodeId(frame.to()), frame);
-return;
-}
-send(way, frame);
-}
+    GossipLinks links = onDemand;
+    if (way == null && Member.isRouter(frame.to())) {
+      way = routes && isStanding(frame.to()) ? null : anyNode();
+    } else if (way == null && links != null && !isStanding(frame.to())) {
+      links.send(Member.nodeId(frame.to()), frame);
+      return;
+    }
+    send(way, frame);
+  }
 
-private void send(PeerChannel way, GossipFrame frame) {
-ByteBuf written = way == null || !way.isWritable() ? null : frame.write(way.alloc());
+  private void send(PeerChannel way, GossipFrame frame) {
+    ByteBuf written = way == null || !way.isWritable() ? null : frame.write(way.alloc());
     if (written == null) {
       dropped.run();
     } else {
@@ -255,8 +258,8 @@ ByteBuf written = way == null || !way.isWritable() ? null : frame.write(way.allo
   /** Some connected node, another one each time: the one before may not be connected itself. */
   private PeerChannel anyNode() {
     Standing now = standing;
-Stream<String> relays = now == null ? channels.keySet().stream().sorted() : now.relays.stream();
-List<PeerChannel> ways = relays.map(this::open).filter(way -> way != null).toList();
+    Stream<String> relays = now == null ? channels.keySet().stream().sorted() : now.relays.stream();
+    List<PeerChannel> ways = relays.map(this::open).filter(way -> way != null).toList();
     return ways.isEmpty() ? null : ways.get(Math.floorMod(turn.getAndIncrement(), ways.size()));
   }
 
@@ -277,7 +280,7 @@ List<PeerChannel> ways = relays.map(this::open).filter(way -> way != null).toLis
     } else if (frame.to().equals(self)) {
       receiver.onGossip(frame);
     } else if (routes && Member.isRouter(frame.to())) {
-send(open(frame.to()), frame);
+      send(open(frame.to()), frame);
     } else {
       dropped.run();
     }

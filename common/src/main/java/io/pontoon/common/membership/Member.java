@@ -109,12 +109,12 @@ public record Member(
   }
 
   /** The ID in a node's name; 0 for any other name. */
-static int nodeId(String name) {
-boolean isNode = name.startsWith(NODE) && name.substring(NODE.length()).matches("[0-9]{1,9}");
-return isNode ? Integer.parseInt(name.substring(NODE.length())) : 0;
-}
+  static int nodeId(String name) {
+    boolean isNode = name.startsWith(NODE) && name.substring(NODE.length()).matches("[0-9]{1,9}");
+    return isNode ? Integer.parseInt(name.substring(NODE.length())) : 0;
+  }
 
-static boolean isRouter(String name) {
+  static boolean isRouter(String name) {
     return name.startsWith(ROUTER);
   }
 

@@ -6,7 +6,10 @@ public enum ChannelKind {
   PATTERN("p"),
   SHARD("s");
 
-  /** The slot of the empty key. Channels and patterns belong to it, and before cluster version 7 shard channels too. */
+  /**
+   * The slot of the empty key. Channels and patterns belong to it, and before cluster version 7
+   * shard channels too.
+   */
   public static final int SLOT = 0;
 
   /**

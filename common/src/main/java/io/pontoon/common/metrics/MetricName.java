@@ -432,7 +432,8 @@ public enum MetricName {
       "pontoon_map_node_active",
       Kind.GAUGE,
       "peer",
-      "One series per node in the cluster map: 1 if active, 0 if being decommissioned." + " Above 16 nodes only the meta group's nodes export it"),
+      "One series per node in the cluster map: 1 if active, 0 if being decommissioned."
+          + " Above 16 nodes only the meta group's nodes export it"),
   MAP_GROUPS(
       Of.NODE,
       "pontoon_map_groups",

@@ -104,11 +104,11 @@ final class LocalLink implements PeerLink {
     }
 
     @Override
-public boolean isInProcess() {
-return true;
-}
+    public boolean isInProcess() {
+      return true;
+    }
 
-/** Not at once: whoever sends is in the middle of something. */
+    /** Not at once: whoever sends is in the middle of something. */
     @Override
     public void send(ByteBuf frame) {
       loop.execute(() -> take(frame));

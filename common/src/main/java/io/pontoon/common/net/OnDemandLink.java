@@ -1,16 +1,17 @@
 package io.pontoon.common.net;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.buffer.ByteBufAllocator;
-import io.pontoon.common.protocol.Frame;
+
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.env.Scheduler;
-import java.util.List;
-import io.netty.buffer.Unpooled;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.protocol.Hello;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A link that connects when it is used and disconnects when it has been idle, unless it is
@@ -45,7 +46,12 @@ public final class OnDemandLink implements PeerLink {
 
   /** It disconnects between one and two times {@code idleNanos} after its last use. */
   public OnDemandLink(
-      PeerNetwork network, Scheduler loop, PeerTarget target, Hello self, PeerHandler handler, long idleNanos) {
+      PeerNetwork network,
+      Scheduler loop,
+      PeerTarget target,
+      Hello self,
+      PeerHandler handler,
+      long idleNanos) {
     this.network = network;
     this.loop = loop;
     this.target = target;

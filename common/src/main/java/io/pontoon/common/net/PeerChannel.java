@@ -20,10 +20,10 @@ public interface PeerChannel {
 
   boolean isOpen();
 
-/** Whether the other end is a part of this process. */
-default boolean isInProcess() {
-return false;
-}
+  /** Whether the other end is a part of this process. */
+  default boolean isInProcess() {
+    return false;
+  }
 
   /** Takes over a finished frame and sends it at once. */
   void send(ByteBuf frame);

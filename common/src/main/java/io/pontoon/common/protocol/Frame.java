@@ -152,16 +152,18 @@ public final class Frame {
   /** The answer to {@link #REFILL}: the groups that the sender leads. */
   public static final byte REFILL_REPLY = 81;
 
-  /** The sender closes this connection because it is unused; empty body. Since cluster version 7. */
-public static final byte IDLE = 90;
+  /**
+   * The sender closes this connection because it is unused; empty body. Since cluster version 7.
+   */
+  public static final byte IDLE = 90;
 
-/** From a node to the router loops that it sends the map. Body: {@link NodesDown}. */
-public static final byte NODES_DOWN = 91;
+  /** From a node to the router loops that it sends the map. Body: {@link NodesDown}. */
+  public static final byte NODES_DOWN = 91;
 
-/** The new commit indexes of a lane's groups; only to nodes whose heartbeats carry leases. */
-public static final byte COMMITS = 92;
+  /** The new commit indexes of a lane's groups; only to nodes whose heartbeats carry leases. */
+  public static final byte COMMITS = 92;
 
-/** Bytes before the body. */
+  /** Bytes before the body. */
   public static final int HEADER = 9;
 
   /** No frame may be longer, whatever its length field says. */

@@ -29,7 +29,8 @@ public record GroupTotals(
     long counted,
     List<Long> keys) {
   @WhenAbsent
-  public static final GroupTotals NONE = new GroupTotals(0, 0, 0, 0, 0, 0, List.of(), 0, 0, 0, List.of());
+  public static final GroupTotals NONE =
+      new GroupTotals(0, 0, 0, 0, 0, 0, List.of(), 0, 0, 0, List.of());
 
   /** The entries that one node's followers lack, and whether one of them receives a snapshot. */
   public record Lag(int node, long entries, boolean snapshot) {

@@ -1,6 +1,7 @@
 package io.pontoon.common.protocol;
-import org.jspecify.annotations.NullMarked;
+
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Body of {@link Frame#MAP_REQUEST}: the map that the sender has. The answer is a patch if

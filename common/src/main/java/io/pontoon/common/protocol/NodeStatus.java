@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * @param data its memory, and what has become of keys
  * @param replicas one for each group that the node holds a replica of
  * @param progress of this node if it is behind, and of the peers that it knows to be loading
-* @param totals instead of {@code replicas}, if the request was for them
-*/
+ * @param totals instead of {@code replicas}, if the request was for them
+ */
 public record NodeStatus(
     int node,
     int ageMillis,
@@ -26,8 +26,8 @@ public record NodeStatus(
     NodeData data,
     List<ReplicaStatus> replicas,
     List<NodeProgress> progress,
-GroupTotals totals) {
-/** So many replicas make a part: some hundred kilobytes. */
+    GroupTotals totals) {
+  /** So many replicas make a part: some hundred kilobytes. */
   private static final int PART_MAX = 512;
 
   public NodeStatus {
@@ -36,16 +36,23 @@ GroupTotals totals) {
   }
 
   /** With each replica's status. */
-public NodeStatus(int node, int ageMillis, long walBytes, int walFiles, NodeData data, List<ReplicaStatus> replicas, List<NodeProgress> progress) {
-this(node, ageMillis, walBytes, walFiles, data, replicas, progress, GroupTotals.NONE);
-}
+  public NodeStatus(
+      int node,
+      int ageMillis,
+      long walBytes,
+      int walFiles,
+      NodeData data,
+      List<ReplicaStatus> replicas,
+      List<NodeProgress> progress) {
+    this(node, ageMillis, walBytes, walFiles, data, replicas, progress, GroupTotals.NONE);
+  }
 
-/** This status with totals instead of its replicas. */
-public NodeStatus with(GroupTotals sums) {
-return new NodeStatus(node, ageMillis, walBytes, walFiles, data, List.of(), progress, sums);
-}
+  /** This status with totals instead of its replicas. */
+  public NodeStatus with(GroupTotals sums) {
+    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, List.of(), progress, sums);
+  }
 
-/** Of a node that knows of no progress. */
+  /** Of a node that knows of no progress. */
   public NodeStatus(
       int node,
       int ageMillis,
@@ -61,14 +68,14 @@ return new NodeStatus(node, ageMillis, walBytes, walFiles, data, List.of(), prog
    *
    * @param id comes back in the answer; 0 when none is wanted
    * @param checksums the groups that the node leads shall take checksums now
-* @param totals whether {@link GroupTotals} suffice; since cluster version 7
-* @param slotsEpoch of the map by which the totals count keys
-*/
-public record Request(long id, boolean checksums, boolean totals, long slotsEpoch) {
-public Request(long id, boolean checksums) {
-this(id, checksums, false, 0);
-}
-}
+   * @param totals whether {@link GroupTotals} suffice; since cluster version 7
+   * @param slotsEpoch of the map by which the totals count keys
+   */
+  public record Request(long id, boolean checksums, boolean totals, long slotsEpoch) {
+    public Request(long id, boolean checksums) {
+      this(id, checksums, false, 0);
+    }
+  }
 
   /** Hands out the frames that answer a request, in order. */
   public void frames(long request, ByteBufAllocator allocator, Consumer<ByteBuf> to) {
@@ -77,7 +84,14 @@ this(id, checksums, false, 0);
       int end = Math.min(from + PART_MAX, replicas.size());
       NodeStatus part =
           new NodeStatus(
-              node, ageMillis, walBytes, walFiles, data, replicas.subList(from, end), progress, totals);
+              node,
+              ageMillis,
+              walBytes,
+              walFiles,
+              data,
+              replicas.subList(from, end),
+              progress,
+              totals);
       boolean more = end < replicas.size();
       to.accept(Frame.of(allocator, Frame.STATUS, new Part(request, more, part)));
       from = end;

@@ -30,23 +30,23 @@ public final class Slots {
   }
 
   /** A key that is in this slot under any prefix rules, because no rule begins with a zero byte. */
-public static byte[] keyOf(int slot) {
-char suffix = Keys.SUFFIXES[slot];
-return new byte[] {0, (byte) (suffix >>> 8), (byte) suffix};
-}
+  public static byte[] keyOf(int slot) {
+    char suffix = Keys.SUFFIXES[slot];
+    return new byte[] {0, (byte) (suffix >>> 8), (byte) suffix};
+  }
 
-/** Computed at the first use. */
-private static final class Keys {
-static final char[] SUFFIXES = new char[COUNT];
+  /** Computed at the first use. */
+  private static final class Keys {
+    static final char[] SUFFIXES = new char[COUNT];
 
-static {
-for (int suffix = 0; suffix <= Character.MAX_VALUE; suffix++) {
-SUFFIXES[plain(new byte[] {0, (byte) (suffix >>> 8), (byte) suffix})] = (char) suffix;
-}
-}
-}
+    static {
+      for (int suffix = 0; suffix <= Character.MAX_VALUE; suffix++) {
+        SUFFIXES[plain(new byte[] {0, (byte) (suffix >>> 8), (byte) suffix})] = (char) suffix;
+      }
+    }
+  }
 
-/** Whether two keys share a slot under any prefix rules: the same bytes of both are hashed. */
+  /** Whether two keys share a slot under any prefix rules: the same bytes of both are hashed. */
   public static boolean hashAlike(byte[] one, byte[] other) {
     long ofOne = hashedRange(one, 0, one.length);
     long ofOther = hashedRange(other, 0, other.length);

@@ -95,12 +95,12 @@ public final class ClusterVersion {
   public static final int BACKUP_PREPARATION = 7;
 
   /** From here on any change of the map is logged and sent as a {@link MapPatch}. */
-public static final int MAP_EDITS = 7;
+  public static final int MAP_EDITS = 7;
 
-/** From here on a large cluster opens links on demand, see {@link Neighbors}. */
-public static final int LINKS_ON_DEMAND = 7;
+  /** From here on a large cluster opens links on demand, see {@link Neighbors}. */
+  public static final int LINKS_ON_DEMAND = 7;
 
-/** From here on nodes report their load to the controller, and their progress while loading. */
+  /** From here on nodes report their load to the controller, and their progress while loading. */
   public static final int LOAD_REPORTS = 7;
 
   /** From here on a log entry may limit a group to its share of the node's buffers. */
@@ -112,11 +112,11 @@ public static final int LINKS_ON_DEMAND = 7;
   /** From here on SCAN and KEYS ask groups for ranges of slots. */
   public static final int SLOT_SCANS = 7;
 
-/** From here on nodes answer a status request with totals if it asks for them. */
-public static final int GROUP_TOTALS = 7;
+  /** From here on nodes answer a status request with totals if it asks for them. */
+  public static final int GROUP_TOTALS = 7;
 
-/** From here on a shard channel lives in the group of its slot. */
-public static final int SHARD_SLOTS = 7;
+  /** From here on a shard channel lives in the group of its slot. */
+  public static final int SHARD_SLOTS = 7;
 
   private ClusterVersion() {}
 

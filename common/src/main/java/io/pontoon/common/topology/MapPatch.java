@@ -24,7 +24,6 @@ public record MapPatch(
     List<Owner> owners,
     List<SlotMove> moves,
     List<RecordEdits.Edit> edits) {
-  
 
   /** The first form repeats all moves, so edits are shorter when there are more than this. */
   private static final int MOVES_REPEATED_MAX = 8;

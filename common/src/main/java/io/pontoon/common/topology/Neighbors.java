@@ -1,7 +1,8 @@
 package io.pontoon.common.topology;
+
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.ArrayList;
 import org.jspecify.annotations.NullMarked;
 
 /**

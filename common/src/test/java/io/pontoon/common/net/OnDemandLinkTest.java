@@ -1,17 +1,19 @@
 package io.pontoon.common.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.List;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import java.util.ArrayList;
+
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import java.net.InetSocketAddress;
-import io.pontoon.common.protocol.Frame;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
-import io.pontoon.common.env.Scheduler;
-import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.Test;
 
 class OnDemandLinkTest {
@@ -47,13 +49,20 @@ class OnDemandLinkTest {
         }
 
         @Override
-        public Listener listen(InetSocketAddress address, Hello self, Function<Scheduler, PeerHandler> handlers) {
+        public Listener listen(
+            InetSocketAddress address, Hello self, Function<Scheduler, PeerHandler> handlers) {
           throw new AssertionError();
         }
       };
 
   private final OnDemandLink link =
-      new OnDemandLink(network, loop, PeerTarget.anybodyAt(InetSocketAddress.createUnresolved("b", 2)), SELF, (_, _, _) -> {}, IDLE);
+      new OnDemandLink(
+          network,
+          loop,
+          PeerTarget.anybodyAt(InetSocketAddress.createUnresolved("b", 2)),
+          SELF,
+          (_, _, _) -> {},
+          IDLE);
 
   /** Records the kinds of the frames that it is sent. */
   private static final class Connection implements PeerLink {
@@ -140,7 +149,8 @@ class OnDemandLinkTest {
   }
 
   private static ByteBuf frame(byte kind, int bytes) {
-    return Frame.finish(Frame.begin(UnpooledByteBufAllocator.DEFAULT, kind, bytes).writeZero(bytes));
+    return Frame.finish(
+        Frame.begin(UnpooledByteBufAllocator.DEFAULT, kind, bytes).writeZero(bytes));
   }
 
   @Test

@@ -72,15 +72,15 @@ public final class ChecksumComparison {
   }
 
   /** The other nodes' checksums of a group that this node can compare with one of its own. */
-public List<GroupChecksum> comparable(int group) {
-ArrayDeque<GroupChecksum> taken = own.getOrDefault(group, new ArrayDeque<>());
-return votes.getOrDefault(group, new ArrayDeque<>()).stream()
-.map(Vote::checksum)
-.filter(theirs -> taken.stream().anyMatch(theirs::isOfSameState))
-.toList();
-}
+  public List<GroupChecksum> comparable(int group) {
+    ArrayDeque<GroupChecksum> taken = own.getOrDefault(group, new ArrayDeque<>());
+    return votes.getOrDefault(group, new ArrayDeque<>()).stream()
+        .map(Vote::checksum)
+        .filter(theirs -> taken.stream().anyMatch(theirs::isOfSameState))
+        .toList();
+  }
 
-/** This node has taken one. */
+  /** This node has taken one. */
   public void taken(GroupChecksum checksum) {
     ArrayDeque<GroupChecksum> kept =
         own.computeIfAbsent(checksum.group(), group -> new ArrayDeque<>(KEPT));

@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Combines the commit indexes that a lane's groups announce at a tick into one message for each
- * node. A {@code COMMITS} frame is a list of group (4 bytes), from (4), to (4), term (8), index (8).
+ * node. A {@code COMMITS} frame is a list of group (4 bytes), from (4), to (4), term (8), index
+ * (8).
  */
 @NullMarked
 final class CommitNotices {

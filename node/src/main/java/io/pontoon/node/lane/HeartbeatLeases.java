@@ -24,7 +24,7 @@ final class HeartbeatLeases implements NodeLeases {
     boolean given;
     long givenAt;
 
-    /** The latest token that came from the peer; used by the first lane only. */
+    /** The latest token that came from the peer; guarded by the lock. */
     long theirToken = NO_TOKEN;
 
     volatile @Nullable Support received;
@@ -72,17 +72,18 @@ final class HeartbeatLeases implements NodeLeases {
     return Math.clamp(heartbeat.sent() - heartbeat.echoArrived(), 0, settings.interval());
   }
 
+  /** A lane whose groups all hibernate ticks only once in an interval. */
   private boolean isAnyLaneStalled(long now) {
-    return laneTicks.values().stream().anyMatch(at -> now - at > settings.interval());
+    return laneTicks.values().stream().anyMatch(at -> now - at > 2 * settings.interval());
   }
 
   /**
-   * A heartbeat has come; on the first lane. The sender's promise began after it had held the echoed
-   * heartbeat for some time. Both spans are by its clock, so both shrink by the allowed drift.
+   * A heartbeat has come. It counts at once, because the next tick may be an interval away. The
+   * sender's promise began after it had held the echoed heartbeat for some time. Both spans are by
+   * its clock, so both shrink by the allowed drift.
    */
-  void take(int node, Heartbeat heartbeat, long token, long at) {
+  synchronized void take(int node, Heartbeat heartbeat, long token, long at) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
-    peer.vouchedBy = token != NO_TOKEN;
     if (token != NO_TOKEN && heartbeat.echoes(settings.run())) {
       long promised = held(heartbeat) + settings.promise();
       long until = heartbeat.echoSent() + promised / 100 * (100 - settings.driftPercent());
@@ -93,8 +94,13 @@ final class HeartbeatLeases implements NodeLeases {
     }
   }
 
+  /** The token of a node's latest heartbeat; on the first lane, in order with {@link #lost}. */
+  void heard(int node, long token) {
+    peers.computeIfAbsent(node, _ -> new Peer()).vouchedBy = token != NO_TOKEN;
+  }
+
   /** A node is unreachable, or shares no group with this one any more; on the first lane. */
-  void lost(int node) {
+  synchronized void lost(int node) {
     Peer peer = peers.get(node);
     if (peer != null) {
       peer.vouchedBy = false;

@@ -1,9 +1,5 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.node.replica.NodeLeases;import java.util.BitSet;
-import java.util.stream.IntStream;
-import io.pontoon.common.topology.Neighbors;
-
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
@@ -11,6 +7,7 @@ import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.meta.MapChange;
@@ -22,12 +19,15 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Allowance;
 import io.pontoon.node.replica.Eviction;
+import io.pontoon.node.replica.NodeLeases;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaHost;
 import io.pontoon.node.replica.ReplicaMeters;
 import io.pontoon.node.replica.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
+import java.util.BitSet;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -393,9 +393,9 @@ public final class Lane implements ReplicaHost {
 
   private void onMapChanged(LaneMessage.MapChanged changed) {
     settings = changed.map().settings().ofGroups();
-    
+
     replicaLifecycle.follow(changed.map(), changed.mayHost());
-parts.links().follow(changed.map(), neighbors(changed));
+    parts.links().follow(changed.map(), neighbors(changed));
     laneTicker.mapChanged(changed.map(), parts.clock().monotonicNanos());
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.at(i);
@@ -409,15 +409,16 @@ parts.links().follow(changed.map(), neighbors(changed));
   }
 
   /** The lane that sends the heartbeats also carries all other messages of the node as a whole. */
-private BitSet neighbors(LaneMessage.MapChanged changed) {
-if (parts.heartbeat().usesLinks(parts.links())) {
-return Neighbors.ofNode(changed.map(), nodeId, changed.mayHost());
-}
-return Neighbors.ofGroups(
-changed.map(), IntStream.range(0, replicas.size()).mapToObj(i -> replicas.at(i).info()).toList());
-}
+  private BitSet neighbors(LaneMessage.MapChanged changed) {
+    if (parts.heartbeat().usesLinks(parts.links())) {
+      return Neighbors.ofNode(changed.map(), nodeId, changed.mayHost());
+    }
+    return Neighbors.ofGroups(
+        changed.map(),
+        IntStream.range(0, replicas.size()).mapToObj(i -> replicas.at(i).info()).toList());
+  }
 
-@Override
+  @Override
   public void send(Replica replica, Message message) {
     int node = replica.isClosed() ? 0 : replica.info().nodeOf(message.to());
     if (node == nodeId) {
@@ -602,12 +603,12 @@ changed.map(), IntStream.range(0, replicas.size()).mapToObj(i -> replicas.at(i).
   }
 
   @Override
-public NodeLeases leases() {
-return parts.heartbeat().leases();
-}
+  public NodeLeases leases() {
+    return parts.heartbeat().leases();
+  }
 
-@Override
-public Eviction evictionOf(Replica replica) {
+  @Override
+  public Eviction evictionOf(Replica replica) {
     return laneTicker.memory().evictionOf(replica);
   }
 

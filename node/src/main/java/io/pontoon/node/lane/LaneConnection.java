@@ -13,7 +13,6 @@ import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.topology.ClientPorts;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /**
  * One connection from a router or another node, read on the event loop of {@code own}. A frame may
@@ -26,30 +25,27 @@ final class LaneConnection implements PeerHandler {
   private final NodeHeartbeat heartbeat;
   private final LeaderBroadcast leaderBroadcast;
   private final NodeMessageHandler nodeMessageHandler;
-  
+
   private final BiConsumer<PeerChannel, NodeStatus.Request> statuses;
   private final ClientBatch batch = new ClientBatch();
 
   /** Each lane's replies to this router; null for another node, which may not send commands. */
   private ReplyOutbox.Router[] replies;
 
-/** Whether the other end closes this connection because it is unused, which is no failure. */
-private boolean idle;
+  /** Whether the other end closes this connection because it is unused, which is no failure. */
+  private boolean idle;
 
   /**
    * @param lanes all of the node's
    * @param statuses replies to requests for the node's status
    */
-  LaneConnection(
-      Lane own,
-      Lane[] lanes,
-      BiConsumer<PeerChannel, NodeStatus.Request> statuses) {
+  LaneConnection(Lane own, Lane[] lanes, BiConsumer<PeerChannel, NodeStatus.Request> statuses) {
     this.own = own;
     this.lanes = lanes;
     this.heartbeat = own.parts().heartbeat();
     this.leaderBroadcast = own.parts().leaderBroadcast();
     this.nodeMessageHandler = own.parts().nodeMessageHandler();
-    
+
     this.statuses = statuses;
   }
 
@@ -59,20 +55,20 @@ private boolean idle;
       replies = new ReplyOutbox.Router[lanes.length];
       Arrays.setAll(replies, lane -> lanes[lane].replies().router(peer));
       nodeMessageHandler.onUp(peer);
-leaderBroadcast.joined(peer);
-} else {
-nodeMessageHandler.onUp(peer);
-}
+      leaderBroadcast.joined(peer);
+    } else {
+      nodeMessageHandler.onUp(peer);
+    }
   }
 
   @Override
   public void onDown(PeerChannel peer) {
     if (replies != null) {
       leaderBroadcast.left(peer);
-} else if (!idle) {
-heartbeat.onBroken(Math.clamp(peer.hello().id(), 0, Integer.MAX_VALUE));
-}
-nodeMessageHandler.onDown(peer);
+    } else if (!idle) {
+      heartbeat.onBroken(Math.clamp(peer.hello().id(), 0, Integer.MAX_VALUE));
+    }
+    nodeMessageHandler.onDown(peer);
   }
 
   @Override
@@ -80,8 +76,8 @@ nodeMessageHandler.onDown(peer);
     switch (kind) {
       case Frame.CLIENT, Frame.REPLY_FETCH, Frame.BACKUP_REQUEST -> toLanes(from, kind, body);
       case Frame.RAFT,
-Frame.COMMITS,
-Frame.RAFT_PIECE,
+          Frame.COMMITS,
+          Frame.RAFT_PIECE,
           Frame.SNAPSHOT_CHUNK,
           Frame.SNAPSHOT_REPLY,
           Frame.SLOT_PIECE,
@@ -172,7 +168,7 @@ Frame.RAFT_PIECE,
         body.skipBytes(batch.length());
       }
       case Frame.RAFT -> RaftWire.skip(body);
-case Frame.COMMITS -> body.skipBytes(Math.min(CommitNotices.BYTES, body.readableBytes()));
+      case Frame.COMMITS -> body.skipBytes(Math.min(CommitNotices.BYTES, body.readableBytes()));
       default -> body.skipBytes(body.readableBytes());
     }
   }
@@ -187,6 +183,4 @@ case Frame.COMMITS -> body.skipBytes(Math.min(CommitNotices.BYTES, body.readable
       own.dropped();
     }
   }
-
-  
 }

@@ -85,7 +85,7 @@ final class LaneFrames {
       }
       case Frame.RAFT -> onRaftFrame(body);
       case Frame.COMMITS -> onCommits(body);
-case Frame.RAFT_PIECE -> onRaftPiece(body);
+      case Frame.RAFT_PIECE -> onRaftPiece(body);
       case Frame.SNAPSHOT_CHUNK -> onSnapshotChunk(body);
       case Frame.SNAPSHOT_REPLY -> onSnapshotReply(body);
       case Frame.SLOT_PIECE,
@@ -189,19 +189,19 @@ case Frame.RAFT_PIECE -> onRaftPiece(body);
   }
 
   private void onCommits(ByteBuf body) {
-lane.readClock();
-while (!lane.isClosed() && body.isReadable()) {
-Replica replica = serving(RaftWire.group(body));
-Message.Commit commit = CommitNotices.read(body);
-if (replica != null) {
-lane.prepare(replica);
-deliver(replica, commit);
-}
-}
-lane.wake();
-}
+    lane.readClock();
+    while (!lane.isClosed() && body.isReadable()) {
+      Replica replica = serving(RaftWire.group(body));
+      Message.Commit commit = CommitNotices.read(body);
+      if (replica != null) {
+        lane.prepare(replica);
+        deliver(replica, commit);
+      }
+    }
+    lane.wake();
+  }
 
-private void onRaftPiece(ByteBuf body) {
+  private void onRaftPiece(ByteBuf body) {
     Replica replica = serving(RaftWire.group(body));
     if (replica == null) {
       return;

@@ -84,7 +84,7 @@ final class LaneTicker {
     this.now = now;
     this.wallMillis = wallMillis;
     parts.heartbeat().leases().laneTicked(this, now);
-checksums.tick(now);
+    checksums.tick(now);
     memory.tick(now, wallMillis);
     snapshots.tick(now);
     pollPeers();

@@ -1,6 +1,5 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.common.topology.Neighbors;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerChannel;
@@ -13,7 +12,7 @@ import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.LogRetention;
@@ -28,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /** All lanes of a node: finds the lane that owns a group, and runs operations on all lanes. */
 public final class Lanes {
@@ -157,24 +155,29 @@ public final class Lanes {
       wantChecksums();
     }
     if (request.id() == 0 || !from.isWritable()) {
-return;
-}
-if (!request.totals()) {
-status(asked).frames(request.id(), from.alloc(), from::send);
-return;
-}
-TotalsCollector collector = new TotalsCollector(request.slotsEpoch());
-collector.count(lanes, array.length - 1, () -> {
-NodeStatus status = status(array[0]);
-status.with(collector.totals(status, array[0].parts().heartbeat().checksums())).frames(request.id(), from.alloc(), from::send);
-});
-}
+      return;
+    }
+    if (!request.totals()) {
+      status(asked).frames(request.id(), from.alloc(), from::send);
+      return;
+    }
+    TotalsCollector collector = new TotalsCollector(request.slotsEpoch());
+    collector.count(
+        lanes,
+        array.length - 1,
+        () -> {
+          NodeStatus status = status(array[0]);
+          status
+              .with(collector.totals(status, array[0].parts().heartbeat().checksums()))
+              .frames(request.id(), from.alloc(), from::send);
+        });
+  }
 
-private NodeStatus status(Lane lane) {
-return status(lane.nodeId(), lane.monotonicNanos(), lane.parts().wal().status());
-}
+  private NodeStatus status(Lane lane) {
+    return status(lane.nodeId(), lane.monotonicNanos(), lane.parts().wal().status());
+  }
 
-/** The handler for a new connection on this event loop. */
+  /** The handler for a new connection on this event loop. */
   public PeerHandler connection(Scheduler loop) {
     for (Lane lane : array) {
       if (lane.loop() == loop) {
@@ -184,14 +187,16 @@ return status(lane.nodeId(), lane.monotonicNanos(), lane.parts().wal().status())
     throw new IllegalStateException("a connection on a loop that is no lane");
   }
 
-/** Tells all lanes of a new map. Any thread. */
-public void mapChanged(ClusterMap changed, boolean mayHost) {
-for (Lane lane : array) {
-lane.mapChanged(changed, mayHost);
-}
-}
+  /** Tells all lanes of a new map. Any thread. */
+  public void mapChanged(ClusterMap changed, boolean mayHost) {
+    for (Lane lane : array) {
+      lane.mapChanged(changed, mayHost);
+    }
+  }
 
-/** Sends the same frame to every {@linkplain Neighbors neighbor} that is connected. Any thread. */
+  /**
+   * Sends the same frame to every {@linkplain Neighbors neighbor} that is connected. Any thread.
+   */
   public void sendAll(byte kind, byte[] body) {
     LaneContext parts = array[0].parts();
     array[0].call(
@@ -204,17 +209,17 @@ lane.mapChanged(changed, mayHost);
                             Frame.begin(parts.allocator(), kind, body.length).writeBytes(body))));
   }
 
-/** Sends a frame to one node; it is lost when that one is unreachable or slow. Any thread. */
-public void send(int node, byte kind, byte[] body) {
-LaneContext parts = array[0].parts();
-array[0].call(
-() -> {
-if (parts.links().isWritable(node)) {
-ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
-parts.links().send(node, Frame.finish(frame.writeBytes(body)));
-}
-});
-}
+  /** Sends a frame to one node; it is lost when that one is unreachable or slow. Any thread. */
+  public void send(int node, byte kind, byte[] body) {
+    LaneContext parts = array[0].parts();
+    array[0].call(
+        () -> {
+          if (parts.links().isWritable(node)) {
+            ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
+            parts.links().send(node, Frame.finish(frame.writeBytes(body)));
+          }
+        });
+  }
 
   /** Passes a frame's body from one group of this node to another; released there. Any thread. */
   public void toSelf(byte kind, int group, ByteBuf body) {

@@ -46,7 +46,7 @@ public final class NodeHeartbeat {
    * @param interval between two heartbeats to one node
    * @param silence after which a node counts as unreachable
    * @param promise how long a voter keeps from voting after it has supported a leader
-* @param driftPercent how far clocks' rates may differ
+   * @param driftPercent how far clocks' rates may differ
    * @param run a number that tells this node's runs apart, not 0
    */
   public record Settings(long interval, long silence, long promise, int driftPercent, long run) {}
@@ -66,8 +66,8 @@ public final class NodeHeartbeat {
    *     them
    * @param demand what the sender needs evicted
    * @param samples of the groups that the sender leads and the receiver hosts
-* @param token see {@link HeartbeatLeases}
-*/
+   * @param token see {@link HeartbeatLeases}
+   */
   private record Message(
       Heartbeat heartbeat,
       long wallMillis,
@@ -77,7 +77,8 @@ public final class NodeHeartbeat {
       int syncMinMillis,
       int syncMaxMillis,
       EvictionDemand demand,
-      List<EvictionBoard.Sample> samples, long token) {}
+      List<EvictionBoard.Sample> samples,
+      long token) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -96,7 +97,7 @@ public final class NodeHeartbeat {
   private final FailureDetector failureDetector;
   private final PeerPauses pauses = new PeerPauses();
   private final ClockGuard guard;
-private final HeartbeatLeases leases;
+  private final HeartbeatLeases leases;
   private final ClusterClock time;
   private volatile ClusterClock.Time shown;
 
@@ -145,7 +146,7 @@ private final HeartbeatLeases leases;
     this.mismatches = metrics.counter(MetricName.CHECKSUM_MISMATCHES);
     this.failureDetector = new FailureDetector(settings.silence());
     this.leases = new HeartbeatLeases(settings);
-this.guard = new ClockGuard(settings.run(), settings.driftPercent());
+    this.guard = new ClockGuard(settings.run(), settings.driftPercent());
     this.time = new ClusterClock(clock.monotonicNanos(), clock.wallMillis());
     this.shown = time.time();
     metrics.gauge(MetricName.LEASE_TRUSTED, () -> leaseTrusted ? 1 : 0);
@@ -196,7 +197,7 @@ this.guard = new ClockGuard(settings.run(), settings.driftPercent());
       if (!changed.contains(node)) {
         failureDetector.forget(node);
         guard.forget(node);
-leases.lost(node);
+        leases.lost(node);
         forgetFitness(node);
         time.forget(node);
         view = view.heard(node, true).clockTrusted(node, true);
@@ -215,7 +216,9 @@ leases.lost(node);
   /** A heartbeat from another node, on any lane's thread. */
   public void onFrame(int node, ByteBuf body) {
     long at = clock.monotonicNanos();
-    arrived.offer(new Arrival(node, Frame.message(Message.class, body), at));
+    Message message = Frame.message(Message.class, body);
+    leases.take(node, message.heartbeat, message.token, at);
+    arrived.offer(new Arrival(node, message, at));
   }
 
   /** Another node begins or ends a pause, on any lane's thread. */
@@ -224,15 +227,15 @@ leases.lost(node);
   }
 
   /** Only on the lane that runs the heartbeat. */
-ChecksumComparison checksums() {
-return checksums;
-}
+  ChecksumComparison checksums() {
+    return checksums;
+  }
 
-HeartbeatLeases leases() {
-return leases;
-}
+  HeartbeatLeases leases() {
+    return leases;
+  }
 
-PeerPauses pauses() {
+  PeerPauses pauses() {
     return pauses;
   }
 
@@ -353,8 +356,8 @@ PeerPauses pauses() {
       fitness.told(
           node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
     }
-    leases.take(node, heartbeat, message.token, at);
-evictions.told(node, message.demand, message.samples, at);
+    leases.heard(node, message.token);
+    evictions.told(node, message.demand, message.samples, at);
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
@@ -414,7 +417,7 @@ evictions.told(node, message.demand, message.samples, at);
               own.syncMaxMillis(),
               evictions.own(),
               samples.stream().filter(each -> isHostedBy(node, each.group())).toList(),
-leases.give(node, heartbeat, view.isHeard(node)));
+              leases.give(node, heartbeat, view.isHeard(node)));
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }
@@ -422,8 +425,8 @@ leases.give(node, heartbeat, view.isHeard(node)));
   private void heard(int node, boolean heard, String why) {
     view = view.heard(node, heard);
     if (!heard) {
-leases.lost(node);
-time.forget(node);
+      leases.lost(node);
+      time.forget(node);
       forgetFitness(node);
     }
     if (heard) {

@@ -1,10 +1,8 @@
 package io.pontoon.node.lane;
-import java.util.BitSet;
-import io.pontoon.common.net.OnDemandLink;
-import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.OnDemandLink;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
@@ -12,8 +10,9 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.Neighbors;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -29,15 +28,15 @@ public final class PeerLinks {
 
   private static final long IDLE_NANOS = 10_000_000_000L;
 
-private final PeerNetwork network;
+  private final PeerNetwork network;
   private final Scheduler loop;
   private final Hello self;
   private final PeerHandler handler;
   private final IntFunction<PeerTarget> targets;
   private final int messageBytes;
   private OnDemandLink[] links = new OnDemandLink[8];
-private BitSet known = new BitSet();
-private boolean closed;
+  private BitSet known = new BitSet();
+  private boolean closed;
   private Runnable drained = () -> {};
 
   /**
@@ -77,38 +76,38 @@ private boolean closed;
   }
 
   /** Follows the cluster map: connects to the neighbors, and disconnects from nodes that left. */
-public void follow(ClusterMap map, BitSet neighbors) {
-known = Neighbors.all(map);
-known.clear((int) self.id());
-if (known.length() > links.length) {
-links = Arrays.copyOf(links, known.length());
-}
-for (int id = 0; id < links.length; id++) {
-if (known.get(id) && (links[id] != null || neighbors.get(id))) {
-link(id).keep(neighbors.get(id));
-} else if (links[id] != null) {
-links[id].close();
-links[id] = null;
-}
-}
-}
+  public void follow(ClusterMap map, BitSet neighbors) {
+    known = Neighbors.all(map);
+    known.clear((int) self.id());
+    if (known.length() > links.length) {
+      links = Arrays.copyOf(links, known.length());
+    }
+    for (int id = 0; id < links.length; id++) {
+      if (known.get(id) && (links[id] != null || neighbors.get(id))) {
+        link(id).keep(neighbors.get(id));
+      } else if (links[id] != null) {
+        links[id].close();
+        links[id] = null;
+      }
+    }
+  }
 
-private OnDemandLink link(int node) {
-if (links[node] == null) {
-links[node] = new OnDemandLink(network, loop, targets.apply(node), self, handler, IDLE_NANOS);
-}
-return links[node];
-}
+  private OnDemandLink link(int node) {
+    if (links[node] == null) {
+      links[node] = new OnDemandLink(network, loop, targets.apply(node), self, handler, IDLE_NANOS);
+    }
+    return links[node];
+  }
 
-/** The link to a node, opened if it was not; null when the map has no such node. */
-private OnDemandLink use(int node) {
-if (closed || node < 0 || !known.get(node)) {
-return null;
-}
-OnDemandLink link = link(node);
-link.use();
-return link;
-}
+  /** The link to a node, opened if it was not; null when the map has no such node. */
+  private OnDemandLink use(int node) {
+    if (closed || node < 0 || !known.get(node)) {
+      return null;
+    }
+    OnDemandLink link = link(node);
+    link.use();
+    return link;
+  }
 
   int messageBytes() {
     return messageBytes;
@@ -120,19 +119,19 @@ return link;
 
   /** Whether the node's connection accepts more; while it does not, frames are better not built. */
   public boolean isWritable(int node) {
-OnDemandLink link = use(node);
-return link != null && link.isWritable();
-}
+    OnDemandLink link = use(node);
+    return link != null && link.isWritable();
+  }
 
-/** Sends a finished frame, and owns it; it is lost when the node cannot be reached. */
-public void send(int node, ByteBuf frame) {
-OnDemandLink link = use(node);
-if (link != null) {
-link.send(frame);
-} else {
-frame.release();
-}
-}
+  /** Sends a finished frame, and owns it; it is lost when the node cannot be reached. */
+  public void send(int node, ByteBuf frame) {
+    OnDemandLink link = use(node);
+    if (link != null) {
+      link.send(frame);
+    } else {
+      frame.release();
+    }
+  }
 
   /** Sets what runs, on the lane's thread, when a node may accept more bulk data. */
   void onDrained(Runnable action) {
@@ -145,23 +144,23 @@ frame.release();
    */
   boolean takesBulk(int node) {
     OnDemandLink link = use(node);
-return link != null && (link.isUp() || link.isOpening()) && link.waitingBytes() < BULK_BYTES;
+    return link != null && (link.isUp() || link.isOpening()) && link.waitingBytes() < BULK_BYTES;
   }
 
   /** As {@link #send}, for a piece of bulk data. */
   void sendBulk(int node, ByteBuf frame) {
     OnDemandLink link = use(node);
-if (link != null) {
-link.send(frame, drained);
+    if (link != null) {
+      link.send(frame, drained);
     } else {
       frame.release();
     }
   }
 
   /** Sends the same frame to every neighbor that is connected. */
-public void sendAll(Supplier<ByteBuf> frame) {
-for (OnDemandLink link : links) {
-if (link != null && link.isKept() && link.isWritable()) {
+  public void sendAll(Supplier<ByteBuf> frame) {
+    for (OnDemandLink link : links) {
+      if (link != null && link.isKept() && link.isWritable()) {
         link.send(frame.get());
       }
     }
@@ -177,7 +176,7 @@ if (link != null && link.isKept() && link.isWritable()) {
   }
 
   void close() {
-closed = true;
+    closed = true;
     for (PeerLink link : links) {
       if (link != null) {
         link.close();

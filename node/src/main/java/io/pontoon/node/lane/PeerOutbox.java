@@ -23,7 +23,7 @@ final class PeerOutbox {
   private final ByteBufAllocator allocator;
   private final PeerLinks links;
   private final LongAppends longOnes;
-private final CommitNotices commits;
+  private final CommitNotices commits;
   private ByteBuf[] frames = new ByteBuf[8];
   private int[] open = new int[8];
   private int openCount;
@@ -35,7 +35,7 @@ private final CommitNotices commits;
     this.links = links;
     this.longOnes = new LongAppends(allocator, links);
     this.commits = new CommitNotices(allocator, links);
-this.messages = messages;
+    this.messages = messages;
   }
 
   void add(int node, int group, Message added) {
@@ -43,10 +43,10 @@ this.messages = messages;
       return; // the same as a message lost on the way, which Raft handles
     }
     if (added instanceof Message.Commit commit) {
-commits.add(node, group, commit);
-return;
-}
-Message message = longOnes.pass(node, group, added);
+      commits.add(node, group, commit);
+      return;
+    }
+    Message message = longOnes.pass(node, group, added);
     if (message == null) {
       messages.increment();
       return;
@@ -85,7 +85,7 @@ Message message = longOnes.pass(node, group, added);
       }
     }
     openCount = 0;
-messages.add(commits.flush());
-longOnes.flush();
+    messages.add(commits.flush());
+    longOnes.flush();
   }
 }

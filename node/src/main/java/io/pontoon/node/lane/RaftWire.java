@@ -100,8 +100,9 @@ public final class RaftWire {
               .writeBoolean(m.all())
               .writeInt(m.missing());
       case TimeoutNow m -> envelope(out, TIMEOUT_NOW, m);
-      case Message.Commit m -> throw new IllegalStateException(m + " travels in a frame of its own");
-case InstallSnapshot m ->
+      case Message.Commit m ->
+          throw new IllegalStateException(m + " travels in a frame of its own");
+      case InstallSnapshot m ->
           throw new IllegalStateException("a snapshot travels as chunks, not as " + m);
     }
   }

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Builds the {@link GroupTotals} for one request. It visits the lanes in turn, the first one last. */
+/**
+ * Builds the {@link GroupTotals} for one request. It visits the lanes in turn, the first one last.
+ */
 @NullMarked
 final class TotalsCollector {
   private final long slotsEpoch;
@@ -60,7 +62,10 @@ final class TotalsCollector {
   }
 
   GroupTotals totals(NodeStatus status, ChecksumComparison checksums) {
-    List<ReplicaStatus> led = status.replicas().stream().filter(each -> each.role() == ReplicaStatus.Role.LEADER).toList();
+    List<ReplicaStatus> led =
+        status.replicas().stream()
+            .filter(each -> each.role() == ReplicaStatus.Role.LEADER)
+            .toList();
     int equal = 0;
     int differ = 0;
     for (ReplicaStatus leader : led) {
@@ -90,7 +95,10 @@ final class TotalsCollector {
     long entries = leader.last() - follower.match();
     if (entries > 0) {
       boolean snapshot = follower.state().equalsIgnoreCase("snapshot");
-      lags.merge(follower.node(), new GroupTotals.Lag(follower.node(), entries, snapshot), GroupTotals.Lag::and);
+      lags.merge(
+          follower.node(),
+          new GroupTotals.Lag(follower.node(), entries, snapshot),
+          GroupTotals.Lag::and);
       lagMax = Math.max(lagMax, follower.answering() ? entries : 0);
     }
   }

@@ -271,7 +271,7 @@ public final class EventBuffer {
    * receive it.
    */
   public long publish(int slot, ChannelKind kind, String channel, byte[] message) {
-long receivers = mailboxes.subscriptions(slot).receivers(kind, channel, _ -> {});
+    long receivers = mailboxes.subscriptions(slot).receivers(kind, channel, _ -> {});
     if (receivers > 0) {
       pending.add(new Notice.Published(kind == ChannelKind.SHARD, channel, message));
       messageBytes += channel.length() + message.length;
@@ -290,7 +290,9 @@ long receivers = mailboxes.subscriptions(slot).receivers(kind, channel, _ -> {})
     if (notice instanceof Notice.Published message) {
       Map<Long, Mailbox> to = new TreeMap<>();
       ChannelKind kind = message.shard() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
-      mailboxes.subscriptionsOf(kind, message.channel()).receivers(kind, message.channel(), id -> to.put(id, mailboxes.find(id)));
+      mailboxes
+          .subscriptionsOf(kind, message.channel())
+          .receivers(kind, message.channel(), id -> to.put(id, mailboxes.find(id)));
       return to.values();
     }
     boolean isEvent = notice instanceof Notice.KeyEvent || notice instanceof Notice.PartEvents;

@@ -1,11 +1,11 @@
 package io.pontoon.node.message;
 
-import java.nio.charset.StandardCharsets;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
+import io.pontoon.common.ring.Slots;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -90,40 +90,46 @@ public final class Mailboxes {
   }
 
   /** Those of {@link ChannelKind#SLOT}. */
-public SubscriptionTable subscriptions() {
-return subscriptions(ChannelKind.SLOT);
-}
+  public SubscriptionTable subscriptions() {
+    return subscriptions(ChannelKind.SLOT);
+  }
 
-/** Those of a slot, to be read only. */
-public SubscriptionTable subscriptions(int slot) {
-return subscriptions.of(slot);
-}
+  /** Those of a slot, to be read only. */
+  public SubscriptionTable subscriptions(int slot) {
+    return subscriptions.of(slot);
+  }
 
-/** The table with a channel's subscribers. Those from before cluster version 7 are in one slot. */
-SubscriptionTable subscriptionsOf(ChannelKind kind, String channel) {
-if (kind == ChannelKind.SHARD) {
-SubscriptionTable own = subscriptions(Slots.plain(channel.getBytes(StandardCharsets.ISO_8859_1)));
-if (own.subscribers(kind, channel) > 0) {
-return own;
-}
-}
-return subscriptions();
-}
+  /**
+   * The table with a channel's subscribers. Those from before cluster version 7 are in one slot.
+   */
+  SubscriptionTable subscriptionsOf(ChannelKind kind, String channel) {
+    if (kind == ChannelKind.SHARD) {
+      SubscriptionTable own =
+          subscriptions(Slots.plain(channel.getBytes(StandardCharsets.ISO_8859_1)));
+      if (own.subscribers(kind, channel) > 0) {
+        return own;
+      }
+    }
+    return subscriptions();
+  }
 
-/** Sets the number of a loop's subscribers; false, and nothing is done, when that does not fit. */
-public boolean subscribe(int slot, ChannelKind kind, String name, long mailbox, int count, long heapMax) {
-return subscriptions.set(slot, kind, name, mailbox, count, heapMax);
-}
+  /**
+   * Sets the number of a loop's subscribers; false, and nothing is done, when that does not fit.
+   */
+  public boolean subscribe(
+      int slot, ChannelKind kind, String name, long mailbox, int count, long heapMax) {
+    return subscriptions.set(slot, kind, name, mailbox, count, heapMax);
+  }
 
-/** The names that have subscribers in any slot of this group. */
-public Collection<String> names(ChannelKind kind) {
-Set<String> names = subscriptions().names(kind);
-if (kind == ChannelKind.SHARD) {
-names = new LinkedHashSet<>(names);
-names.addAll(subscriptions.shardNames());
-}
-return names;
-}
+  /** The names that have subscribers in any slot of this group. */
+  public Collection<String> names(ChannelKind kind) {
+    Set<String> names = subscriptions().names(kind);
+    if (kind == ChannelKind.SHARD) {
+      names = new LinkedHashSet<>(names);
+      names.addAll(subscriptions.shardNames());
+    }
+    return names;
+  }
 
   /** Sets what a loop is told of keys, unless a later version is known. */
   public void follow(Mailbox mailbox, Mailbox.Interest interest) {
@@ -227,15 +233,15 @@ return names;
     }
     ByteWriter to = new ByteWriter(256);
     writeDropped(to);
-SubscriptionTable table = subscriptions(slot);
-Set<Long> subscribed = table.shardMailboxes();
-List<Mailbox> concerned =
+    SubscriptionTable table = subscriptions(slot);
+    Set<Long> subscribed = table.shardMailboxes();
+    List<Mailbox> concerned =
         all().stream()
             .filter(
                 each ->
                     slot == ChannelKind.SLOT
-|| subscribed.contains(each.id())
-|| each.interest.events()
+                        || subscribed.contains(each.id())
+                        || each.interest.events()
                         || each.interest.invalidations())
             .toList();
     to.putVarint(concerned.size());
@@ -245,7 +251,7 @@ List<Mailbox> concerned =
       to.putVarint(mailbox.end());
     }
     if (slot == ChannelKind.SLOT || !table.isEmpty()) {
-(withSubscriptions ? table : new SubscriptionTable()).write(to);
+      (withSubscriptions ? table : new SubscriptionTable()).write(to);
     }
     return to.toBytes();
   }
@@ -264,8 +270,8 @@ List<Mailbox> concerned =
    * @throws IllegalArgumentException when it is cut off
    */
   public void takeSubscriptions(int slot, byte[] piece) {
-if (piece.length > 0) {
-subscriptions.change(slot, table -> table.read(new ByteReader(piece, 0, piece.length)));
+    if (piece.length > 0) {
+      subscriptions.change(slot, table -> table.read(new ByteReader(piece, 0, piece.length)));
     }
   }
 
@@ -290,10 +296,12 @@ subscriptions.change(slot, table -> table.read(new ByteReader(piece, 0, piece.le
       }
     }
     if (slot == ChannelKind.SLOT || from.hasMore()) {
-subscriptions.change(slot, table -> {
-table.read(from);
-table.removeAll(id -> !open.containsKey(id));
-});
+      subscriptions.change(
+          slot,
+          table -> {
+            table.read(from);
+            table.removeAll(id -> !open.containsKey(id));
+          });
     }
   }
 

@@ -56,7 +56,10 @@ final class SlotSubscriptions {
     if (slot == ChannelKind.SLOT) {
       return channels.set(kind, name, mailbox, count, heapMax);
     }
-    boolean fits = count == 0 || shardBytes + name.length() <= Math.max(HEAP_MIN, heapMax) || of(slot).has(kind, name, mailbox);
+    boolean fits =
+        count == 0
+            || shardBytes + name.length() <= Math.max(HEAP_MIN, heapMax)
+            || of(slot).has(kind, name, mailbox);
     if (fits) {
       change(slot, table -> table.set(kind, name, mailbox, count, Long.MAX_VALUE));
     }
@@ -70,7 +73,9 @@ final class SlotSubscriptions {
 
   /** The shard channels of the slots other than {@link ChannelKind#SLOT}. */
   List<String> shardNames() {
-    return shards.values().stream().flatMap(table -> table.names(ChannelKind.SHARD).stream()).toList();
+    return shards.values().stream()
+        .flatMap(table -> table.names(ChannelKind.SHARD).stream())
+        .toList();
   }
 
   boolean isEmpty() {

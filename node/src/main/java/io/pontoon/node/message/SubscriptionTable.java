@@ -1,6 +1,5 @@
 package io.pontoon.node.message;
 
-import java.util.TreeSet;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.Glob;
@@ -12,12 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/**
- * For each channel and pattern, how many subscribers each router loop has, in one slot.
- */
+/** For each channel and pattern, how many subscribers each router loop has, in one slot. */
 public final class SubscriptionTable {
   /** A table of this size fits one log entry when the slot moves. It is always allowed. */
   private static final long ENTRY_BYTES_MAX = 16 << 20;
@@ -167,28 +165,28 @@ public final class SubscriptionTable {
   }
 
   long heapBytes() {
-return bytes + size * (HEAP_OVERHEAD - OVERHEAD);
-}
+    return bytes + size * (HEAP_OVERHEAD - OVERHEAD);
+  }
 
-/** Whether this mailbox has subscribed to the name. */
-boolean has(ChannelKind kind, String name, long mailbox) {
-long[] loops = counts.get(kind).getOrDefault(name, NONE);
-for (int at = 0; at < loops.length; at += 2) {
-if (loops[at] == mailbox) {
-return true;
-}
-}
-return false;
-}
+  /** Whether this mailbox has subscribed to the name. */
+  boolean has(ChannelKind kind, String name, long mailbox) {
+    long[] loops = counts.get(kind).getOrDefault(name, NONE);
+    for (int at = 0; at < loops.length; at += 2) {
+      if (loops[at] == mailbox) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-/** The mailboxes that have subscribed to a shard channel. */
-Set<Long> shardMailboxes() {
-Set<Long> mailboxes = new TreeSet<>();
-counts.get(ChannelKind.SHARD).values().forEach(loops -> sum(loops, mailboxes::add));
-return mailboxes;
-}
+  /** The mailboxes that have subscribed to a shard channel. */
+  Set<Long> shardMailboxes() {
+    Set<Long> mailboxes = new TreeSet<>();
+    counts.get(ChannelKind.SHARD).values().forEach(loops -> sum(loops, mailboxes::add));
+    return mailboxes;
+  }
 
-boolean fitsOneEntry() {
+  boolean fitsOneEntry() {
     return bytes <= ENTRY_BYTES_MAX;
   }
 

@@ -27,7 +27,7 @@ final class Election {
   private final LeaderRole leaderRole;
   private final ReadIndexes readIndexes;
   private final Jitter jitter;
-private final Pledge pledge;
+  private final Pledge pledge;
 
   /**
    * The configuration whose voters are asked in the current election, and each one's vote by
@@ -64,7 +64,7 @@ private final Pledge pledge;
     this.leaderRole = leaderRole;
     this.readIndexes = readIndexes;
     this.jitter = jitter;
-this.pledge = new Pledge(config);
+    this.pledge = new Pledge(config);
     timeout = isNewborn() && config.preferred() ? 1 : followerTimeout();
   }
 
@@ -83,29 +83,30 @@ this.pledge = new Pledge(config);
   }
 
   Pledge pledge() {
-return pledge;
-}
+    return pledge;
+  }
 
-/** Whether the leader has been silent for so long that the pledge to it should end. */
-boolean doubtsLeader(long now, boolean leaderHeard) {
-return !leaderHeard || (!pledge.trusts(raftState.leader) && !isWithinPromise(now));
-}
+  /** Whether the leader has been silent for so long that the pledge to it should end. */
+  boolean doubtsLeader(long now, boolean leaderHeard) {
+    return !leaderHeard || (!pledge.trusts(raftState.leader) && !isWithinPromise(now));
+  }
 
-/** The pledge becomes a promise from the node's last support on, and an election follows it. */
-void onWithdrawn(long now, long supportedAt) {
-pledge.end();
-if (!isWithinPromise(now) || supportedAt + config.promiseNanos() - promiseEnd > 0) {
-promise(supportedAt);
-}
-long left = Math.max(0, promiseEnd - now);
-elapsed = 0;
-timeout = (int) (left * config.electionTicks() / Math.max(1, config.promiseNanos()))
-+ jitter.between(1, Math.max(2, config.electionTicks() / 4));
-}
+  /** The pledge becomes a promise from the node's last support on, and an election follows it. */
+  void onWithdrawn(long now, long supportedAt) {
+    pledge.end();
+    if (!isWithinPromise(now) || supportedAt + config.promiseNanos() - promiseEnd > 0) {
+      promise(supportedAt);
+    }
+    long left = Math.max(0, promiseEnd - now);
+    elapsed = 0;
+    timeout =
+        (int) (left * config.electionTicks() / Math.max(1, config.promiseNanos()))
+            + jitter.between(1, Math.max(2, config.electionTicks() / 4));
+  }
 
-void tick(long now) {
-elapsed++;
-pledge.tick();
+  void tick(long now) {
+    elapsed++;
+    pledge.tick();
     if (raftState.isLeader()) {
       if (elapsed >= config.electionTicks()) {
         elapsed = 0;
@@ -124,8 +125,8 @@ pledge.tick();
    * starts an election.
    */
   void wake(long now, boolean leaderHeard) {
-elapsed = 0;
-pledge.awaitLeader();
+    elapsed = 0;
+    pledge.awaitLeader();
     if (leaderHeard) {
       timeout = followerTimeout();
       promise(now);
@@ -146,9 +147,9 @@ pledge.awaitLeader();
       becomeFollower(raftState.term, leader);
     }
     elapsed = 0;
-wanted = false;
-promise(now);
-pledge.heardLeader(leader, raftState.term);
+    wanted = false;
+    promise(now);
+    pledge.heardLeader(leader, raftState.term);
   }
 
   private void promise(long now) {
@@ -157,10 +158,10 @@ pledge.heardLeader(leader, raftState.term);
   }
 
   private boolean isPromised(long now) {
-return isWithinPromise(now) || pledge.leader() != HardState.NOBODY;
-}
+    return isWithinPromise(now) || pledge.leader() != HardState.NOBODY;
+  }
 
-private boolean isWithinPromise(long now) {
+  private boolean isWithinPromise(long now) {
     promised = promised && now - promiseEnd < 0;
     return promised;
   }

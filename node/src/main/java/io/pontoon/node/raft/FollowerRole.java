@@ -95,13 +95,13 @@ final class FollowerRole {
   }
 
   void onCommit(Message.Commit commit) {
-if (commit.index() > log.commit() && log.matches(commit.index(), commit.term())) {
-log.commitTo(commit.index());
-outbox.markDirty();
-}
-}
+    if (commit.index() > log.commit() && log.matches(commit.index(), commit.term())) {
+      log.commitTo(commit.index());
+      outbox.markDirty();
+    }
+  }
 
-long conflictIndex() {
+  long conflictIndex() {
     return conflictIndex;
   }
 

@@ -25,10 +25,10 @@ final class HeartbeatRounds {
   private boolean forfeited;
   private long leaseEnd;
 
-/** Whether node heartbeats have given a lease as well, and up to when. */
-private boolean supported;
+  /** Whether node heartbeats have given a lease as well, and up to when. */
+  private boolean supported;
 
-private long supportEnd;
+  private long supportEnd;
 
   HeartbeatRounds(long leaseNanos) {
     this.leaseNanos = leaseNanos;
@@ -40,8 +40,8 @@ private long supportEnd;
     confirmed = 0;
     wanted = false;
     leasedBy = 0;
-supported = false;
-forfeited = false;
+    supported = false;
+    forfeited = false;
   }
 
   void begin(long now) {
@@ -79,28 +79,29 @@ forfeited = false;
   }
 
   /** The nodes of a majority support this leader for so much longer. */
-void supportedFor(long now, long nanos) {
-supported = true;
-supportEnd = now + Math.min(nanos, leaseNanos);
-}
+  void supportedFor(long now, long nanos) {
+    supported = true;
+    supportEnd = now + Math.min(nanos, leaseNanos);
+  }
 
-/** Whether the beginning of this round is still known. */
-boolean remembers(long round) {
-return current - round < REMEMBERED;
-}
+  /** Whether the beginning of this round is still known. */
+  boolean remembers(long round) {
+    return current - round < REMEMBERED;
+  }
 
-long began(long round) {
-return began[slot(round)];
-}
+  long began(long round) {
+    return began[slot(round)];
+  }
 
-boolean leaseValid(long now) {
-return !forfeited && ((leasedBy > 0 && now - leaseEnd < 0) || (supported && now - supportEnd < 0));
+  boolean leaseValid(long now) {
+    return !forfeited
+        && ((leasedBy > 0 && now - leaseEnd < 0) || (supported && now - supportEnd < 0));
   }
 
   /** The set of trusted clocks has changed: the lease must be renewed by {@link #confirm}. */
   void dropLease() {
-leasedBy = 0;
-supported = false;
+    leasedBy = 0;
+    supported = false;
   }
 
   /**

@@ -10,9 +10,10 @@ package io.pontoon.node.raft;
  * leader that wakes sends an Append to every follower, which wakes them. A hibernating follower
  * learns that its leader is gone from the host, or from another replica's request for a vote.
  *
- * <p>Safety does not depend on this. Lease, promise and {@link Pledge} hold during hibernation
-* as usual, so a leader whose lease is renewed by node heartbeats serves reads without waking. If a request to rest or its reply is lost, the
- * worst case is one replica awake alone, and its messages wake the others.
+ * <p>Safety does not depend on this. Lease, promise and {@link Pledge} hold during hibernation as
+ * usual, so a leader whose lease is renewed by node heartbeats serves reads without waking. If a
+ * request to rest or its reply is lost, the worst case is one replica awake alone, and its messages
+ * wake the others.
  */
 final class Hibernation {
   private final RaftConfig config;
@@ -103,7 +104,11 @@ final class Hibernation {
     return switch (message) {
       case Message.Append append -> append.from() == raftState.leader && isNothingNew(append);
       case Message.AppendReply reply -> reply.rest() || !raftState.isLeader();
-      case Message.PreVoteReply _, Message.VoteReply _, Message.ReadIndexReply _, Message.Commit _ -> true;
+      case Message.PreVoteReply _,
+          Message.VoteReply _,
+          Message.ReadIndexReply _,
+          Message.Commit _ ->
+          true;
       // Most likely a removed replica that does not know it: it gets a reply, and no other replica
       // needs to wake.
       case Message.PreVote asked -> !log.configHistory().latest().isMember(asked.from());

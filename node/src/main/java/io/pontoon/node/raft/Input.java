@@ -75,26 +75,26 @@ public sealed interface Input {
   record Heard(int replica, boolean heard) implements Input {}
 
   /**
-* For a leader: the support that a follower's node gives this node in its heartbeats.
-*
-* @param since when this unbroken span of support began; it covers a follower that has answered a
-*     round which began later
-* @param until up to when a lease may rely on it
-* @param vouched whether this node's heartbeats keep the follower from starting an election
-*/
-record Supported(int replica, long since, long until, boolean vouched) implements Input {}
+   * For a leader: the support that a follower's node gives this node in its heartbeats.
+   *
+   * @param since when this unbroken span of support began; it covers a follower that has answered a
+   *     round which began later
+   * @param until up to when a lease may rely on it
+   * @param vouched whether this node's heartbeats keep the follower from starting an election
+   */
+  record Supported(int replica, long since, long until, boolean vouched) implements Input {}
 
-/** For a follower: whether the heartbeats of its leader's node vouch for the leaders there. */
-record Vouched(boolean vouched) implements Input {}
+  /** For a follower: whether the heartbeats of its leader's node vouch for the leaders there. */
+  record Vouched(boolean vouched) implements Input {}
 
-/**
-* The host has ended the support that {@link RaftCore#doubtedLeader} asked it to end. It was last
-* given at {@code supportedAt}.
-*/
-record Withdrawn(long supportedAt) implements Input {}
+  /**
+   * The host has ended the support that {@link RaftCore#doubtedLeader} asked it to end. It was last
+   * given at {@code supportedAt}.
+   */
+  record Withdrawn(long supportedAt) implements Input {}
 
-/**
-* Whether leases may rely on this replica's clock: false while it is known to run faster than
+  /**
+   * Whether leases may rely on this replica's clock: false while it is known to run faster than
    * ours by more than leases allow for. Clocks are trusted until the host says otherwise.
    */
   record ClockTrusted(int replica, boolean trusted) implements Input {}

@@ -22,10 +22,12 @@ final class LeaderRole {
 
   private int heartbeatElapsed;
 
-/** The last index when a heartbeat was last due, and the ticks since all followers got an Append. */
-private long lastAtHeartbeat;
+  /**
+   * The last index when a heartbeat was last due, and the ticks since all followers got an Append.
+   */
+  private long lastAtHeartbeat;
 
-private int silentTicks;
+  private int silentTicks;
   private long readRounds;
 
   /** The first entry of the leader's own term. */
@@ -81,8 +83,8 @@ private int silentTicks;
       return;
     }
     log.append(entry);
-silentTicks = 0;
-outbox.markDirty();
+    silentTicks = 0;
+    outbox.markDirty();
   }
 
   /**
@@ -111,58 +113,59 @@ outbox.markDirty();
       successor = HardState.NOBODY;
     }
     silentTicks++;
-if (++heartbeatElapsed >= config.heartbeatTicks()) {
-heartbeatElapsed = 0;
-boolean omitted = mayOmitHeartbeat(now);
-lastAtHeartbeat = log.last();
-if (!omitted) {
-beginRound(now);
-return;
-}
-}
+    if (++heartbeatElapsed >= config.heartbeatTicks()) {
+      heartbeatElapsed = 0;
+      boolean omitted = mayOmitHeartbeat(now);
+      lastAtHeartbeat = log.last();
+      if (!omitted) {
+        beginRound(now);
+        return;
+      }
+    }
     // If no further write follows, followers learn of the commit by the next tick, not the next
     // heartbeat.
     for (Progress follower : progressTracker.all()) {
       if (follower.needsNoHeartbeat(now)) {
-notifyCommit(follower);
-} else if (follower.commitSent < log.commit() && follower.state == Progress.State.REPLICATE) {
-scheduleAppend(follower);
-}
-}
-}
+        notifyCommit(follower);
+      } else if (Math.max(follower.commitSent, follower.commitNotified) < log.commit()
+          && follower.state == Progress.State.REPLICATE) {
+        scheduleAppend(follower);
+      }
+    }
+  }
 
-/** Entries younger than one heartbeat interval may still be on their way. */
-private boolean mayOmitHeartbeat(long now) {
-return config.hibernateTicks() > 0
-&& !hibernation.asksForRest()
-&& silentTicks < Pledge.SILENT_TIMEOUTS_MAX * config.electionTicks()
-&& isSettled()
-&& progressTracker.all().length > 0
-&& progressTracker.mayOmitHeartbeat(now, Math.max(firstIndex, lastAtHeartbeat))
-&& heartbeatRounds.confirmed() == heartbeatRounds.current();
-}
+  /** Entries younger than one heartbeat interval may still be on their way. */
+  private boolean mayOmitHeartbeat(long now) {
+    return config.hibernateTicks() > 0
+        && !hibernation.asksForRest()
+        && silentTicks < Pledge.SILENT_TIMEOUTS_MAX * config.electionTicks()
+        && isSettled()
+        && progressTracker.all().length > 0
+        && progressTracker.mayOmitHeartbeat(now, Math.max(firstIndex, lastAtHeartbeat))
+        && heartbeatRounds.confirmed() == heartbeatRounds.current();
+  }
 
-private void notifyCommit(Progress follower) {
-long index = Math.min(log.commit(), follower.match);
-if (index >= firstIndex && index > Math.max(follower.commitSent, follower.commitNotified)) {
-follower.commitNotified = index;
-outbox.send(new Message.Commit(config.self(), follower.replica, raftState.term, index));
-}
-}
+  private void notifyCommit(Progress follower) {
+    long index = Math.min(log.commit(), follower.match);
+    if (index >= firstIndex && index > Math.max(follower.commitSent, follower.commitNotified)) {
+      follower.commitNotified = index;
+      outbox.send(new Message.Commit(config.self(), follower.replica, raftState.term, index));
+    }
+  }
 
-void onSupported(long now, Input.Supported support) {
-Progress follower = progressTracker.find(support.replica());
-if (follower != null) {
-follower.supports = follower.pledged && follower.pledgedAt - support.since() > 0;
-follower.supportsUntil = support.until();
-follower.vouched = support.vouched();
-heartbeatRounds.supportedFor(now, progressTracker.supportedNanos(now));
-}
-}
+  void onSupported(long now, Input.Supported support) {
+    Progress follower = progressTracker.find(support.replica());
+    if (follower != null) {
+      follower.supports = follower.pledged && follower.pledgedAt - support.since() > 0;
+      follower.supportsUntil = support.until();
+      follower.vouched = support.vouched();
+      heartbeatRounds.supportedFor(now, progressTracker.supportedNanos(now));
+    }
+  }
 
   /** Begins a new round: every Append carries it from now on, and every follower is sent one. */
   private void beginRound(long now) {
-silentTicks = 0;
+    silentTicks = 0;
     heartbeatRounds.begin(now);
     for (Progress follower : progressTracker.all()) {
       scheduleAppend(follower);
@@ -230,10 +233,10 @@ silentTicks = 0;
       return false;
     }
     follower.roundAnswered = reply.round();
-if (heartbeatRounds.remembers(reply.round())) {
-follower.pledged = true;
-follower.pledgedAt = heartbeatRounds.began(reply.round());
-}
+    if (heartbeatRounds.remembers(reply.round())) {
+      follower.pledged = true;
+      follower.pledgedAt = heartbeatRounds.began(reply.round());
+    }
     return confirmRounds();
   }
 

@@ -116,11 +116,11 @@ public sealed interface Message {
       implements Message {}
 
   /**
-* The entries up to {@code index} are committed, and the one at that index is of this term. It has
-* no reply, and goes only to followers whose nodes support the leader's.
-*/
-record Commit(int from, int to, long term, long index) implements Message {}
+   * The entries up to {@code index} are committed, and the one at that index is of this term. It
+   * has no reply, and goes only to followers whose nodes support the leader's.
+   */
+  record Commit(int from, int to, long term, long index) implements Message {}
 
-/** Start an election at once: the leader transfers leadership. */
+  /** Start an election at once: the leader transfers leadership. */
   record TimeoutNow(int from, int to, long term) implements Message {}
 }

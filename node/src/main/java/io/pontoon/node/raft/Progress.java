@@ -60,19 +60,19 @@ final class Progress {
   long roundAnswered;
   long commitSent;
 
-/** When the round {@link #roundAnswered} began, or an earlier one; only if {@link #pledged}. */
-long pledgedAt;
+  /** When the round {@link #roundAnswered} began, or an earlier one; only if {@link #pledged}. */
+  long pledgedAt;
 
-boolean pledged;
+  boolean pledged;
 
-/** Whether its node's support covers it, and up to when; see {@link Input.Supported}. */
-boolean supports;
+  /** Whether its node's support covers it, and up to when; see {@link Input.Supported}. */
+  boolean supports;
 
-long supportsUntil;
-boolean vouched;
+  long supportsUntil;
+  boolean vouched;
 
-/** The index of the latest {@link Message.Commit}. */
-long commitNotified;
+  /** The index of the latest {@link Message.Commit}. */
+  long commitNotified;
 
   /** The commit index that the follower knows, by its replies. */
   long commitKnown;
@@ -121,9 +121,9 @@ long commitNotified;
     rests = false;
     roundAnswered = 0;
     commitSent = 0;
-commitNotified = 0;
-pledged = false;
-supports = false;
+    commitNotified = 0;
+    pledged = false;
+    supports = false;
     commitKnown = 0;
     fetching = 0;
     sent(0, -1, 0, -1);
@@ -131,11 +131,11 @@ supports = false;
   }
 
   /** Whether the heartbeats of the two nodes stand in for those of the group. */
-boolean needsNoHeartbeat(long now) {
-return supports && vouched && now - supportsUntil < 0 && state == State.REPLICATE;
-}
+  boolean needsNoHeartbeat(long now) {
+    return supports && vouched && now - supportsUntil < 0 && state == State.REPLICATE;
+  }
 
-private void probeFrom(long index) {
+  private void probeFrom(long index) {
     assert index > match : "what matches is not sent again";
     state = State.PROBE;
     next = index;

@@ -22,7 +22,7 @@ final class ProgressTracker {
   private boolean selfVotes;
   private boolean selfOutgoing;
   private boolean anyRemoved;
-private long now;
+  private long now;
 
   ProgressTracker(RaftConfig settings, PeerReachability peerReachability) {
     this.settings = settings;
@@ -113,8 +113,8 @@ private long now;
     MATCH,
     ROUND,
     ROUND_BY_TRUSTED_CLOCK,
-SUPPORT
-}
+    SUPPORT
+  }
 
   /**
    * The highest index that is durable on a majority; {@code own} is the durable index of the leader
@@ -139,29 +139,29 @@ SUPPORT
   }
 
   /** For how much longer the nodes of a majority with trusted clocks support this leader. */
-long supportedNanos(long at) {
-now = at;
-return agreed(What.SUPPORT, Long.MAX_VALUE);
-}
+  long supportedNanos(long at) {
+    now = at;
+    return agreed(What.SUPPORT, Long.MAX_VALUE);
+  }
 
-/**
-* Whether a majority needs no heartbeat and has the log up to {@code index}, and the nodes of all
-* other followers are unreachable. The former then count as having replied.
-*/
-boolean mayOmitHeartbeat(long at, long index) {
-int voters = selfVotes ? 1 : 0;
-for (Progress follower : all) {
-if (follower.needsNoHeartbeat(at) && follower.match >= index) {
-follower.active = true;
-voters += follower.voter ? 1 : 0;
-} else if (follower.active || peerReachability.isHeard(follower.replica)) {
-return false;
-}
-}
-return voters >= Quorum.majority(config.voterCount());
-}
+  /**
+   * Whether a majority needs no heartbeat and has the log up to {@code index}, and the nodes of all
+   * other followers are unreachable. The former then count as having replied.
+   */
+  boolean mayOmitHeartbeat(long at, long index) {
+    int voters = selfVotes ? 1 : 0;
+    for (Progress follower : all) {
+      if (follower.needsNoHeartbeat(at) && follower.match >= index) {
+        follower.active = true;
+        voters += follower.voter ? 1 : 0;
+      } else if (follower.active || peerReachability.isHeard(follower.replica)) {
+        return false;
+      }
+    }
+    return voters >= Quorum.majority(config.voterCount());
+  }
 
-boolean allClocksTrusted() {
+  boolean allClocksTrusted() {
     return peerReachability.allClocksTrusted();
   }
 
@@ -186,7 +186,10 @@ boolean allClocksTrusted() {
       case ROUND -> follower.roundAnswered;
       case ROUND_BY_TRUSTED_CLOCK ->
           peerReachability.isClockTrusted(follower.replica) ? follower.roundAnswered : 0;
-case SUPPORT -> follower.supports && peerReachability.isClockTrusted(follower.replica) ? Math.max(0, follower.supportsUntil - now) : 0;
+      case SUPPORT ->
+          follower.supports && peerReachability.isClockTrusted(follower.replica)
+              ? Math.max(0, follower.supportsUntil - now)
+              : 0;
     };
   }
 

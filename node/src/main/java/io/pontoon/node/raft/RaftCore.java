@@ -67,32 +67,34 @@ public final class RaftCore {
   }
 
   /**
-* The host's heartbeats support other nodes, so this replica keeps a {@link Pledge} to its leader.
-* Only before the first step.
-*/
-public void useNodeLeases() {
-assert !started : "a leader relies on every reply";
-election.pledge().enable();
-}
+   * The host's heartbeats support other nodes, so this replica keeps a {@link Pledge} to its
+   * leader. Only before the first step.
+   */
+  public void useNodeLeases() {
+    assert !started : "a leader relies on every reply";
+    election.pledge().enable();
+  }
 
-/**
-* The leader for whose node the host must now end its support, and then step {@link
-* Input.Withdrawn}; 0 for none.
-*/
-public int doubtedLeader() {
-int leader = election.pledge().leader();
-return leader != HardState.NOBODY && !hibernation.isAsleep() && election.doubtsLeader(now, peerReachability.isHeard(leader))
-? leader
-: HardState.NOBODY;
-}
+  /**
+   * The leader for whose node the host must now end its support, and then step {@link
+   * Input.Withdrawn}; 0 for none.
+   */
+  public int doubtedLeader() {
+    int leader = election.pledge().leader();
+    return leader != HardState.NOBODY
+            && !hibernation.isAsleep()
+            && election.doubtsLeader(now, peerReachability.isHeard(leader))
+        ? leader
+        : HardState.NOBODY;
+  }
 
-/** The leader whose lease may rely on this replica through its node's support; 0 for none. */
-public int pledgedLeader() {
-return election.pledge().leader();
-}
+  /** The leader whose lease may rely on this replica through its node's support; 0 for none. */
+  public int pledgedLeader() {
+    return election.pledge().leader();
+  }
 
-/**
-* The host can read the entries after this position from disk; see {@link Ready.Fetch}. Until it
+  /**
+   * The host can read the entries after this position from disk; see {@link Ready.Fetch}. Until it
    * says so, a follower that needs entries which have left memory gets a snapshot.
    */
   public void storedAfter(long index, long term) {
@@ -139,9 +141,9 @@ return election.pledge().leader();
       case Input.Heard(int replica, boolean heard) -> heard(replica, heard);
       case Input.ClockTrusted(int replica, boolean trusted) -> clockTrusted(replica, trusted);
       case Input.Supported support -> supported(support);
-case Input.Vouched(boolean vouched) -> election.pledge().vouched(vouched);
-case Input.Withdrawn(long supportedAt) -> election.onWithdrawn(now, supportedAt);
-case Input.TransferLeadership(int to) -> transferLeadership(to);
+      case Input.Vouched(boolean vouched) -> election.pledge().vouched(vouched);
+      case Input.Withdrawn(long supportedAt) -> election.onWithdrawn(now, supportedAt);
+      case Input.TransferLeadership(int to) -> transferLeadership(to);
       case Input.Halt() -> halt();
     }
   }
@@ -209,12 +211,12 @@ case Input.TransferLeadership(int to) -> transferLeadership(to);
   }
 
   private void supported(Input.Supported support) {
-if (raftState.isLeader()) {
-leaderRole.onSupported(now, support);
-}
-}
+    if (raftState.isLeader()) {
+      leaderRole.onSupported(now, support);
+    }
+  }
 
-private void read(long ticket, ReadMode mode, long atLeast) {
+  private void read(long ticket, ReadMode mode, long atLeast) {
     boolean granted =
         switch (mode) {
           case LOCAL -> atLeast <= log.commit();
@@ -293,8 +295,8 @@ private void read(long ticket, ReadMode mode, long atLeast) {
     }
     if (hibernation.isAsleep() && !hibernation.sleepsThrough(message)) {
       wakeFor(message);
-}
-election.pledge().notice(message);
+    }
+    election.pledge().notice(message);
     if (message instanceof Message.Vote vote
         && !vote.leadershipTransfer()
         && vote.term() >= raftState.term
@@ -305,7 +307,8 @@ election.pledge().notice(message);
       switch (message) {
         case Message.PreVote _ -> {}
         case Message.PreVoteReply reply when reply.granted() -> {}
-        case Message.Append _, Message.InstallSnapshot _, Message.Commit _ -> election.becomeFollower(message.term(), message.from());
+        case Message.Append _, Message.InstallSnapshot _, Message.Commit _ ->
+            election.becomeFollower(message.term(), message.from());
         case Message.PreVoteReply _,
             Message.Vote _,
             Message.VoteReply _,
@@ -320,8 +323,8 @@ election.pledge().notice(message);
         case Message.Append _ -> followerRole.rejectStaleLeader(message.from());
         case Message.PreVote asked -> election.onPreVote(now, asked);
         case Message.InstallSnapshot _,
-Message.Commit _,
-Message.PreVoteReply _,
+            Message.Commit _,
+            Message.PreVoteReply _,
             Message.Vote _,
             Message.VoteReply _,
             Message.AppendReply _,
@@ -387,7 +390,7 @@ Message.PreVoteReply _,
       }
       case Message.ReadIndexReply reply -> readIndexes.onReadIndexReply(reply);
       case Message.Commit commit -> followerRole.onCommit(commit);
-case Message.TimeoutNow _ -> election.onTimeoutNow();
+      case Message.TimeoutNow _ -> election.onTimeoutNow();
     }
   }
 

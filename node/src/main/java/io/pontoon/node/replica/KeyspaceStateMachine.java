@@ -68,11 +68,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   /** Whether its key counts need not wait for a lock, and fit a map with this slots epoch. */
-boolean isCountable(long slotsEpoch) {
-return transactions.locks().isIdle() && !slots.table().mustCheck(slotsEpoch);
-}
+  boolean isCountable(long slotsEpoch) {
+    return transactions.locks().isIdle() && !slots.table().mustCheck(slotsEpoch);
+  }
 
-public Keyspace keyspace() {
+  public Keyspace keyspace() {
     return keyspace;
   }
 

@@ -222,7 +222,7 @@ final class LocalReads implements BatchOrigin.Position {
         if (kind == ReadKind.LOCAL) {
           serve(kind, queue, queue.take(ticket));
         } else if (kind == ReadKind.LEASE) {
-replica.renewLease();
+          replica.renewLease();
           raft.step(replica.now(), new Input.Read(ticket, kind.mode(), queue.atLeast()));
         } else {
           Input read = new Input.Read(ticket, kind.mode(), queue.atLeast());

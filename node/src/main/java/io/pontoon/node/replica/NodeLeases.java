@@ -38,6 +38,8 @@ public interface NodeLeases {
     return now;
   }
 
-  /** A leader here has ended without a successor, so followers must not wait on this node's word. */
+  /**
+   * A leader here has ended without a successor, so followers must not wait on this node's word.
+   */
   default void leaderEnded(long now) {}
 }

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.node.store.Keyspace;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
@@ -17,6 +16,7 @@ import io.pontoon.node.raft.Ready.SoftState;
 import io.pontoon.node.raft.config.ConfigChange;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.snapshot.SnapshotId;
+import io.pontoon.node.store.Keyspace;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -48,7 +48,7 @@ public final class Replica {
   private final LocalReads reads;
   private final Proposals proposals;
   private final RunOrder runs;
-private final ReplicaLeases leases;
+  private final ReplicaLeases leases;
   private final SlotMigrations slots;
   private final ReplicaRules rules;
   private final TransactionResolver transactions;
@@ -83,7 +83,7 @@ private final ReplicaLeases leases;
     this.machine = restored.machine();
     this.proposals = new Proposals(this, config, host, raft, seeds);
     this.leases = new ReplicaLeases(this, raft, host.leases());
-this.runs = new RunOrder(this, config, raft, proposals);
+    this.runs = new RunOrder(this, config, raft, proposals);
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
@@ -274,21 +274,24 @@ this.runs = new RunOrder(this, config, raft, proposals);
   }
 
   /** The keys, if a strong read routed by this slots epoch could count them at once; else null. */
-public Keyspace countableKeys(long slotsEpoch) {
-renewLease();
-return raft.isLeased(now) && raft.status().commit() == appliedIndex && machine instanceof KeyspaceStateMachine keys && keys.isCountable(slotsEpoch)
-? keys.keyspace()
-: null;
-}
+  public Keyspace countableKeys(long slotsEpoch) {
+    renewLease();
+    return raft.isLeased(now)
+            && raft.status().commit() == appliedIndex
+            && machine instanceof KeyspaceStateMachine keys
+            && keys.isCountable(slotsEpoch)
+        ? keys.keyspace()
+        : null;
+  }
 
-/** Renews a leader's lease from the node heartbeats if it has expired. */
-void renewLease() {
-if (raft.leads() && !raft.isLeased(now)) {
-leases.refresh();
-}
-}
+  /** Renews a leader's lease from the node heartbeats if it has expired. */
+  void renewLease() {
+    if (raft.leads() && !raft.isLeased(now)) {
+      leases.refresh();
+    }
+  }
 
-/** The order of runs over several groups. */
+  /** The order of runs over several groups. */
   RunOrder runs() {
     return runs;
   }
@@ -309,9 +312,9 @@ leases.refresh();
   public void onMessage(Message message) {
     if (message instanceof Message.Append append) {
       leaderCommit = Math.max(leaderCommit, append.commit());
-} else if (message instanceof Message.Commit commit) {
-leaderCommit = Math.max(leaderCommit, commit.index());
-}
+    } else if (message instanceof Message.Commit commit) {
+      leaderCommit = Math.max(leaderCommit, commit.index());
+    }
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()
         && (!host.logSpace().takesEntries(append.bytes())
@@ -347,8 +350,8 @@ leaderCommit = Math.max(leaderCommit, commit.index());
                 || transactions.isBusy());
     due |= proposals.hasSettings() || runs.isBusy();
     if (due) {
-leases.refresh();
-boolean patient = host.awaitsPause(this) || host.defersElection(this);
+      leases.refresh();
+      boolean patient = host.awaitsPause(this) || host.defersElection(this);
       raft.step(now, patient ? new Input.PatientTick() : new Input.Tick());
       housekeeping();
       transactions.tick(slots.map());
@@ -471,10 +474,10 @@ boolean patient = host.awaitsPause(this) || host.defersElection(this);
       }
       if (proposals.isDue() && proposals.mayPropose()) {
         proposals.propose();
-}
-}
-leases.withdrawIfDoubted();
-reads.count();
+      }
+    }
+    leases.withdrawIfDoubted();
+    reads.count();
     host.meters().keys().add(machine.counts(), leads());
     snapshots.disposeArrived(); // the core did not use it
   }
@@ -602,18 +605,18 @@ reads.count();
         && last.role() == Ready.Role.LEADER
         && (next.role() != Ready.Role.LEADER || next.term() != last.term())) {
       proposals.leadershipLost(leaderNode());
-if (next.term() == last.term()) {
-leases.leaderEnded();
-}
-}
+      if (next.term() == last.term()) {
+        leases.leaderEnded();
+      }
+    }
     host.onSoftState(this, next);
   }
 
   /** The replica stops: waiting clients are told that the outcome is unknown. */
   public void close() {
     closed = true;
-leases.close();
-runs.close();
+    leases.close();
+    runs.close();
     backlog.clear();
     proposals.leadershipLost(0);
     proposals.refuse(Status.NOT_LEADER, 0);

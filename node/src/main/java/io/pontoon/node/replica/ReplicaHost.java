@@ -179,11 +179,11 @@ public interface ReplicaHost {
   }
 
   /** The leases between this node and the others. */
-default NodeLeases leases() {
-return NodeLeases.NONE;
-}
+  default NodeLeases leases() {
+    return NodeLeases.NONE;
+  }
 
-/** The share of the eviction that falls to the group of a replica that leads. */
+  /** The share of the eviction that falls to the group of a replica that leads. */
   default Eviction evictionOf(Replica replica) {
     return eviction();
   }

@@ -40,7 +40,9 @@ final class ReplicaLeases {
       if (member.id() != replica.replica()) {
         NodeLeases.Support support = leases.supportOf(member.node(), replica.now());
         boolean vouches = leases.vouchesTo(member.node());
-        raft.step(replica.now(), new Input.Supported(member.id(), support.since(), support.until(), vouches));
+        raft.step(
+            replica.now(),
+            new Input.Supported(member.id(), support.since(), support.until(), vouches));
       }
     }
   }

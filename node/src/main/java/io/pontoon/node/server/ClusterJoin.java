@@ -1,7 +1,4 @@
 package io.pontoon.node.server;
-import java.util.BitSet;
-import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.config.HostPort;
@@ -15,9 +12,12 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.NodeMessageHandler;
 import java.net.InetSocketAddress;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node comes to a cluster that there is. It asks its seeds, and with the first map its neighbors,
- * again and again until the map names it. Whoever is asked tells the map or why not; the leader of
- * the meta group changes it. Used on one loop.
+ * How a node comes to a cluster that there is. It asks its seeds, and with the first map its
+ * neighbors, again and again until the map names it. Whoever is asked tells the map or why not; the
+ * leader of the meta group changes it. Used on one loop.
  */
 final class ClusterJoin {
   private static final Logger log = LoggerFactory.getLogger(ClusterJoin.class);
@@ -120,8 +120,8 @@ final class ClusterJoin {
       connect(loop, seed);
     }
     ClusterMap map = maps.map();
-BitSet neighbors = Neighbors.ofNode(map, (int) hello.id(), true);
-for (NodeInfo node : map.nodes()) {
+    BitSet neighbors = Neighbors.ofNode(map, (int) hello.id(), true);
+    for (NodeInfo node : map.nodes()) {
       // Seeds may be but a few; whoever leads must be among those asked.
       if (node.id() != hello.id() && neighbors.get(node.id())) {
         connect(loop, new HostPort(node.host(), node.port()));

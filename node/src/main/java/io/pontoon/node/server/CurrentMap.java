@@ -1,6 +1,4 @@
 package io.pontoon.node.server;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Supplier;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
@@ -8,9 +6,11 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.MapPatch;
 import java.io.IOException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * did.
  */
 public final class CurrentMap {
-/** Where the map is stored. */
-@FunctionalInterface
-public interface Storage {
-void save(Supplier<byte[]> encoded) throws IOException;
-}
+  /** Where the map is stored. */
+  @FunctionalInterface
+  public interface Storage {
+    void save(Supplier<byte[]> encoded) throws IOException;
+  }
 
   /** A map, and its bytes once somebody has wanted them: of most maps nobody does. */
   private static final class Kept {
@@ -55,13 +55,13 @@ void save(Supplier<byte[]> encoded) throws IOException;
   private static final long SAVE_NANOS = 1_000_000_000;
 
   /** How many maps a replica of the meta group keeps as bases of patches for those who lag. */
-private static final int RECENT_COMMITTED = 64;
+  private static final int RECENT_COMMITTED = 64;
 
-/** The same for other nodes, which are rarely asked. */
-private static final int RECENT_RECEIVED = 4;
+  /** The same for other nodes, which are rarely asked. */
+  private static final int RECENT_RECEIVED = 4;
 
-private final Storage storage;
-private final ConcurrentSkipListMap<Long, ClusterMap> recent = new ConcurrentSkipListMap<>();
+  private final Storage storage;
+  private final ConcurrentSkipListMap<Long, ClusterMap> recent = new ConcurrentSkipListMap<>();
   private final Scheduler thread;
   private final Consumer<Exception> fatal;
   private BiConsumer<ClusterMap, ClusterMap> changed = (before, map) -> {};
@@ -77,18 +77,23 @@ private final ConcurrentSkipListMap<Long, ClusterMap> recent = new ConcurrentSki
   CurrentMap(NodeFiles files, Scheduler thread, ClusterMap first, Consumer<Exception> fatal)
       throws IOException {
     this(files.map(), first, encoded -> files.saveMap(encoded.get()), thread, fatal);
-}
+  }
 
-/** {@code saved}: the map that {@code storage} holds; null when it has none. */
-public CurrentMap(ClusterMap saved, ClusterMap first, Storage storage, Scheduler thread, Consumer<Exception> fatal) {
-this.storage = storage;
-this.thread = thread;
-this.fatal = fatal;
-this.kept = new Kept(saved != null ? saved : first, saved != null);
-if (saved != null) {
-recent.put(saved.epoch(), saved);
-}
-}
+  /** {@code saved}: the map that {@code storage} holds; null when it has none. */
+  public CurrentMap(
+      ClusterMap saved,
+      ClusterMap first,
+      Storage storage,
+      Scheduler thread,
+      Consumer<Exception> fatal) {
+    this.storage = storage;
+    this.thread = thread;
+    this.fatal = fatal;
+    this.kept = new Kept(saved != null ? saved : first, saved != null);
+    if (saved != null) {
+      recent.put(saved.epoch(), saved);
+    }
+  }
 
   /**
    * Says who is told of each change, on the files' thread: of the map before, null unless it was
@@ -110,18 +115,18 @@ recent.put(saved.epoch(), saved);
   }
 
   /** A map that the meta group's replica on this node has applied. Any thread. */
-public void offer(ClusterMap next) {
-offer(next, RECENT_COMMITTED);
-}
+  public void offer(ClusterMap next) {
+    offer(next, RECENT_COMMITTED);
+  }
 
-private void offer(ClusterMap next, int recentMax) {
-if (!kept.isBehind(next)) {
-return;
-}
-recent.put(next.epoch(), next);
-while (recent.size() > recentMax) {
-recent.pollFirstEntry();
-}
+  private void offer(ClusterMap next, int recentMax) {
+    if (!kept.isBehind(next)) {
+      return;
+    }
+    recent.put(next.epoch(), next);
+    while (recent.size() > recentMax) {
+      recent.pollFirstEntry();
+    }
     ClusterMap waiting = offered.getAndUpdate(known -> newer(known, next));
     if (waiting == null && started) {
       thread.execute(this::take); // else somebody is on his way to take this one too
@@ -140,8 +145,8 @@ recent.pollFirstEntry();
       if (foreign || !next.cluster().equals(known.cluster())) {
         log.warn("ignoring the map of another cluster, {}", next.cluster());
       } else {
-offer(next, RECENT_RECEIVED);
-}
+        offer(next, RECENT_RECEIVED);
+      }
     } catch (IllegalArgumentException damaged) {
       log.warn("received a map from another node: {}", damaged.getMessage());
     }
@@ -161,12 +166,12 @@ offer(next, RECENT_RECEIVED);
     }
     if (patch.follows(newest)) {
       try {
-offer(patch.on(newest), RECENT_RECEIVED);
-return true;
-} catch (IllegalArgumentException damaged) {
-log.warn("received a patch of the map from another node: {}", damaged.getMessage());
-return false;
-}
+        offer(patch.on(newest), RECENT_RECEIVED);
+        return true;
+      } catch (IllegalArgumentException damaged) {
+        log.warn("received a patch of the map from another node: {}", damaged.getMessage());
+        return false;
+      }
     }
     return patch.epoch() <= newest.epoch();
   }
@@ -234,11 +239,11 @@ return false;
   }
 
   /** The agreed map of this epoch; null unless it is a recent one. Any thread. */
-ClusterMap recent(long epoch) {
-return recent.get(epoch);
-}
+  ClusterMap recent(long epoch) {
+    return recent.get(epoch);
+  }
 
-/** The map's bytes; not to be changed. Any thread. */
+  /** The map's bytes; not to be changed. Any thread. */
   byte[] bytes() {
     return kept.bytes();
   }

@@ -7,7 +7,6 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClientPorts;
-import io.pontoon.common.topology.MapPatch;
 import io.pontoon.node.lane.ConfigReached;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.server.RunHistory.Mark;
@@ -22,20 +21,20 @@ import java.util.List;
  */
 final class IdentityMessages {
   private final NodeIdentity nodeIdentity;
-  
+
   private final Scheduler thread;
 
   /** {@code thread}: of the node's files. */
   IdentityMessages(NodeIdentity nodeIdentity, Scheduler thread) {
     this.nodeIdentity = nodeIdentity;
-    
+
     this.thread = thread;
   }
 
   /**
-   * Body of {@link Frame#ANNOUNCE}, to each neighbor every second and when a connection is made. A node that is no
-   * member is answered {@link Noted}; one whose map is older is sent the newer, and one whose map
-   * is newer is asked for it.
+   * Body of {@link Frame#ANNOUNCE}, to each neighbor every second and when a connection is made. A
+   * node that is no member is answered {@link Noted}; one whose map is older is sent the newer, and
+   * one whose map is newer is asked for it.
    *
    * @param own the sender's mark, or none; see {@link OldCopyCheck}
    * @param yours the receiver's mark as the sender has stored it, when a connection is made
@@ -74,10 +73,10 @@ final class IdentityMessages {
       return;
     }
     if (MapFeed.takes(kind)) {
-nodeIdentity.feed().read(from, kind, body);
-return;
-}
-if (from.hello().role() != Hello.Role.NODE) {
+      nodeIdentity.feed().read(from, kind, body);
+      return;
+    }
+    if (from.hello().role() != Hello.Role.NODE) {
       throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     }
     if (GroupStanding.takes(kind)) {
@@ -120,7 +119,7 @@ if (from.hello().role() != Hello.Role.NODE) {
         String why = MessageCodec.decode(JoinRefused.class, bytes).why;
         thread.execute(() -> nodeIdentity.onJoinRefused(why));
       }
-      
+
       default ->
           throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     }
@@ -134,6 +133,4 @@ if (from.hello().role() != Hello.Role.NODE) {
           nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty());
         });
   }
-
-  
 }

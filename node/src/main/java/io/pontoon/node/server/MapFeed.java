@@ -1,25 +1,26 @@
 package io.pontoon.node.server;
-import io.pontoon.common.topology.MapPatch;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.membership.Member;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.MapRequest;
 import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.protocol.Frame;
-import io.pontoon.common.topology.Neighbors;
-import io.pontoon.common.net.PeerChannel;
-import io.netty.buffer.ByteBuf;
-import io.pontoon.common.membership.Member;
-import io.pontoon.common.env.Scheduler;
-import java.util.List;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.MapPatch;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.topology.NodeInfo;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.protocol.Hello;
 import org.jspecify.annotations.Nullable;
-import io.pontoon.common.topology.NodeInfo;
-import io.pontoon.common.protocol.MapRequest;
-import io.pontoon.common.topology.ClusterVersion;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.netty.buffer.ByteBufUtil;
 
 /**
  * Distributes the cluster map. Each change has one source: the meta group's leader sends its patch
@@ -166,7 +167,8 @@ public final class MapFeed {
         new NodesDown(
             members.stream()
                 .filter(member -> member.role() == Hello.Role.NODE)
-                .filter(node -> node.state() == Member.State.DEAD || node.state() == Member.State.LEFT)
+                .filter(
+                    node -> node.state() == Member.State.DEAD || node.state() == Member.State.LEFT)
                 .map(node -> Math.toIntExact(node.id()))
                 .toList());
     if (!now.equals(down)) {

@@ -1,6 +1,5 @@
 package io.pontoon.node.server;
 
-import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.FileFailure;
@@ -16,7 +15,6 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.topology.MapPatch;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.BufferBudget;
@@ -122,9 +120,7 @@ public final class NodeCore {
       List<PeerLinks> links = makeLinks();
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
-      lanes =
-          new Lanes(
-              makeLanes(snapshots, links, heartbeat),  ports.machineBytes());
+      lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machineBytes());
       if (nodeIdentity.isMember()) {
         replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
       }
@@ -225,17 +221,19 @@ public final class NodeCore {
   private void mapChanged(ClusterMap before, ClusterMap map) {
     membership.mapChanged(map);
     nodeIdentity.onMapChanged(map);
-    nodeIdentity.feed().publish(before, map, leaderBroadcast.leader(GroupInfo.META) == id(), lanes::send);
-publishDown();
+    nodeIdentity
+        .feed()
+        .publish(before, map, leaderBroadcast.leader(GroupInfo.META) == id(), lanes::send);
+    publishDown();
     controllerEndpoint.onMap();
     stopIfRemoved(map);
   }
 
   private void publishDown() {
-nodeIdentity.feed().publishDown(membership.members());
-}
+    nodeIdentity.feed().publishDown(membership.members());
+  }
 
-/**
+  /**
    * One that lost its memory is no member, and waits to be taken in again; but once the map has no
    * node of its name nobody will: it joins anew, which it cannot without seeds.
    */
@@ -398,8 +396,6 @@ nodeIdentity.feed().publishDown(membership.members());
       maps.offer(next);
     }
   }
-
-  
 
   /**
    * A disk that fails is not trusted again: the node stops, and is whole again once it has been

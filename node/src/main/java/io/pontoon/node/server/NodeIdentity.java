@@ -1,6 +1,4 @@
 package io.pontoon.node.server;
-import io.pontoon.common.topology.Neighbors;
-import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
@@ -11,9 +9,11 @@ import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.MapRequest;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.lane.Lanes;
@@ -62,7 +62,7 @@ final class NodeIdentity implements NodeMessageHandler {
   private final ConnectedNodes connectedNodes = new ConnectedNodes();
   private final RepeatedRefusal repeatedRefusal = new RepeatedRefusal();
   private final IdentityMessages frames;
-private final MapFeed feed;
+  private final MapFeed feed;
   private final KnownDirectories known = new KnownDirectories();
   private Lanes lanes;
   private ControllerEndpoint controllerEndpoint;
@@ -111,7 +111,7 @@ private final MapFeed feed;
       identityVotes.taken(); // only the map can take in who was not there when all began
     }
     this.frames = new IdentityMessages(this, thread);
-this.feed = new MapFeed(self, maps, thread, this::isMember);
+    this.feed = new MapFeed(self, maps, thread, this::isMember);
     learnStores();
     long agreed = storeInMap(self);
     if (member && agreed != NodeInfo.UNKNOWN && agreed != store) {
@@ -159,10 +159,10 @@ this.feed = new MapFeed(self, maps, thread, this::isMember);
   }
 
   MapFeed feed() {
-return feed;
-}
+    return feed;
+  }
 
-ControllerEndpoint controllerEndpoint() {
+  ControllerEndpoint controllerEndpoint() {
     return controllerEndpoint;
   }
 
@@ -311,8 +311,8 @@ ControllerEndpoint controllerEndpoint() {
       IdentityMessages.send(node, Frame.ANNOUNCE, announcement(List.of(), theirs));
       thread.execute(() -> connectedNodes.up(hello, clock.monotonicNanos()));
     } else {
-feed.onRouterUp(node);
-}
+      feed.onRouterUp(node);
+    }
   }
 
   @Override
@@ -321,8 +321,8 @@ feed.onRouterUp(node);
     if (hello.role() == Hello.Role.NODE) {
       thread.execute(() -> connectedNodes.down(hello));
     } else {
-feed.onRouterDown(node);
-}
+      feed.onRouterDown(node);
+    }
   }
 
   @Override
@@ -380,11 +380,11 @@ feed.onRouterDown(node);
       }
     }
     feed.onEpoch(from, epoch);
-}
+  }
 
-void tellMap(PeerChannel to) {
-feed.answer(to, MapRequest.WHOLE);
-}
+  void tellMap(PeerChannel to) {
+    feed.answer(to, MapRequest.WHOLE);
+  }
 
   /** Returns whether it is on disk, without which nothing may be answered; it is asked again. */
   private boolean note(int node, long theirs) {
@@ -489,7 +489,7 @@ feed.answer(to, MapRequest.WHOLE);
     }
     pendingMapUpdates.tell();
     // This reaches a node that is cut off from the meta group's leader before the next tick does.
-if (Neighbors.isMesh(map) && !map.hasSamePlaces(announced)) {
+    if (Neighbors.isMesh(map) && !map.hasSamePlaces(announced)) {
       announce();
     }
   }

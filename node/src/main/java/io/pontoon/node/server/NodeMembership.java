@@ -1,5 +1,4 @@
 package io.pontoon.node.server;
-import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
@@ -15,6 +14,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,9 +105,9 @@ final class NodeMembership {
   }
 
   /** Once the node listens. {@code onChange} is called on a loop whenever a member has changed. */
-void join(CurrentMap maps, Hello hello, Runnable onChange) {
-network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
-network.follow(maps.map());
+  void join(CurrentMap maps, Hello hello, Runnable onChange) {
+    network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
+    network.follow(maps.map());
     Membership joined =
         ports
             .membership()
@@ -122,8 +122,8 @@ network.follow(maps.map());
     membership = joined;
     joined.onChange(
         member -> {
-onChange.run();
-if (knowsMore(member, maps)) {
+          onChange.run();
+          if (knowsMore(member, maps)) {
             ports.files().schedule(() -> askForMap(member, maps), MAP_REQUEST_DELAY_NANOS);
           }
         });
@@ -164,7 +164,7 @@ if (knowsMore(member, maps)) {
   /** A map has been agreed on. */
   void mapChanged(ClusterMap map) {
     finder.follow(map.nodes());
-network.follow(map);
+    network.follow(map);
     Membership joined = membership;
     if (joined == null) {
       return;
@@ -177,8 +177,8 @@ network.follow(map);
     // Slots move often, and gossip is not for that: it is for those who have long heard nothing.
     if (!samePlaces || now - toldAt >= EPOCH_NANOS) {
       if (Neighbors.isMesh(map)) { // else each member would hear of each change from every other
-joined.mapEpoch(map.epoch());
-}
+        joined.mapEpoch(map.epoch());
+      }
       told = map;
       toldAt = now;
     }

@@ -1,5 +1,4 @@
 package io.pontoon.node.server;
-import io.pontoon.common.topology.Neighbors;
 
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.metrics.MetricName;
@@ -9,6 +8,7 @@ import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
@@ -147,16 +147,19 @@ final class NodeMeters {
     metrics.gauge(MetricName.PINNED_SLOTS, () -> map.get().ring().pins().entries().size());
   }
 
-  /** In a large cluster only a few nodes export these, or their number would be its size squared. */
-static void nodeSeries(Metrics.Sink sink, int self, ClusterMap map) {
-if (Neighbors.isMesh(map) || Neighbors.holdsMeta(map, self)) {
-for (NodeInfo node : map.nodes()) {
-sink.gauge(MetricName.MAP_NODE_ACTIVE, Integer.toString(node.id()), node.isActive() ? 1 : 0);
-}
-}
-}
+  /**
+   * In a large cluster only a few nodes export these, or their number would be its size squared.
+   */
+  static void nodeSeries(Metrics.Sink sink, int self, ClusterMap map) {
+    if (Neighbors.isMesh(map) || Neighbors.holdsMeta(map, self)) {
+      for (NodeInfo node : map.nodes()) {
+        sink.gauge(
+            MetricName.MAP_NODE_ACTIVE, Integer.toString(node.id()), node.isActive() ? 1 : 0);
+      }
+    }
+  }
 
-private static void sum(
+  private static void sum(
       Metrics metrics, MetricName name, Lanes lanes, ToLongFunction<LaneReport> part) {
     metrics.gauge(
         name,

@@ -183,7 +183,7 @@ final class NodeSettings {
     return new NodeHeartbeat.Settings(
         heartbeatMillis(config) * 1_000_000L,
         3 * heartbeatMillis(config) * 1_000_000L,
-config.get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L,
+        config.get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L,
         config.get(NodeConfig.RAFT_LEASE_DRIFT),
         run | 1);
   }

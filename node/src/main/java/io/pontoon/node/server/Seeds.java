@@ -1,7 +1,4 @@
 package io.pontoon.node.server;
-import java.util.BitSet;
-import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.Neighbors;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.config.HostPort;
@@ -14,9 +11,12 @@ import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.node.lane.NodeMessageHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -88,12 +88,12 @@ final class Seeds {
   }
 
   /** Whether this node is connected to no majority of its neighbors, itself included. */
-private boolean isAlone() {
-ClusterMap map = maps.map();
-BitSet neighbors = Neighbors.ofNode(map, (int) self.id(), true);
-long there = neighbors.stream().filter(node -> node == self.id() || isConnected(node)).count();
-return there * 2 <= neighbors.cardinality();
-}
+  private boolean isAlone() {
+    ClusterMap map = maps.map();
+    BitSet neighbors = Neighbors.ofNode(map, (int) self.id(), true);
+    long there = neighbors.stream().filter(node -> node == self.id() || isConnected(node)).count();
+    return there * 2 <= neighbors.cardinality();
+  }
 
   private boolean isConnected(long node) {
     return network.isConnected(Member.name(Hello.Role.NODE, node));

@@ -1,6 +1,4 @@
 package io.pontoon.node.lane;
-import io.pontoon.common.topology.Neighbors;
-import io.pontoon.common.topology.ClusterMap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -20,6 +18,8 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Message;
@@ -89,7 +89,7 @@ class LongAppendsTest {
     PeerLinks links = new PeerLinks(network, node -> null, null, self, null, MESSAGE_BYTES);
     List<NodeInfo> nodes = List.of(new NodeInfo(1, "a", 1, ""), new NodeInfo(2, "b", 2, ""));
     ClusterMap map = Bootstrap.map("test", nodes, 1, 2, 8);
-links.follow(map, Neighbors.all(map));
+    links.follow(map, Neighbors.all(map));
     return new PeerOutbox(
         UnpooledByteBufAllocator.DEFAULT,
         links,

@@ -1,11 +1,5 @@
 package io.pontoon.ops.transfer;
 
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.Iterator;
-import java.util.ArrayDeque;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.BackupPart;
@@ -25,9 +19,15 @@ import io.pontoon.ops.client.ServerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,9 +47,9 @@ public final class BackupFile {
   private static final int STILL_WANTED_SECONDS = 20;
 
   /** How many snapshots are fetched, or wait on disk, while one is written as keys. */
-private static final int FETCHED_AHEAD = 3;
+  private static final int FETCHED_AHEAD = 3;
 
-/** How often a backup starts, if snapshots are lost before they have been fetched. */
+  /** How often a backup starts, if snapshots are lost before they have been fetched. */
   private static final int STARTS_MAX = 5;
 
   /**
@@ -196,63 +196,66 @@ private static final int FETCHED_AHEAD = 3;
     }
   }
 
-  private long write(String name, List<BackupPart> parts, SnapshotStore store, RdbWriter to) throws IOException {
-long keys = 0;
-ArrayDeque<Future<?>> fetches = new ArrayDeque<>();
-Iterator<BackupPart> unfetched = parts.iterator();
-try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-try {
-for (BackupPart part : parts) {
-while (fetches.size() <= FETCHED_AHEAD && unfetched.hasNext()) {
-BackupPart next = unfetched.next();
-fetches.add(threads.submit(() -> fetch(name, next, store)));
-}
-progress = "fetching group " + part.group() + "; " + left.size() + " groups are left";
-await(fetches.remove());
-progress = "writing the keys of group " + part.group();
-SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-try (SnapshotReader snapshot = store.open(id)) {
-keys += SnapshotExport.write(snapshot, part, to);
-}
-store.deleteBefore(part.group(), Long.MAX_VALUE);
-}
-} finally {
-threads.shutdownNow();
-}
-}
-warnings = to.warnings();
+  private long write(String name, List<BackupPart> parts, SnapshotStore store, RdbWriter to)
+      throws IOException {
+    long keys = 0;
+    ArrayDeque<Future<?>> fetches = new ArrayDeque<>();
+    Iterator<BackupPart> unfetched = parts.iterator();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (BackupPart part : parts) {
+          while (fetches.size() <= FETCHED_AHEAD && unfetched.hasNext()) {
+            BackupPart next = unfetched.next();
+            fetches.add(threads.submit(() -> fetch(name, next, store)));
+          }
+          progress = "fetching group " + part.group() + "; " + left.size() + " groups are left";
+          await(fetches.remove());
+          progress = "writing the keys of group " + part.group();
+          SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
+          try (SnapshotReader snapshot = store.open(id)) {
+            keys += SnapshotExport.write(snapshot, part, to);
+          }
+          store.deleteBefore(part.group(), Long.MAX_VALUE);
+        }
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+    warnings = to.warnings();
     progress = "reading it again";
     return keys;
   }
 
   private static void await(Future<?> fetch) throws IOException {
-try {
-fetch.get();
-} catch (ExecutionException failed) {
-switch (failed.getCause()) {
-case IOException cause -> throw cause;
-case RuntimeException cause -> throw cause;
-default -> throw new IllegalStateException(failed);
-}
-} catch (InterruptedException interrupted) {
-Thread.currentThread().interrupt();
-throw new TransferException("the backup was interrupted", interrupted);
-}
-}
+    try {
+      fetch.get();
+    } catch (ExecutionException failed) {
+      switch (failed.getCause()) {
+        case IOException cause -> throw cause;
+        case RuntimeException cause -> throw cause;
+        default -> throw new IllegalStateException(failed);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new TransferException("the backup was interrupted", interrupted);
+    }
+  }
 
-/** On a connection of its own, so that several nodes send at once. */
-private BackupPart fetch(String name, BackupPart part, SnapshotStore store) throws IOException {
-try (RespConnection cluster = from.connect()) {
-fetch(cluster, name, part, store);
-}
-left.remove(part);
-return part;
-}
+  /** On a connection of its own, so that several nodes send at once. */
+  private BackupPart fetch(String name, BackupPart part, SnapshotStore store) throws IOException {
+    try (RespConnection cluster = from.connect()) {
+      fetch(cluster, name, part, store);
+    }
+    left.remove(part);
+    return part;
+  }
 
-private static void fetch(RespConnection cluster, String name, BackupPart part, SnapshotStore store) throws IOException {
-String place = part.group() + "@" + part.node();
-Reply facts = piece(cluster, name, place, -1);
-long size = facts.parts().get(0).number();
+  private static void fetch(
+      RespConnection cluster, String name, BackupPart part, SnapshotStore store)
+      throws IOException {
+    String place = part.group() + "@" + part.node();
+    Reply facts = piece(cluster, name, place, -1);
+    long size = facts.parts().get(0).number();
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
     try (SnapshotReceiver file = store.receive(id, facts.parts().get(1).number(), size)) {
       while (!file.complete()) {

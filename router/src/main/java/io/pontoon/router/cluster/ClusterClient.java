@@ -53,8 +53,8 @@ public final class ClusterClient implements NodeSender {
   private static final long MAP_PAUSE_NANOS = 100_000_000L;
   private static final long MAP_AGE_NANOS = 5_000_000_000L;
   private static final int DETAILED_GROUPS_MAX = 8;
-private static final int EARLY_MAX = 65_536;
-private static final int FIRST_MAP_SOURCES = 3;
+  private static final int EARLY_MAX = 65_536;
+  private static final int FIRST_MAP_SOURCES = 3;
 
   /** A status request does not wait longer than this for silent nodes. */
   private static final long STATUS_NANOS_MAX = 1_000_000_000L;
@@ -69,7 +69,7 @@ private static final int FIRST_MAP_SOURCES = 3;
   private final PeerPauses pauses = new PeerPauses();
   private long timedAt;
   private final StatusCollector statusCollector;
-private final StatusCollector totalsCollector;
+  private final StatusCollector totalsCollector;
   private final AdminClient changes;
   private final BackupRequests backups;
   private final FaultRequests faults;
@@ -78,8 +78,8 @@ private final StatusCollector totalsCollector;
   private final NodeLinks nodes;
   private final GroupLinks groups;
   private final GroupDemand demand;
-private final int ownNode;
-private final ReserveRound reserveRound;
+  private final int ownNode;
+  private final ReserveRound reserveRound;
   private RouteTable table;
 
   /** Leader info that came before the map that has its group. */
@@ -127,12 +127,14 @@ private final ReserveRound reserveRound;
             (group, replicas) ->
                 new GroupLink(group, replicas, settings, this, randomness, meters));
     this.demand = new GroupDemand(nodes, groups, clock.monotonicNanos());
-this.ownNode = reading.node();
-this.reserveRound = new ReserveRound(groups, nodes);
+    this.ownNode = reading.node();
+    this.reserveRound = new ReserveRound(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.mapAskedAt = clock.monotonicNanos();
-    this.statusCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), false);
-this.totalsCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), true);
+    this.statusCollector =
+        new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), false);
+    this.totalsCollector =
+        new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), true);
     this.faults = new FaultRequests(nodes, clock, settings.deadline());
     this.backups = new BackupRequests(STATUS_NANOS_MAX);
     this.changes =
@@ -188,9 +190,11 @@ this.totalsCollector = new StatusCollector(Math.min(settings.deadline(), STATUS_
     return table;
   }
 
-  /** The link to a group, which then counts as in use; null when the map does not know the group. */
-public GroupLink link(int group) {
-demand.use(group);
+  /**
+   * The link to a group, which then counts as in use; null when the map does not know the group.
+   */
+  public GroupLink link(int group) {
+    demand.use(group);
     return groups.find(group);
   }
 
@@ -226,18 +230,22 @@ demand.use(group);
     }
   }
 
-  /** Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices. */
-public boolean prefersTotals() {
-return table != null && table.map().version() >= ClusterVersion.GROUP_TOTALS && table.groups().length > DETAILED_GROUPS_MAX;
-}
+  /**
+   * Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices.
+   */
+  public boolean prefersTotals() {
+    return table != null
+        && table.map().version() >= ClusterVersion.GROUP_TOTALS
+        && table.groups().length > DETAILED_GROUPS_MAX;
+  }
 
-/** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
-public void askTotals(Consumer<ClusterStatus> then) {
-totalsCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
-}
+  /** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
+  public void askTotals(Consumer<ClusterStatus> then) {
+    totalsCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
+  }
 
-/**
-* Sends a request to the leader of the meta group and passes the result to {@code then}.
+  /**
+   * Sends a request to the leader of the meta group and passes the result to {@code then}.
    *
    * @param harmless whether it may be executed twice
    */
@@ -370,7 +378,8 @@ totalsCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
   @Override
   public int leader(int group) {
     GroupLink link = groups.find(group);
-return demand.leader(group, group == GroupInfo.META ? changes.leader() : link == null ? 0 : link.leader());
+    return demand.leader(
+        group, group == GroupInfo.META ? changes.leader() : link == null ? 0 : link.leader());
   }
 
   /**
@@ -379,7 +388,7 @@ return demand.leader(group, group == GroupInfo.META ? changes.leader() : link ==
    */
   public long connectionToLeader(int group) {
     demand.use(group);
-NodeLink link = nodes.find(leader(group));
+    NodeLink link = nodes.find(leader(group));
     return link == null || link.connection() == 0
         ? 0
         : (long) link.node() << 32 | link.connection();
@@ -424,7 +433,11 @@ NodeLink link = nodes.find(leader(group));
 
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
-    boolean waits = statusCollector.onTimer(now) | totalsCollector.onTimer(now) | changes.onTimer(now) | reads.onTimer(now);
+    boolean waits =
+        statusCollector.onTimer(now)
+            | totalsCollector.onTimer(now)
+            | changes.onTimer(now)
+            | reads.onTimer(now);
     waits |= backups.onTimer(now) | faults.onTimer(now) | downloads.onTimer(now);
     if (reserveRound.isOpen()) {
       waits = true;
@@ -441,7 +454,7 @@ NodeLink link = nodes.find(leader(group));
       }
     }
     timedAt = now;
-demand.onTimer(now);
+    demand.onTimer(now);
     waits |= !slotBarrier.isEmpty() || !later.isEmpty();
     slotBarrier.release();
     runLater();
@@ -469,7 +482,7 @@ demand.onTimer(now);
   public Sent send(
       int node, int group, long requestId, long session, long seq, long acked, Batch batch) {
     demand.use(group);
-NodeLink link = nodes.find(node);
+    NodeLink link = nodes.find(node);
     return link == null
         ? Sent.DOWN
         : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
@@ -572,7 +585,7 @@ NodeLink link = nodes.find(node);
     GroupLink link = groups.find(leaderInfo.group());
     if (leaderInfo.group() == GroupInfo.META) {
       changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
-mapIsStale(); // the former leader may have ended before it sent its last change
+      mapIsStale(); // the former leader may have ended before it sent its last change
     } else if (link != null) {
       link.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       GroupLink reserved = groups.findReserved(leaderInfo.group());
@@ -580,7 +593,8 @@ mapIsStale(); // the former leader may have ended before it sent its last change
         reserveRound.onLeader(leaderInfo.group(), link.leader());
         reserved.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       }
-    } else if ((table == null || leaderInfo.group() >= table.map().nextGroup()) && early.size() < EARLY_MAX) {
+    } else if ((table == null || leaderInfo.group() >= table.map().nextGroup())
+        && early.size() < EARLY_MAX) {
       early.add(leaderInfo);
     }
   }
@@ -588,7 +602,7 @@ mapIsStale(); // the former leader may have ended before it sent its last change
   void onStatus(int node, NodeStatus.Part part) {
     wake.run();
     statusCollector.onPart(node, part);
-totalsCollector.onPart(node, part);
+    totalsCollector.onPart(node, part);
   }
 
   void onChangeReply(int node, AdminReply reply) {
@@ -609,9 +623,9 @@ totalsCollector.onPart(node, part);
   void onNodeUp(NodeLink node) {
     wake.run();
     // Without a map each answer is a whole one, so only the first few nodes are asked.
-if (table != null || nodes.up() <= FIRST_MAP_SOURCES) {
-node.askForMap();
-}
+    if (table != null || nodes.up() <= FIRST_MAP_SOURCES) {
+      node.askForMap();
+    }
     for (GroupLink link : List.copyOf(groups.busy())) {
       link.onNodeUp(node.node(), clock.monotonicNanos());
     }
@@ -620,7 +634,7 @@ node.askForMap();
   void onNodeDown(NodeLink node) {
     wake.run();
     statusCollector.onDown(node.node());
-totalsCollector.onDown(node.node());
+    totalsCollector.onDown(node.node());
     reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());
     changes.onNodeDown(node.node(), clock.monotonicNanos());
@@ -643,20 +657,22 @@ totalsCollector.onDown(node.node());
     }
     RouteTable before = table;
     table = before == null ? new RouteTable(map) : before.next(map);
-    if (before == null || !map.hasSamePlaces(before.map()) || map.version() != before.map().version()) {
-finder.follow(map.nodes());
-nodes.follow(map, ownNode);
+    if (before == null
+        || !map.hasSamePlaces(before.map())
+        || map.version() != before.map().version()) {
+      finder.follow(map.nodes());
+      nodes.follow(map, ownNode);
       changes.replicas(RouteTable.nodesOf(map.group(GroupInfo.META)));
     }
     groups.follow(map);
-demand.follow(map);
+    demand.follow(map);
     reads.follow(map);
     if (before != null && before.slotsEpoch() != table.slotsEpoch()) {
       holdMovedSlots(before);
     }
     List<LeaderInfo> waited = List.copyOf(early);
-early.clear();
-waited.forEach(this::onLeaderInfo);
+    early.clear();
+    waited.forEach(this::onLeaderInfo);
     mapListener.run();
     long now = clock.monotonicNanos();
     for (GroupLink link : List.copyOf(groups.busy())) {
@@ -678,7 +694,7 @@ waited.forEach(this::onLeaderInfo);
       int group = before.groupOf(slot);
       reads.came(table.groupOf(slot), table.slotsEpoch());
       if (groups.find(group) != null) {
-slotBarrier.begin(slot, groups.find(group));
+        slotBarrier.begin(slot, groups.find(group));
       }
     }
   }

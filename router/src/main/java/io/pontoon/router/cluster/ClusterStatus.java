@@ -1,11 +1,11 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.ring.Database;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.List;
 import java.util.Map;
@@ -17,30 +17,41 @@ import java.util.TreeMap;
  *
  * @param map the cluster map; null when this router has none yet
  * @param nodes one for each node of the map, in its order
-* @param hasTotals whether the nodes have sent totals instead of their replicas
-*/
+ * @param hasTotals whether the nodes have sent totals instead of their replicas
+ */
 public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotals) {
-public ClusterStatus(ClusterMap map, List<Answer> nodes) {
-this(map, nodes, false);
-}
+  public ClusterStatus(ClusterMap map, List<Answer> nodes) {
+    this(map, nodes, false);
+  }
 
-/** The totals of the nodes that have replied. */
-public List<GroupTotals> totals() {
-return nodes.stream().map(Answer::status).filter(Objects::nonNull).map(NodeStatus::totals).toList();
-}
+  /** The totals of the nodes that have replied. */
+  public List<GroupTotals> totals() {
+    return nodes.stream()
+        .map(Answer::status)
+        .filter(Objects::nonNull)
+        .map(NodeStatus::totals)
+        .toList();
+  }
 
-/** The keys by database, as in {@link GroupTotals#keys}; null unless each group was counted once. */
-public long[] keys() {
-long missing = map.groups().stream().filter(group -> group.id() != GroupInfo.META).mapToLong(group -> GroupTotals.signatureOf(group.id())).sum();
-long[] keys = new long[2 * Database.COUNT];
-for (GroupTotals node : totals()) {
-missing -= node.counted();
-for (int i = 0; i < Math.min(keys.length, node.keys().size()); i++) {
-keys[i] += node.keys().get(i);
-}
-}
-return missing == 0 ? keys : null;
-}
+  /**
+   * The keys by database, as in {@link GroupTotals#keys}; null unless each group was counted once.
+   */
+  public long[] keys() {
+    long missing =
+        map.groups().stream()
+            .filter(group -> group.id() != GroupInfo.META)
+            .mapToLong(group -> GroupTotals.signatureOf(group.id()))
+            .sum();
+    long[] keys = new long[2 * Database.COUNT];
+    for (GroupTotals node : totals()) {
+      missing -= node.counted();
+      for (int i = 0; i < Math.min(keys.length, node.keys().size()); i++) {
+        keys[i] += node.keys().get(i);
+      }
+    }
+    return missing == 0 ? keys : null;
+  }
+
   /** Before there is a map. */
   static final ClusterStatus NOBODY = new ClusterStatus(null, List.of());
 

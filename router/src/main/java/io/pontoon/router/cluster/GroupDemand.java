@@ -1,10 +1,11 @@
 package io.pontoon.router.cluster;
-import org.jspecify.annotations.Nullable;
-import java.util.Arrays;
-import io.pontoon.common.topology.GroupInfo;
+
 import io.pontoon.common.topology.ClusterMap;
-import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one loop's links for the groups that it uses, in a cluster that is no {@linkplain
@@ -71,7 +72,10 @@ final class GroupDemand {
    * the intended leader first, and any other replica redirects to the real one.
    */
   int leader(int group, int cached) {
-    if (map == null || group < 0 || group >= usedIn.length || (cached != 0 && usedIn[group] == period)) {
+    if (map == null
+        || group < 0
+        || group >= usedIn.length
+        || (cached != 0 && usedIn[group] == period)) {
       return cached;
     }
     GroupInfo info = map.group(group);

@@ -205,11 +205,11 @@ public final class GroupLink {
   }
 
   /** Sets the node to try first; only while the link is idle. */
-void assumeLeader(int node) {
-leaderCache.assume(node);
-}
+  void assumeLeader(int node) {
+    leaderCache.assume(node);
+  }
 
-/** Bytes of commands that wait or are in flight. */
+  /** Bytes of commands that wait or are in flight. */
   public long waitingBytes() {
     return groupQueue.waitingBytes();
   }

@@ -72,11 +72,11 @@ final class LeaderCache {
   }
 
   /** Takes a leader that no node has confirmed. */
-void assume(int node) {
-leader = node;
-}
+  void assume(int node) {
+    leader = node;
+  }
 
-void lost() {
+  void lost() {
     leader = 0;
   }
 

@@ -1,15 +1,12 @@
 package io.pontoon.router.cluster;
-import io.pontoon.common.protocol.NodesDown;
-import io.pontoon.common.net.OnDemandLink;
-import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.OnDemandLink;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
-import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.net.PeerTarget;
@@ -24,7 +21,9 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.MapRequest;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.topology.ClusterMap;
@@ -36,21 +35,21 @@ final class NodeLink implements PeerHandler {
 
   private static final long IDLE_NANOS = 30_000_000_000L;
 
-private final int node;
+  private final int node;
   private final ClusterClient clusterClient;
   private final ByteBufAllocator allocator;
   private final OnDemandLink peer;
   private final ReplyBatch answer = new ReplyBatch();
   private PeerChannel channel;
-private long found;
+  private long found;
   private int connections;
-private boolean reportsLeaders;
+  private boolean reportsLeaders;
 
-/** Whether gossip knows the node to be down; it counts while this link cannot tell. */
-private boolean reportedDown;
+  /** Whether gossip knows the node to be down; it counts while this link cannot tell. */
+  private boolean reportedDown;
 
   private boolean closed;
-private ByteBuf frame;
+  private ByteBuf frame;
   private int frameBytes = FRAME_FIRST;
 
   NodeLink(
@@ -84,36 +83,36 @@ private ByteBuf frame;
   }
 
   /** See {@link OnDemandLink#keep}. */
-void keep(boolean standing) {
-peer.keep(standing);
-}
+  void keep(boolean standing) {
+    peer.keep(standing);
+  }
 
-/** See {@link OnDemandLink#use}. */
-void use() {
-peer.use();
-}
+  /** See {@link OnDemandLink#use}. */
+  void use() {
+    peer.use();
+  }
 
-void reportedDown(boolean down) {
-reportedDown = down;
-}
+  void reportedDown(boolean down) {
+    reportedDown = down;
+  }
 
-/** Whether the node is connected or, while the link is not open, is not known to be down. */
-boolean isReachable() {
-return peer.isOpen() && !peer.isOpening() ? peer.isUp() : !reportedDown;
-}
+  /** Whether the node is connected or, while the link is not open, is not known to be down. */
+  boolean isReachable() {
+    return peer.isOpen() && !peer.isOpening() ? peer.isUp() : !reportedDown;
+  }
 
-/** Whether the node has sent the leaders of its groups, and will send each change. */
-boolean reportsLeaders() {
-return reportsLeaders && peer.isUp();
-}
+  /** Whether the node has sent the leaders of its groups, and will send each change. */
+  boolean reportsLeaders() {
+    return reportsLeaders && peer.isUp();
+  }
 
-/** Opens the link, and returns whether a request sent now is likely to arrive. */
-private boolean takesRequest() {
-peer.use();
-return isReachable() && peer.isWritable();
-}
+  /** Opens the link, and returns whether a request sent now is likely to arrive. */
+  private boolean takesRequest() {
+    peer.use();
+    return isReachable() && peer.isWritable();
+  }
 
-/** Which connection to the node is up, counted from 1; 0: none is. */
+  /** Which connection to the node is up, counted from 1; 0: none is. */
   int connection() {
     return peer.isUp() ? connections : 0;
   }
@@ -151,8 +150,8 @@ return isReachable() && peer.isWritable();
 
   private NodeSender.Sent makeRoom(int length) {
     peer.use();
-if (!peer.isUp()) {
-return peer.isOpening() ? NodeSender.Sent.FULL : NodeSender.Sent.DOWN;
+    if (!peer.isUp()) {
+      return peer.isOpening() ? NodeSender.Sent.FULL : NodeSender.Sent.DOWN;
     }
     if (!peer.isWritable()) {
       return NodeSender.Sent.FULL;
@@ -186,11 +185,12 @@ return peer.isOpening() ? NodeSender.Sent.FULL : NodeSender.Sent.DOWN;
   }
 
   /** It does not count as a use, or the regular request would keep idle links open. */
-void askForMap() {
-if (channel != null && peer.isUp()) {
+  void askForMap() {
+    if (channel != null && peer.isUp()) {
       RouteTable known = clusterClient.table();
-MapRequest request = known == null ? MapRequest.WHOLE : new MapRequest(known.map().clusterId(), known.epoch());
-channel.send(Frame.of(allocator, Frame.MAP_REQUEST, request));
+      MapRequest request =
+          known == null ? MapRequest.WHOLE : new MapRequest(known.map().clusterId(), known.epoch());
+      channel.send(Frame.of(allocator, Frame.MAP_REQUEST, request));
     }
   }
 
@@ -201,7 +201,7 @@ channel.send(Frame.of(allocator, Frame.MAP_REQUEST, request));
 
   /** Returns false when the node cannot be reached now. */
   boolean ask(AdminRequest request) {
-peer.use(); // it is not queued: a change that may have been sent cannot be repeated
+    peer.use(); // it is not queued: a change that may have been sent cannot be repeated
     return peer.isUp()
         && peer.isWritable()
         && peer.send(Frame.of(allocator, Frame.CHANGE, request));
@@ -210,7 +210,7 @@ peer.use(); // it is not queued: a change that may have been sent cannot be repe
   /** Returns false when the node cannot be reached now. */
   boolean ask(FaultRequest request) {
     peer.use();
-return isReachable() && peer.send(Frame.of(allocator, Frame.FAULT, request));
+    return isReachable() && peer.send(Frame.of(allocator, Frame.FAULT, request));
   }
 
   /** Returns false when the node cannot be reached now. */
@@ -230,10 +230,10 @@ return isReachable() && peer.send(Frame.of(allocator, Frame.FAULT, request));
       case Frame.REPLY_PIECE -> clusterClient.onReplyPiece(node, body);
       case Frame.PAUSE -> clusterClient.onPause(node, Frame.message(PeerPauses.Pause.class, body));
       case Frame.LEADER_INFO -> {
-reportsLeaders = true;
-Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
-}
-case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
+        reportsLeaders = true;
+        Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
+      }
+      case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);
       case Frame.STATUS -> clusterClient.onStatus(node, Frame.message(NodeStatus.Part.class, body));
       case Frame.CHANGE_REPLY ->
@@ -273,7 +273,7 @@ case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.cl
   @Override
   public void onUp(PeerChannel up) {
     channel = up;
-found = up.hello().id();
+    found = up.hello().id();
     connections++;
     clusterClient.onNodeUp(this);
   }
@@ -285,13 +285,13 @@ found = up.hello().id();
       frame = null;
     }
     reportsLeaders = false;
-if (peer.isOpen() || closed) { // else it was idle, and the node has not failed
-clusterClient.onNodeDown(this);
-}
+    if (peer.isOpen() || closed) { // else it was idle, and the node has not failed
+      clusterClient.onNodeDown(this);
+    }
   }
 
   void close() {
-closed = true;
+    closed = true;
     if (frame != null) {
       frame.release();
       frame = null;

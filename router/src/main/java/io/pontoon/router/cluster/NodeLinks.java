@@ -1,17 +1,19 @@
 package io.pontoon.router.cluster;
+
 import io.pontoon.common.protocol.NodesDown;
-import java.util.BitSet;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
-import java.util.Set;
-
 import io.pontoon.common.topology.NodeInfo;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 
-/** The links of one loop to the nodes. Those to its {@link Neighbors} stand; others open on demand. */
+/**
+ * The links of one loop to the nodes. Those to its {@link Neighbors} stand; others open on demand.
+ */
 public final class NodeLinks {
   /** Creates the link to a node, by its id. */
   private final IntFunction<NodeLink> maker;
@@ -26,27 +28,27 @@ public final class NodeLinks {
   }
 
   /** Before the first map: keeps a link to each of these nodes. */
-void connect(List<NodeInfo> bootstrap) {
-add(bootstrap);
-Arrays.stream(all).forEach(link -> link.keep(true));
-}
+  void connect(List<NodeInfo> bootstrap) {
+    add(bootstrap);
+    Arrays.stream(all).forEach(link -> link.keep(true));
+  }
 
-/** Keeps links to the loop's neighbors. {@code ownNode}: 0 in a separate router. */
-void follow(ClusterMap map, int ownNode) {
-add(map.nodes());
-BitSet neighbors = Neighbors.ofRouter(map, ownNode);
-for (NodeLink link : all) {
-// A node's own loops have no other source of the map, also while the map does not name it.
-link.keep(neighbors.get(link.node()) || link.node() == ownNode);
-}
-}
+  /** Keeps links to the loop's neighbors. {@code ownNode}: 0 in a separate router. */
+  void follow(ClusterMap map, int ownNode) {
+    add(map.nodes());
+    BitSet neighbors = Neighbors.ofRouter(map, ownNode);
+    for (NodeLink link : all) {
+      // A node's own loops have no other source of the map, also while the map does not name it.
+      link.keep(neighbors.get(link.node()) || link.node() == ownNode);
+    }
+  }
 
-/** Creates missing links, and replaces a link whose other end is another node. */
-private void add(List<NodeInfo> wanted) {
+  /** Creates missing links, and replaces a link whose other end is another node. */
+  private void add(List<NodeInfo> wanted) {
     for (NodeInfo node : wanted) {
       if (node.id() >= byId.length) {
-byId = Arrays.copyOf(byId, 2 * node.id());
-}
+        byId = Arrays.copyOf(byId, 2 * node.id());
+      }
       NodeLink known = byId[node.id()];
       if (known != null && !known.isRight()) {
         known.close();
@@ -89,37 +91,37 @@ byId = Arrays.copyOf(byId, 2 * node.id());
   }
 
   /** Whether a node is connected or, if no link to it is open, is not known to be down. */
-public boolean isUp(int node) {
-NodeLink link = find(node);
-return link != null && link.isReachable();
-}
+  public boolean isUp(int node) {
+    NodeLink link = find(node);
+    return link != null && link.isReachable();
+  }
 
-/** Opens the link to a node, or keeps it open. */
-void use(int node) {
-NodeLink link = find(node);
-if (link != null) {
-link.use();
-}
-}
+  /** Opens the link to a node, or keeps it open. */
+  void use(int node) {
+    NodeLink link = find(node);
+    if (link != null) {
+      link.use();
+    }
+  }
 
-boolean reportsLeaders(int node) {
-NodeLink link = find(node);
-return link != null && link.reportsLeaders();
-}
+  boolean reportsLeaders(int node) {
+    NodeLink link = find(node);
+    return link != null && link.reportsLeaders();
+  }
 
-void onDown(NodesDown down) {
-Set<Integer> ids = Set.copyOf(down.nodes());
-for (NodeLink link : all) {
-link.reportedDown(ids.contains(link.node()));
-}
-}
+  void onDown(NodesDown down) {
+    Set<Integer> ids = Set.copyOf(down.nodes());
+    for (NodeLink link : all) {
+      link.reportedDown(ids.contains(link.node()));
+    }
+  }
 
-/** Requests the map from one connected node, each time from the next. */
+  /** Requests the map from one connected node, each time from the next. */
   void askForMap() {
     for (int i = 0; i < all.length; i++) {
       askNext = (askNext + 1) % all.length;
-NodeLink node = all[askNext];
-if (node.isUp()) {
+      NodeLink node = all[askNext];
+      if (node.isUp()) {
         node.askForMap();
         return;
       }

@@ -21,14 +21,14 @@ final class StatusCollector {
 
   private final long patienceNanos;
   private final boolean totals;
-private Round round;
+  private Round round;
 
-/** Requests for totals that came during a round, which may have counted keys before them. */
-private final List<Consumer<ClusterStatus>> next = new ArrayList<>();
+  /** Requests for totals that came during a round, which may have counted keys before them. */
+  private final List<Consumer<ClusterStatus>> next = new ArrayList<>();
 
-private ClusterMap nextMap;
-private IntFunction<NodeLink> nextLinks;
-private long nextAt;
+  private ClusterMap nextMap;
+  private IntFunction<NodeLink> nextLinks;
+  private long nextAt;
 
   private long asked;
 
@@ -49,9 +49,9 @@ private long nextAt;
   }
 
   /** {@code totals}: whether it asks for totals; a request then never joins a running round. */
-StatusCollector(long patienceNanos, boolean totals) {
-this.totals = totals;
-this.asked = totals ? Long.MIN_VALUE : 0; // the two collectors of a loop share the replies
+  StatusCollector(long patienceNanos, boolean totals) {
+    this.totals = totals;
+    this.asked = totals ? Long.MIN_VALUE : 0; // the two collectors of a loop share the replies
     this.patienceNanos = patienceNanos;
   }
 
@@ -62,24 +62,30 @@ this.asked = totals ? Long.MIN_VALUE : 0; // the two collectors of a loop share 
    */
   void ask(ClusterMap map, IntFunction<NodeLink> links, long now, Consumer<ClusterStatus> then) {
     if (round == null) {
-begin(map, links, now, List.of(then));
-} else if (totals) {
-next.add(then);
-nextMap = map;
-nextLinks = links;
-nextAt = now;
-} else {
-round.waiting.add(then);
-}
-}
+      begin(map, links, now, List.of(then));
+    } else if (totals) {
+      next.add(then);
+      nextMap = map;
+      nextLinks = links;
+      nextAt = now;
+    } else {
+      round.waiting.add(then);
+    }
+  }
 
-private void begin(ClusterMap map, IntFunction<NodeLink> links, long now, List<Consumer<ClusterStatus>> waiting) {
-Round begun = new Round(++asked, map, now + patienceNanos);
-round = begun;
-begun.waiting.addAll(waiting);
+  private void begin(
+      ClusterMap map,
+      IntFunction<NodeLink> links,
+      long now,
+      List<Consumer<ClusterStatus>> waiting) {
+    Round begun = new Round(++asked, map, now + patienceNanos);
+    round = begun;
+    begun.waiting.addAll(waiting);
     for (NodeInfo node : map.nodes()) {
       NodeLink link = links.apply(node.id());
-      if (link == null || !link.askForStatus(new NodeStatus.Request(begun.id, false, totals, map.slotsEpoch()))) {
+      if (link == null
+          || !link.askForStatus(
+              new NodeStatus.Request(begun.id, false, totals, map.slotsEpoch()))) {
         begun.silent.put(node.id(), NO_CONNECTION);
       }
     }
@@ -129,12 +135,12 @@ begun.waiting.addAll(waiting);
       answers.add(new ClusterStatus.Answer(node, status, silence, connected));
     }
     ClusterStatus result = new ClusterStatus(ended.map, answers, totals);
-if (!next.isEmpty()) {
-List<Consumer<ClusterStatus>> waiting = List.copyOf(next);
-next.clear();
-// A round that ran to its deadline must leave the next one time to get replies.
-begin(nextMap, nextLinks, Math.max(nextAt, ended.deadline - patienceNanos / 2), waiting);
-}
+    if (!next.isEmpty()) {
+      List<Consumer<ClusterStatus>> waiting = List.copyOf(next);
+      next.clear();
+      // A round that ran to its deadline must leave the next one time to get replies.
+      begin(nextMap, nextLinks, Math.max(nextAt, ended.deadline - patienceNanos / 2), waiting);
+    }
     for (Consumer<ClusterStatus> then : ended.waiting) {
       then.accept(result);
     }

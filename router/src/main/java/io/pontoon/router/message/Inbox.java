@@ -1,8 +1,6 @@
 package io.pontoon.router.message;
 
-import java.util.BitSet;
 import io.pontoon.common.env.Randomness;
-import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.router.cluster.ClusterClient;
@@ -10,6 +8,7 @@ import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.RouteTable;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * A loop's mailboxes at all groups as one stream of notices. It reads at the groups that have its
-* channels and, once the loop follows keys, at every group. What a slot's former group has posted
+ * channels and, once the loop follows keys, at every group. What a slot's former group has posted
  * comes before what its next one has.
  */
 final class Inbox {
@@ -48,8 +47,8 @@ final class Inbox {
 
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
 
-/** The slots in which subscriptions were changed since the inbox was opened. */
-private final BitSet slots = new BitSet();
+  /** The slots in which subscriptions were changed since the inbox was opened. */
+  private final BitSet slots = new BitSet();
 
   /** Of the mailboxes; 0 while closed. */
   private long id;
@@ -87,17 +86,17 @@ private final BitSet slots = new BitSet();
   }
 
   /** As {@link #open()}, and reads at whichever group has this slot. */
-long open(int slot) {
-if (!slots.get(slot)) {
-slots.set(slot);
-known = null;
-loop.wake();
-}
-return open();
-}
+  long open(int slot) {
+    if (!slots.get(slot)) {
+      slots.set(slot);
+      known = null;
+      loop.wake();
+    }
+    return open();
+  }
 
-/** 0 while closed. */
-long id() {
+  /** 0 while closed. */
+  long id() {
     return id;
   }
 
@@ -106,7 +105,7 @@ long id() {
         .keySet()
         .forEach(group -> requests.toGroup(group, "close_mailbox", Requests.UNHEARD, id));
     readers.clear();
-slots.clear();
+    slots.clear();
     id = 0;
     known = null;
     version = 0;

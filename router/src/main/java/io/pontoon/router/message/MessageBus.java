@@ -142,33 +142,33 @@ public final class MessageBus {
   }
 
   /** Sends an internal command about all channels of a kind; {@code words} follow the kind. */
-public void ask(String command, ChannelKind kind, List<String> words, ReplySink sink) {
-if (kind != ChannelKind.SHARD || !requests.hasShardSlots()) {
-requests.toChannels(ChannelKind.SLOT, command, kind, words, sink);
-} else if (command.equals("list_channels")) {
-ShardQueries.channels(requests, cluster.table(), words, sink);
-} else {
-ShardQueries.subscribers(requests, words, sink);
-}
-}
+  public void ask(String command, ChannelKind kind, List<String> words, ReplySink sink) {
+    if (kind != ChannelKind.SHARD || !requests.hasShardSlots()) {
+      requests.toChannels(ChannelKind.SLOT, command, kind, words, sink);
+    } else if (command.equals("list_channels")) {
+      ShardQueries.channels(requests, cluster.table(), words, sink);
+    } else {
+      ShardQueries.subscribers(requests, words, sink);
+    }
+  }
 
-/** Sends an internal command to the group of the channel that is the first of its words. */
-public void send(String command, ChannelKind kind, List<String> words, ReplySink sink) {
-requests.toChannels(slotOf(kind, words.getFirst()), command, kind, words, sink);
-}
+  /** Sends an internal command to the group of the channel that is the first of its words. */
+  public void send(String command, ChannelKind kind, List<String> words, ReplySink sink) {
+    requests.toChannels(slotOf(kind, words.getFirst()), command, kind, words, sink);
+  }
 
-/** The slot that has the subscribers of a channel. */
-public int slotOf(ChannelKind kind, String channel) {
-return Requests.slotOf(kind, channel, requests.hasShardSlots());
-}
+  /** The slot that has the subscribers of a channel. */
+  public int slotOf(ChannelKind kind, String channel) {
+    return Requests.slotOf(kind, channel, requests.hasShardSlots());
+  }
 
-/** The arguments of the internal row {@code publish}. */
-public static Args toPublish(int slot, ChannelKind kind, byte[] channel, byte[] message) {
-byte[] number = Integer.toString(kind.ordinal()).getBytes(StandardCharsets.US_ASCII);
-return Args.of(List.of(Requests.keyOf(slot), number, channel, message));
-}
+  /** The arguments of the internal row {@code publish}. */
+  public static Args toPublish(int slot, ChannelKind kind, byte[] channel, byte[] message) {
+    byte[] number = Integer.toString(kind.ordinal()).getBytes(StandardCharsets.US_ASCII);
+    return Args.of(List.of(Requests.keyOf(slot), number, channel, message));
+  }
 
-/**
+  /**
    * Tells what PUBLISH, or with {@code shard} SPUBLISH, would answer now; -1 when the cluster does
    * not say within the deadline.
    */

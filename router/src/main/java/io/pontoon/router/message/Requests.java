@@ -1,13 +1,13 @@
 package io.pontoon.router.message;
 
-import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Failure;
@@ -39,9 +39,9 @@ final class Requests {
   private final ClusterClient cluster;
   private final MessageLoop loop;
   private final Map<String, CommandSpec> rows = new HashMap<>();
-  
-/** By slot: commands that wait for those sent to its former group. */
-private final Map<Integer, List<Runnable>> held = new HashMap<>();
+
+  /** By slot: commands that wait for those sent to its former group. */
+  private final Map<Integer, List<Runnable>> held = new HashMap<>();
 
   Requests(CommandTable table, ClusterClient cluster, MessageLoop loop) {
     this.table = table;
@@ -85,46 +85,48 @@ private final Map<Integer, List<Runnable>> held = new HashMap<>();
   }
 
   /** Whether shard channels live in their own slots, by this loop's map. */
-boolean hasShardSlots() {
-return cluster.table().map().version() >= ClusterVersion.SHARD_SLOTS;
-}
+  boolean hasShardSlots() {
+    return cluster.table().map().version() >= ClusterVersion.SHARD_SLOTS;
+  }
 
-/** The slot that has the subscribers of a name; {@code bySlot}: see {@link #hasShardSlots}. */
-static int slotOf(ChannelKind kind, String name, boolean bySlot) {
-return kind == ChannelKind.SHARD && bySlot ? Slots.plain(name.getBytes(StandardCharsets.ISO_8859_1)) : ChannelKind.SLOT;
-}
+  /** The slot that has the subscribers of a name; {@code bySlot}: see {@link #hasShardSlots}. */
+  static int slotOf(ChannelKind kind, String name, boolean bySlot) {
+    return kind == ChannelKind.SHARD && bySlot
+        ? Slots.plain(name.getBytes(StandardCharsets.ISO_8859_1))
+        : ChannelKind.SLOT;
+  }
 
-/** The key by which a command names the slot of its channels. */
-static byte[] keyOf(int slot) {
-return slot == ChannelKind.SLOT ? new byte[0] : Slots.keyOf(slot);
-}
+  /** The key by which a command names the slot of its channels. */
+  static byte[] keyOf(int slot) {
+    return slot == ChannelKind.SLOT ? new byte[0] : Slots.keyOf(slot);
+  }
 
-/** Sends a command to the group that has the channels of a slot. */
-void toChannels(int slot, String command, ChannelKind kind, List<String> words, ReplySink sink) {
-List<String> all = new ArrayList<>(words.size() + 2);
-all.add(new String(keyOf(slot), StandardCharsets.ISO_8859_1));
-all.add(Integer.toString(kind.ordinal()));
-all.addAll(words);
-Args args = args(all);
-List<Runnable> queue = held.computeIfAbsent(slot, _ -> new ArrayList<>());
-queue.add(() -> send(cluster.table().groupOf(slot), command, args, sink));
-if (queue.size() == 1) {
-release(slot, queue);
-}
-}
+  /** Sends a command to the group that has the channels of a slot. */
+  void toChannels(int slot, String command, ChannelKind kind, List<String> words, ReplySink sink) {
+    List<String> all = new ArrayList<>(words.size() + 2);
+    all.add(new String(keyOf(slot), StandardCharsets.ISO_8859_1));
+    all.add(Integer.toString(kind.ordinal()));
+    all.addAll(words);
+    Args args = args(all);
+    List<Runnable> queue = held.computeIfAbsent(slot, _ -> new ArrayList<>());
+    queue.add(() -> send(cluster.table().groupOf(slot), command, args, sink));
+    if (queue.size() == 1) {
+      release(slot, queue);
+    }
+  }
 
-private void release(int slot, List<Runnable> queue) {
-if (cluster.slotBarrier().isHeld(slot)) {
-cluster.slotBarrier().await(() -> release(slot, queue));
-return;
-}
-for (int i = 0; i < queue.size(); i++) { // a sink may add more
-queue.get(i).run();
-}
-held.remove(slot);
-}
+  private void release(int slot, List<Runnable> queue) {
+    if (cluster.slotBarrier().isHeld(slot)) {
+      cluster.slotBarrier().await(() -> release(slot, queue));
+      return;
+    }
+    for (int i = 0; i < queue.size(); i++) { // a sink may add more
+      queue.get(i).run();
+    }
+    held.remove(slot);
+  }
 
-private void send(int group, String command, Args args, ReplySink sink) {
+  private void send(int group, String command, Args args, ReplySink sink) {
     loop.wake();
     CommandSpec row = rows.computeIfAbsent(command, table::internal);
     GroupLink link = cluster.link(group);

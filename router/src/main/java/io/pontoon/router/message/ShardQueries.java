@@ -53,7 +53,8 @@ final class ShardQueries {
     ScatterGather parts = new ScatterGather().internal();
     for (String name : names) {
       int slot = Requests.slotOf(ChannelKind.SHARD, name, true);
-      requests.toChannels(slot, "count_subscribers", ChannelKind.SHARD, List.of(name), parts.nextPart());
+      requests.toChannels(
+          slot, "count_subscribers", ChannelKind.SHARD, List.of(name), parts.nextPart());
     }
     parts.gather(replies -> answer(pairs(replies), sink), sink::onError);
   }

@@ -1,8 +1,5 @@
 package io.pontoon.router.message;
 
-import java.util.LinkedHashMap;
-import java.util.Collections;
-import java.util.HashSet;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Failure;
@@ -10,9 +7,12 @@ import io.pontoon.router.cluster.ReplySink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Changes the subscriptions of one loop's clients. The group that has a name's slot is told how many
- * subscribers each name has here, and confirms that in the loop's mailbox: so a client gets exactly
- * the messages between the confirmations of its SUBSCRIBE and its UNSUBSCRIBE, those for which
- * PUBLISH has counted it.
+ * Changes the subscriptions of one loop's clients. The group that has a name's slot is told how
+ * many subscribers each name has here, and confirms that in the loop's mailbox: so a client gets
+ * exactly the messages between the confirmations of its SUBSCRIBE and its UNSUBSCRIBE, those for
+ * which PUBLISH has counted it.
  */
 public final class Subscriptions {
   /** Bytes of names in one command to the group, about. */
@@ -33,24 +33,24 @@ public final class Subscriptions {
   /** A command of a client that waits for its confirmation. */
   private static final class Change {
     long deadline;
-Subscriber subscriber;
+    Subscriber subscriber;
     ChannelKind kind;
     boolean subscribes;
     List<String> names;
     byte[] reply;
     ReplySink sink;
-    
-/** The slots of its names, and the numbers of the confirmations that are missing. */
-Set<Integer> slots;
 
-final Set<Long> awaited = new HashSet<>();
+    /** The slots of its names, and the numbers of the confirmations that are missing. */
+    Set<Integer> slots;
 
-boolean ended;
+    final Set<Long> awaited = new HashSet<>();
 
-/** Whether it has ended with all its confirmations. */
-boolean confirmed;
+    boolean ended;
 
-/** Whether a slot takes several commands, of which only the last is confirmed. */
+    /** Whether it has ended with all its confirmations. */
+    boolean confirmed;
+
+    /** Whether a slot takes several commands, of which only the last is confirmed. */
     boolean chunked;
 
     /** Null unless it has failed. */
@@ -70,10 +70,10 @@ boolean confirmed;
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
   private final Map<Long, Change> byNumber = new HashMap<>();
 
-/** Whether shard channels are registered in their own slots. */
-private boolean bySlot;
+  /** Whether shard channels are registered in their own slots. */
+  private boolean bySlot;
 
-private long numbers;
+  private long numbers;
   private int toEvents;
 
   /** {@code deadline}: of a command that comes now, monotonic nanoseconds. */
@@ -114,7 +114,7 @@ private long numbers;
       List<String> named,
       ReplySink sink) {
     followVersion();
-Change change = new Change();
+    Change change = new Change();
     change.deadline = deadline.getAsLong();
     change.subscriber = subscriber;
     change.kind = kind;
@@ -129,34 +129,40 @@ Change change = new Change();
     }
     changes.add(change);
     Map<Integer, List<String>> parts = bySlot(kind, change.names);
-change.slots = parts.keySet();
-parts.forEach((slot, names) -> send(change, slot, chunks(names).iterator()));
-if (parts.isEmpty()) {
-completeReady();
-}
-}
+    change.slots = parts.keySet();
+    parts.forEach((slot, names) -> send(change, slot, chunks(names).iterator()));
+    if (parts.isEmpty()) {
+      completeReady();
+    }
+  }
 
-/** Without names, a change of channels or patterns is still confirmed, behind their messages. */
-private Map<Integer, List<String>> bySlot(ChannelKind kind, Collection<String> names) {
-if (kind != ChannelKind.SHARD || !bySlot) {
-return Map.of(ChannelKind.SLOT, List.copyOf(names));
-}
-Map<Integer, List<String>> parts = new LinkedHashMap<>();
-names.forEach(name -> parts.computeIfAbsent(Requests.slotOf(kind, name, true), _ -> new ArrayList<>()).add(name));
-return parts;
-}
+  /** Without names, a change of channels or patterns is still confirmed, behind their messages. */
+  private Map<Integer, List<String>> bySlot(ChannelKind kind, Collection<String> names) {
+    if (kind != ChannelKind.SHARD || !bySlot) {
+      return Map.of(ChannelKind.SLOT, List.copyOf(names));
+    }
+    Map<Integer, List<String>> parts = new LinkedHashMap<>();
+    names.forEach(
+        name ->
+            parts
+                .computeIfAbsent(Requests.slotOf(kind, name, true), _ -> new ArrayList<>())
+                .add(name));
+    return parts;
+  }
 
-/** Publishers turn to the channels' own slots at the upgrade, so earlier subscriptions must end. */
-private void followVersion() {
-if (!bySlot && requests.hasShardSlots()) {
-for (Subscriber subscriber : List.copyOf(subscribers)) {
-if (subscriber.count(ChannelKind.SHARD) > 0) {
-remove(subscriber);
-subscriber.recipient.disconnect("the cluster upgrade has moved its shard channels");
-}
-}
-bySlot = true;
-}
+  /**
+   * Publishers turn to the channels' own slots at the upgrade, so earlier subscriptions must end.
+   */
+  private void followVersion() {
+    if (!bySlot && requests.hasShardSlots()) {
+      for (Subscriber subscriber : List.copyOf(subscribers)) {
+        if (subscriber.count(ChannelKind.SHARD) > 0) {
+          remove(subscriber);
+          subscriber.recipient.disconnect("the cluster upgrade has moved its shard channels");
+        }
+      }
+      bySlot = true;
+    }
   }
 
   /** Counts the subscriber in or out; returns the confirmations. */
@@ -204,26 +210,27 @@ bySlot = true;
 
   /** The last command asks for the confirmation. */
   private void send(Change change, int slot, Iterator<List<String>> chunks) {
-long number = ++numbers;
-change.awaited.add(number);
-byNumber.put(number, change);
-while (chunks.hasNext()) {
-List<String> names = chunks.next();
-change.chunked |= chunks.hasNext();
-send(slot, change.kind, names, chunks.hasNext() ? 0 : number, error -> fail(change, error));
-}
-}
+    long number = ++numbers;
+    change.awaited.add(number);
+    byNumber.put(number, change);
+    while (chunks.hasNext()) {
+      List<String> names = chunks.next();
+      change.chunked |= chunks.hasNext();
+      send(slot, change.kind, names, chunks.hasNext() ? 0 : number, error -> fail(change, error));
+    }
+  }
 
-private void send(int slot, ChannelKind kind, List<String> names, long number, Consumer<String> failed) {
-List<String> words =
+  private void send(
+      int slot, ChannelKind kind, List<String> names, long number, Consumer<String> failed) {
+    List<String> words =
         new ArrayList<>(List.of(Long.toString(inbox.open(slot)), Long.toString(number)));
     for (String name : names) {
       words.add(name);
       words.add(counts.get(kind).getOrDefault(name, 0).toString());
     }
     requests.toChannels(
-slot,
-"subscribe",
+        slot,
+        "subscribe",
         kind,
         words,
         Requests.sink(
@@ -242,44 +249,46 @@ slot,
   }
 
   /** A group has confirmed its part of a change. */
-void confirmed(long number) {
-Change change = byNumber.remove(number);
-if (change != null) {
-change.awaited.remove(number);
-while (!changes.isEmpty() && changes.element().awaited.isEmpty()) {
-complete(changes.remove());
-}
-if (change.awaited.isEmpty() && !change.ended) {
-completeReady();
-}
-}
-}
+  void confirmed(long number) {
+    Change change = byNumber.remove(number);
+    if (change != null) {
+      change.awaited.remove(number);
+      while (!changes.isEmpty() && changes.element().awaited.isEmpty()) {
+        complete(changes.remove());
+      }
+      if (change.awaited.isEmpty() && !change.ended) {
+        completeReady();
+      }
+    }
+  }
 
-/**
-* Groups confirm independently, so a change may overtake earlier ones, except those of its client
-* and of its slots.
-*/
-private void completeReady() {
-Set<Object> blocked = new HashSet<>();
-List<Change> ready = new ArrayList<>();
-for (Iterator<Change> each = changes.iterator(); each.hasNext(); ) {
-Change change = each.next();
-if ((change.awaited.isEmpty() || change.error != null) && !blocked.contains(change.subscriber) && Collections.disjoint(blocked, change.slots)) {
-each.remove();
-ready.add(change);
-} else {
-blocked.add(change.subscriber);
-blocked.addAll(change.slots);
-}
-}
-ready.forEach(this::complete);
-}
+  /**
+   * Groups confirm independently, so a change may overtake earlier ones, except those of its client
+   * and of its slots.
+   */
+  private void completeReady() {
+    Set<Object> blocked = new HashSet<>();
+    List<Change> ready = new ArrayList<>();
+    for (Iterator<Change> each = changes.iterator(); each.hasNext(); ) {
+      Change change = each.next();
+      if ((change.awaited.isEmpty() || change.error != null)
+          && !blocked.contains(change.subscriber)
+          && Collections.disjoint(blocked, change.slots)) {
+        each.remove();
+        ready.add(change);
+      } else {
+        blocked.add(change.subscriber);
+        blocked.addAll(change.slots);
+      }
+    }
+    ready.forEach(this::complete);
+  }
 
-private void complete(Change change) {
-change.ended = true;
-change.confirmed = change.awaited.isEmpty() && change.error == null;
-change.awaited.forEach(byNumber::remove);
-if (change.subscribes && !change.confirmed) {
+  private void complete(Change change) {
+    change.ended = true;
+    change.confirmed = change.awaited.isEmpty() && change.error == null;
+    change.awaited.forEach(byNumber::remove);
+    if (change.subscribes && !change.confirmed) {
       change.sink.onError(Failure.of(change.error == null ? Inbox.UNCONFIRMED : change.error));
       return;
     }
@@ -311,13 +320,15 @@ if (change.subscribes && !change.confirmed) {
   private void sendOutdated() {
     outdated.forEach(
         (kind, names) -> {
-          Map<Integer, List<String>> parts = names.isEmpty() || inbox.id() == 0 ? Map.of() : bySlot(kind, names);
-names.clear();
-parts.forEach((slot, its) -> chunks(its).forEach(chunk -> send(slot, kind, chunk, 0, error -> {})));
-});
-}
+          Map<Integer, List<String>> parts =
+              names.isEmpty() || inbox.id() == 0 ? Map.of() : bySlot(kind, names);
+          names.clear();
+          parts.forEach(
+              (slot, its) -> chunks(its).forEach(chunk -> send(slot, kind, chunk, 0, error -> {})));
+        });
+  }
 
-/** Messages are lost: a closed connection is how Redis's clients learn of that. */
+  /** Messages are lost: a closed connection is how Redis's clients learn of that. */
   void disconnectAll(String why) {
     List<Subscriber> all = new ArrayList<>(subscribers);
     changes.forEach(change -> all.add(change.subscriber));
@@ -326,20 +337,20 @@ parts.forEach((slot, its) -> chunks(its).forEach(chunk -> send(slot, kind, chunk
       subscriber.recipient.disconnect(why);
     }
     while (!changes.isEmpty()) {
-complete(changes.remove());
-}
+      complete(changes.remove());
+    }
   }
 
   void onTimer(long now) {
     while (!changes.isEmpty()
         && (changes.element().error != null || now - changes.element().deadline >= 0)) {
       complete(changes.remove());
-}
-if (!isEmpty()) {
-completeReady();
-followVersion();
-}
-sendOutdated();
+    }
+    if (!isEmpty()) {
+      completeReady();
+      followVersion();
+    }
+    sendOutdated();
   }
 
   boolean isEmpty() {

@@ -118,9 +118,9 @@ public final class ExecRouting {
         byte[] micros = ByteBuffer.allocate(Long.BYTES).putLong(context.micros()).array();
         words.add(encode(time, 0, Args.of(List.of(micros))));
       } else if (spec.hasShardChannels() && context.version() >= ClusterVersion.SHARD_SLOTS) {
-words.add(encode(spec, CommandCodec.SHARD_SLOT, CompoundCommand.held(exec, i)));
-} else {
-words.add(exec.bytes(i));
+        words.add(encode(spec, CommandCodec.SHARD_SLOT, CompoundCommand.held(exec, i)));
+      } else {
+        words.add(exec.bytes(i));
       }
       size += sizeBound(words.getLast());
       if (size > UploadHeader.COMMAND_MAX - Long.SIZE) {

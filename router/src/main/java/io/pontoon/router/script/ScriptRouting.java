@@ -191,7 +191,10 @@ public final class ScriptRouting {
   /** The arguments of its {@link #row}; {@code flags}: of {@link ScriptRequest}. */
   static Args arguments(Invocation invocation, Args command, int flags, ScriptContext context) {
     Script script = invocation.script();
-    int all = flags | (script.isLibrary() ? ScriptRequest.LIBRARY : 0) | (context.version() >= ClusterVersion.SHARD_SLOTS ? ScriptRequest.SHARD_SLOTS : 0);
+    int all =
+        flags
+            | (script.isLibrary() ? ScriptRequest.LIBRARY : 0)
+            | (context.version() >= ClusterVersion.SHARD_SLOTS ? ScriptRequest.SHARD_SLOTS : 0);
     String restrictions =
         context.permissions().isUnrestricted() ? "" : context.permissions().encoded();
     byte[] header =

@@ -1,11 +1,11 @@
 package io.pontoon.router.status;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.router.cluster.ClusterStatus;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,21 +21,21 @@ public final class NodeHistory {
 
   private final AtomicReference<Offset> offset = new AtomicReference<>(new Offset(0, 0, 0));
 
-/** The offset, and the last sum of totals with the signature of the groups in it. */
-private record Offset(long value, long groups, long sum) {
-/** Only sums over the same groups can be subtracted. */
-Offset with(long nextGroups, long nextSum) {
-return nextGroups == groups
-? new Offset(value + Math.max(0, nextSum - sum), groups, Math.max(sum, nextSum))
-: new Offset(Math.max(value, nextSum), nextGroups, nextSum);
-}
+  /** The offset, and the last sum of totals with the signature of the groups in it. */
+  private record Offset(long value, long groups, long sum) {
+    /** Only sums over the same groups can be subtracted. */
+    Offset with(long nextGroups, long nextSum) {
+      return nextGroups == groups
+          ? new Offset(value + Math.max(0, nextSum - sum), groups, Math.max(sum, nextSum))
+          : new Offset(Math.max(value, nextSum), nextGroups, nextSum);
+    }
 
-Offset atLeast(long least) {
-return least > value ? new Offset(least, 0, 0) : this;
-}
-}
+    Offset atLeast(long least) {
+      return least > value ? new Offset(least, 0, 0) : this;
+    }
+  }
 
-/** Those of one node. */
+  /** Those of one node. */
   private record Reports(NodeData earlierRuns, long previousRun, NodeData thisRun) {
     static final Reports NONE = new Reports(NodeData.NONE, -1, NodeData.NONE);
 
@@ -85,16 +85,16 @@ return least > value ? new Offset(least, 0, 0) : this;
   }
 
   /** The replication offset: the sum of the highest log index that was seen of each group. */
-public long offset(ClusterStatus cluster) {
-if (cluster.hasTotals()) {
-long groups = cluster.totals().stream().mapToLong(GroupTotals::signature).sum();
-long sum = cluster.totals().stream().mapToLong(GroupTotals::lastIndexes).sum();
-return offset.updateAndGet(known -> known.with(groups, sum)).value();
-}
-for (GroupView group : GroupView.of(cluster)) {
+  public long offset(ClusterStatus cluster) {
+    if (cluster.hasTotals()) {
+      long groups = cluster.totals().stream().mapToLong(GroupTotals::signature).sum();
+      long sum = cluster.totals().stream().mapToLong(GroupTotals::lastIndexes).sum();
+      return offset.updateAndGet(known -> known.with(groups, sum)).value();
+    }
+    for (GroupView group : GroupView.of(cluster)) {
       lastIndexes.merge(group.info().id(), group.last(), Math::max);
     }
     long sum = lastIndexes.values().stream().mapToLong(Long::longValue).sum();
-return offset.updateAndGet(known -> known.atLeast(sum)).value();
+    return offset.updateAndGet(known -> known.atLeast(sum)).value();
   }
 }

@@ -40,7 +40,10 @@ public record ReplicationSummary(
       for (GroupView.Member member : group.members()) {
         if (!member.equals(group.leader())) {
           int node = member.node();
-          lags.merge(node, new GroupTotals.Lag(node, group.lag(member), getsSnapshot(group, node)), GroupTotals.Lag::and);
+          lags.merge(
+              node,
+              new GroupTotals.Lag(node, group.lag(member), getsSnapshot(group, node)),
+              GroupTotals.Lag::and);
           lagMax = Math.max(lagMax, member.status() == null ? 0 : group.lag(member));
         }
       }
@@ -57,7 +60,9 @@ public record ReplicationSummary(
   private static boolean getsSnapshot(GroupView group, int node) {
     return group.leader() != null
         && group.leader().status().followers().stream()
-            .anyMatch(follower -> follower.node() == node && follower.state().equalsIgnoreCase("snapshot"));
+            .anyMatch(
+                follower ->
+                    follower.node() == node && follower.state().equalsIgnoreCase("snapshot"));
   }
 
   private static ReplicationSummary ofTotals(ClusterStatus cluster) {
@@ -72,14 +77,18 @@ public record ReplicationSummary(
       }
     }
     List<GroupTotals> nodes = cluster.totals();
-    nodes.forEach(node -> node.lags().forEach(lag -> lags.merge(lag.node(), lag, GroupTotals.Lag::and)));
+    nodes.forEach(
+        node -> node.lags().forEach(lag -> lags.merge(lag.node(), lag, GroupTotals.Lag::and)));
     List<GroupInfo> groups = cluster.map().groups();
     long equal = nodes.stream().mapToLong(GroupTotals::checksumsEqual).sum();
     long differ = nodes.stream().mapToLong(GroupTotals::checksumsDiffer).sum();
     return new ReplicationSummary(
         groups.size(),
         Math.max(0, groups.size() - nodes.stream().mapToLong(GroupTotals::led).sum()),
-        groups.stream().filter(group -> group.replicas().stream().anyMatch(each -> silent.contains(each.node()))).count(),
+        groups.stream()
+            .filter(
+                group -> group.replicas().stream().anyMatch(each -> silent.contains(each.node())))
+            .count(),
         lags,
         nodes.stream().mapToLong(GroupTotals::lagMax).max().orElse(0),
         Map.of(

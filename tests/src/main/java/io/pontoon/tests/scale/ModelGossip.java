@@ -1,14 +1,15 @@
 package io.pontoon.tests.scale;
+
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.GossipFrame;
+import io.pontoon.common.membership.GossipNetwork;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.MembershipSettings;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.protocol.Hello;
-import io.pontoon.common.membership.GossipNetwork;
-import java.util.function.BooleanSupplier;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The traffic of an idle member of the gossip protocol, sent through the real {@link
@@ -21,7 +22,8 @@ final class ModelGossip implements GossipNetwork.Receiver {
   private static final String SYNC = "atomix-membership-sync";
   private static final int MEMBER_BYTES = 150;
   private static final int SYNC_BYTES_PER_MEMBER = 30;
-  private static final long PROBE_NANOS = MembershipSettings.of(NodeConfig.defaults()).probeInterval() * 1_000_000L;
+  private static final long PROBE_NANOS =
+      MembershipSettings.of(NodeConfig.defaults()).probeInterval() * 1_000_000L;
 
   private final GossipNetwork network;
   private final ModelWorld.Host host;
@@ -39,8 +41,12 @@ final class ModelGossip implements GossipNetwork.Receiver {
     members = nodes;
     network.receiver(this);
     long syncNanos = AtomixMembership.syncMillis(nodes) * 1_000_000;
-    host.repeat(random.nextLong(PROBE_NANOS), PROBE_NANOS, () -> on.getAsBoolean() && ask(PROBE, 2 * MEMBER_BYTES));
-    host.repeat(random.nextLong(syncNanos), syncNanos, () -> on.getAsBoolean() && ask(SYNC, MEMBER_BYTES));
+    host.repeat(
+        random.nextLong(PROBE_NANOS),
+        PROBE_NANOS,
+        () -> on.getAsBoolean() && ask(PROBE, 2 * MEMBER_BYTES));
+    host.repeat(
+        random.nextLong(syncNanos), syncNanos, () -> on.getAsBoolean() && ask(SYNC, MEMBER_BYTES));
   }
 
   private boolean ask(String subject, int bytes) {
@@ -54,9 +60,11 @@ final class ModelGossip implements GossipNetwork.Receiver {
   @Override
   public void onGossip(GossipFrame frame) {
     if (frame.kind() == GossipFrame.Kind.ASKED) {
-      byte[] answer = new byte[frame.subject().equals(SYNC) ? members * SYNC_BYTES_PER_MEMBER : MEMBER_BYTES];
+      byte[] answer =
+          new byte[frame.subject().equals(SYNC) ? members * SYNC_BYTES_PER_MEMBER : MEMBER_BYTES];
       random.nextBytes(answer); // the size is that after compression
-      network.send(network.frame(GossipFrame.Kind.ANSWERED, 1, frame.from(), frame.subject(), answer));
+      network.send(
+          network.frame(GossipFrame.Kind.ANSWERED, 1, frame.from(), frame.subject(), answer));
     }
   }
 }

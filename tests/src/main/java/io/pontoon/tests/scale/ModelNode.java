@@ -1,38 +1,40 @@
 package io.pontoon.tests.scale;
-import io.pontoon.common.topology.Neighbors;
-import io.pontoon.common.topology.ClientPorts;
-import java.util.List;
-import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.net.PeerChannel;
-import java.util.ArrayList;
-import io.pontoon.node.lane.Quarantine;
-import org.jspecify.annotations.Nullable;
-import io.pontoon.common.net.PeerTarget;
-import io.pontoon.common.protocol.LeaderInfo;
-import io.pontoon.node.lane.NodeHeartbeat;
-import io.pontoon.node.server.MapFeed;
-import io.pontoon.common.metrics.MetricName;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import io.pontoon.node.server.CurrentMap;
-import org.jspecify.annotations.NullMarked;
+
+import io.netty.buffer.ByteBuf;
 import io.pontoon.common.config.NodeConfig;
-import io.pontoon.node.lane.PeerLinks;
-import io.pontoon.common.protocol.Frame;
-import io.pontoon.common.topology.SlotMove;
-import io.pontoon.common.protocol.Hello;
-import java.nio.ByteBuffer;
 import io.pontoon.common.membership.GossipNetwork;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.topology.ClientPorts;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.MapPatch;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.lane.NodeHeartbeat;
+import io.pontoon.node.lane.NodeMessageHandler;
+import io.pontoon.node.lane.PeerLinks;
+import io.pontoon.node.lane.Quarantine;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.LoadReport;
-import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.net.PeerHandler;
-import io.netty.buffer.ByteBuf;
-import io.pontoon.node.lane.NodeMessageHandler;
-import java.util.TreeMap;
-import io.pontoon.common.topology.ClusterMap;
-import java.util.function.BooleanSupplier;
+import io.pontoon.node.server.CurrentMap;
+import io.pontoon.node.server.MapFeed;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node without replicas or a disk. It is wired like a real one from the real map distribution,
@@ -42,8 +44,12 @@ import java.util.SplittableRandom;
 final class ModelNode implements NodeMessageHandler, PeerHandler {
   static final int LANES = 8;
 
+  /** The nodes up to this ID apply every patch to a map of their own. */
+  static final int PATCHING_NODES = 30;
+
   private static final long SECOND = 1_000_000_000;
-  private static final long HEARTBEAT_NANOS = NodeConfig.defaults().get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L / 2;
+  private static final long HEARTBEAT_NANOS =
+      NodeConfig.defaults().get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L / 2;
 
   /** The length of a real announcement, of which the model reads only the epoch. */
   private static final int ANNOUNCE_BYTES = 48;
@@ -59,7 +65,8 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   private final MapFeed feed;
   private final GossipNetwork network;
   private final List<PeerLinks> lanes = new ArrayList<>();
-  private final Quarantine quarantine = new Quarantine(Quarantine.State.of(false, 0, List.of()), () -> {});
+  private final Quarantine quarantine =
+      new Quarantine(Quarantine.State.of(false, 0, List.of()), () -> {});
   private final List<PeerChannel> routers = new ArrayList<>();
   private final Map<Integer, LeaderInfo> leaders = new TreeMap<>();
   private List<GroupInfo> hosted = List.of();
@@ -74,7 +81,8 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
     ClusterMap first = cluster.map();
     this.maps = new CurrentMap(first, first, encoded -> {}, host, ModelNode::fail);
     this.feed = new MapFeed(id, maps, host, () -> true);
-    this.network = new GossipNetwork(host, Hello.Role.NODE, id, first.cluster(), peer -> true, () -> {});
+    this.network =
+        new GossipNetwork(host, Hello.Role.NODE, id, first.cluster(), peer -> true, () -> {});
   }
 
   private static void fail(Exception cause) {
@@ -112,7 +120,11 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   private void onMap(ClusterMap before, ClusterMap map) {
     follow(map);
     boolean leadsMeta = cluster.leader(map.group(GroupInfo.META)) == id;
-    feed.publish(before, map, leadsMeta, (node, kind, body) -> lanes.getFirst().send(node, frame(kind, body)));
+    feed.publish(
+        before,
+        map,
+        leadsMeta,
+        (node, kind, body) -> lanes.getFirst().send(node, frame(kind, body)));
     cluster.onMap(id, map);
   }
 
@@ -125,7 +137,8 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
     lanes.getFirst().follow(map, Neighbors.ofNode(map, id, true));
     for (int i = 1; i < LANES; i++) {
       int lane = i;
-      List<GroupInfo> own = hosted.stream().filter(group -> ClientPorts.lane(group.id(), LANES) == lane).toList();
+      List<GroupInfo> own =
+          hosted.stream().filter(group -> ClientPorts.lane(group.id(), LANES) == lane).toList();
       lanes.get(lane).follow(map, Neighbors.ofGroups(map, own));
     }
     hosted.forEach(this::elect);
@@ -151,9 +164,13 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
 
   /** Sends heartbeats, announcements and gossip for as long as {@code on} holds. */
   void startPeriodicTraffic(BooleanSupplier on) {
-    NodeHeartbeat.Settings settings = new NodeHeartbeat.Settings(HEARTBEAT_NANOS, 3 * HEARTBEAT_NANOS, 2 * HEARTBEAT_NANOS, 10, random.nextLong() | 1);
+    NodeHeartbeat.Settings settings =
+        new NodeHeartbeat.Settings(
+            HEARTBEAT_NANOS, 3 * HEARTBEAT_NANOS, 2 * HEARTBEAT_NANOS, 10, random.nextLong() | 1);
     Metrics metrics = new Metrics(MetricName.Of.NODE, Integer.toString(id));
-    NodeHeartbeat started = new NodeHeartbeat(id, settings, world, ModelWorld.HEAP, lanes.getFirst(), quarantine, metrics);
+    NodeHeartbeat started =
+        new NodeHeartbeat(
+            id, settings, world, ModelWorld.HEAP, lanes.getFirst(), quarantine, metrics);
     started.follow(maps.map(), world.monotonicNanos());
     heartbeat = started;
     host.repeat(
@@ -176,7 +193,8 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   }
 
   private ByteBuf announcement() {
-    return frame(Frame.ANNOUNCE, ByteBuffer.allocate(ANNOUNCE_BYTES).putLong(maps.agreedEpoch()).array());
+    return frame(
+        Frame.ANNOUNCE, ByteBuffer.allocate(ANNOUNCE_BYTES).putLong(maps.agreedEpoch()).array());
   }
 
   /** Asks every node for its load, as the controller does. */
@@ -186,8 +204,10 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   }
 
   private LoadReport report() {
-    List<LoadReport.Group> groups = hosted.stream().map(group -> new LoadReport.Group(group.id(), GROUP_BYTES)).toList();
-    return new LoadReport(groups.size() * GROUP_BYTES, 16L << 30, false, 900L << 30, 1L << 40, false, groups);
+    List<LoadReport.Group> groups =
+        hosted.stream().map(group -> new LoadReport.Group(group.id(), GROUP_BYTES)).toList();
+    return new LoadReport(
+        groups.size() * GROUP_BYTES, 16L << 30, false, 900L << 30, 1L << 40, false, groups);
   }
 
   @Override
@@ -220,7 +240,20 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
       case Frame.LOAD_REQUEST -> from.send(Frame.of(from.alloc(), Frame.LOAD_REPORT, report()));
       case Frame.LOAD_REPORT -> cluster.onReport(node, Frame.message(LoadReport.class, body));
       case Frame.IDLE -> {}
+      case Frame.MAP_PATCH -> onPatch(from, body);
       default -> feed.read(from, kind, body);
+    }
+  }
+
+  /** A copy of the map for each of a thousand nodes would take gigabytes, so most share one. */
+  private void onPatch(PeerChannel from, ByteBuf body) {
+    MapPatch patch = Frame.message(MapPatch.class, body.duplicate());
+    if (id > PATCHING_NODES
+        && patch.follows(maps.map())
+        && patch.epoch() == cluster.map().epoch()) {
+      maps.offer(cluster.map());
+    } else {
+      feed.read(from, Frame.MAP_PATCH, body);
     }
   }
 

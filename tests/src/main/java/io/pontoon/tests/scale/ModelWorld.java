@@ -1,32 +1,33 @@
 package io.pontoon.tests.scale;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.List;
-import io.pontoon.common.net.PeerChannel;
-import io.pontoon.common.env.Clock;
-import org.jspecify.annotations.Nullable;
-import io.pontoon.common.net.PeerTarget;
-import java.util.function.Consumer;
-import io.netty.buffer.ByteBufAllocator;
-import io.pontoon.common.net.PeerLink;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.protocol.Frame;
-import io.pontoon.common.env.Scheduler;
-import io.pontoon.common.protocol.Hello;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import java.util.Set;
-import java.util.ArrayDeque;
-import io.pontoon.common.net.PeerHandler;
+
 import io.netty.buffer.ByteBuf;
-import java.util.function.BooleanSupplier;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Queue;
+import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The model's time and network: one queue of events, and connections with a fixed latency that lose
@@ -79,7 +80,8 @@ final class ModelWorld implements Clock {
     while (true) {
       Event timer = timers.peek();
       Event frame = inFlight.peek();
-      Queue<Event> next = frame == null || (timer != null && timer.at < frame.at) ? timers : inFlight;
+      Queue<Event> next =
+          frame == null || (timer != null && timer.at < frame.at) ? timers : inFlight;
       if (next.isEmpty() || next.element().at > end) {
         now = end;
         return;
@@ -158,7 +160,8 @@ final class ModelWorld implements Clock {
     }
 
     @Override
-    public Listener listen(InetSocketAddress address, Hello self, Function<Scheduler, PeerHandler> handlers) {
+    public Listener listen(
+        InetSocketAddress address, Hello self, Function<Scheduler, PeerHandler> handlers) {
       listening.put(address.getPort(), this);
       acceptor =
           near -> {
@@ -203,7 +206,11 @@ final class ModelWorld implements Clock {
       } else if (!closed) {
         up = true;
         host.ends.add(this);
-        traffic.count(host.node, other.host.node, Frame.HELLO, Frame.HEADER + MessageCodec.encode(self).length);
+        traffic.count(
+            host.node,
+            other.host.node,
+            Frame.HELLO,
+            Frame.HEADER + MessageCodec.encode(self).length);
         handler.onUp(this);
       }
     }

@@ -1,12 +1,13 @@
 package io.pontoon.tests.scale;
-import io.pontoon.node.meta.MapChange;
-import org.jspecify.annotations.NullMarked;
+
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.meta.MapChange;
 import java.util.OptionalInt;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * A simulated cluster as {@link ScaleRun} drives it. It has {@link #GROUPS_PER_NODE} groups for each
- * founding node, three replicas of each, and one router loop. Times are simulated nanoseconds.
+ * A simulated cluster as {@link ScaleRun} drives it. It has {@link #GROUPS_PER_NODE} groups for
+ * each founding node, three replicas of each, and one router loop. Times are simulated nanoseconds.
  */
 @NullMarked
 public interface ScaleCluster extends AutoCloseable {

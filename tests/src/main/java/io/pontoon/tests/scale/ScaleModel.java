@@ -1,40 +1,41 @@
 package io.pontoon.tests.scale;
-import java.util.stream.IntStream;
-import java.util.HashMap;
-import io.pontoon.common.topology.ClientPorts;
-import java.util.List;
-import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.net.PeerChannel;
-import java.util.ArrayList;
-import io.pontoon.router.cluster.ClientSettings;
-import io.pontoon.router.cluster.ReadSettings;
-import io.pontoon.common.config.RouterConfig;
-import java.util.Collections;
-import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.common.membership.Member;
-import io.pontoon.router.read.ReadMeters;
-import io.pontoon.node.placement.PlacementLimits;
-import io.pontoon.common.metrics.MetricName;
-import io.pontoon.node.server.CurrentMap;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.controller.Controller;
-import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.topology.Bootstrap;
-import io.pontoon.common.protocol.Hello;
-import io.pontoon.common.membership.NodeFinder;
-import io.pontoon.node.placement.LoadReport;
-import io.pontoon.node.meta.MapChange;
-import io.pontoon.common.topology.NodeInfo;
-import java.util.Set;
-import io.pontoon.common.metrics.Metrics;
-import io.pontoon.router.cluster.RouteMeters;
+
 import io.pontoon.common.config.NodeAddress;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.membership.Member;
+import io.pontoon.common.membership.NodeFinder;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
-import java.util.SplittableRandom;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.controller.Controller;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.LoadReport;
+import io.pontoon.node.placement.PlacementLimits;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.server.CurrentMap;
+import io.pontoon.router.cluster.ClientSettings;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ReadSettings;
+import io.pontoon.router.cluster.RouteMeters;
+import io.pontoon.router.read.ReadMeters;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A cluster of {@link ModelNode}s under the real controller, with one real router loop. It stands
@@ -80,7 +81,14 @@ public final class ScaleModel implements ScaleCluster {
   }
 
   private static NodeInfo info(int id) {
-    return new NodeInfo(id, "node-" + id + ".pontoon", id, new ClientPorts(6379, ModelNode.LANES), ScaleCluster.zoneOf(id), id, NodeInfo.State.ACTIVE);
+    return new NodeInfo(
+        id,
+        "node-" + id + ".pontoon",
+        id,
+        new ClientPorts(6379, ModelNode.LANES),
+        ScaleCluster.zoneOf(id),
+        id,
+        NodeInfo.State.ACTIVE);
   }
 
   /**
@@ -91,11 +99,13 @@ public final class ScaleModel implements ScaleCluster {
     List<NodeInfo> nodes = IntStream.rangeClosed(1, size).mapToObj(ScaleModel::info).toList();
     int virtualNodes = NodeConfig.defaults().get(NodeConfig.RING_VIRTUAL_NODES);
     ClusterMap founded = Bootstrap.map("scale", nodes, size * GROUPS_PER_NODE, ZONES, virtualNodes);
-    List<List<Integer>> decks = IntStream.range(0, ZONES).<List<Integer>>mapToObj(zone -> new ArrayList<>()).toList();
+    List<List<Integer>> decks =
+        IntStream.range(0, ZONES).<List<Integer>>mapToObj(zone -> new ArrayList<>()).toList();
     List<GroupInfo> groups = new ArrayList<>();
     for (GroupInfo group : founded.groups()) {
       int leader = group.id() % size + 1;
-      List<GroupInfo.ReplicaInfo> replicas = new ArrayList<>(List.of(new GroupInfo.ReplicaInfo(1, leader)));
+      List<GroupInfo.ReplicaInfo> replicas =
+          new ArrayList<>(List.of(new GroupInfo.ReplicaInfo(1, leader)));
       for (int i = 1; i < ZONES; i++) {
         int zone = (leader - 1 + i) % ZONES;
         List<Integer> deck = decks.get(zone);
@@ -122,10 +132,11 @@ public final class ScaleModel implements ScaleCluster {
   }
 
   private boolean isAlive(int node) {
-    return node >= 1 && !node(node).host().isDead();
+    return node >= 1 && (node > nodes.size() || !node(node).host().isDead());
   }
 
-  private static ClusterClient startLoop(ModelWorld world, ClusterMap map, SplittableRandom random) {
+  private static ClusterClient startLoop(
+      ModelWorld world, ClusterMap map, SplittableRandom random) {
     ModelWorld.Host host = world.new Host(Traffic.ROUTER);
     Metrics metrics = new Metrics(MetricName.Of.ROUTER, "model");
     RouterConfig config = RouterConfig.defaults();
@@ -133,11 +144,14 @@ public final class ScaleModel implements ScaleCluster {
     ClusterClient client =
         new ClusterClient(
             node -> host,
-            new NodeFinder(List.of(new NodeAddress(seed.id(), seed.host(), seed.port(), "")), List::of),
+            new NodeFinder(
+                List.of(new NodeAddress(seed.id(), seed.host(), seed.port(), "")), List::of),
             ModelWorld.HEAP,
             host,
             new Hello(Hello.Role.ROUTER, 1, map.cluster()),
-            ClientSettings.of(config.get(RouterConfig.DEADLINE), Math.toIntExact(config.get(RouterConfig.PIECE_BYTES))),
+            ClientSettings.of(
+                config.get(RouterConfig.DEADLINE),
+                Math.toIntExact(config.get(RouterConfig.PIECE_BYTES))),
             ReadSettings.STANDARD,
             world,
             random::nextLong,
@@ -157,7 +171,15 @@ public final class ScaleModel implements ScaleCluster {
 
   private Controller newController() {
     ModelNode node = node(controllerNode);
-    Controller made = new Controller(controllerNode, PlacementLimits.DEFAULT, world, this::isAlive, 1, new Surroundings(node));
+    Controller made =
+        new Controller(
+            controllerNode,
+            PlacementLimits.DEFAULT,
+            world,
+            this::isAlive,
+            1,
+            new Surroundings(node));
+    made.zoneDeadAfter(60_000); // the wait for a lost zone is not measured
     made.pollReportsWith(node::pollReports);
     return made;
   }
@@ -178,7 +200,9 @@ public final class ScaleModel implements ScaleCluster {
     @Override
     public int leader(int group) {
       GroupInfo info = maps.map().group(group);
-      return info == null || info.replicaOn(controllerNode) == null ? 0 : ScaleModel.this.leader(info);
+      return info == null || info.replicaOn(controllerNode) == null
+          ? 0
+          : ScaleModel.this.leader(info);
     }
 
     @Override
@@ -233,7 +257,13 @@ public final class ScaleModel implements ScaleCluster {
       indexedEpoch = in.epoch();
       groupsByNode.clear();
       for (GroupInfo group : in.groups()) {
-        group.replicas().forEach(replica -> groupsByNode.computeIfAbsent(replica.node(), none -> new ArrayList<>()).add(group));
+        group
+            .replicas()
+            .forEach(
+                replica ->
+                    groupsByNode
+                        .computeIfAbsent(replica.node(), none -> new ArrayList<>())
+                        .add(group));
       }
     }
     return groupsByNode.getOrDefault(node, List.of());
@@ -261,7 +291,9 @@ public final class ScaleModel implements ScaleCluster {
     List<GroupInfo> moving = map.groups().stream().filter(group -> !group.isSteady()).toList();
     for (GroupInfo group : moving) {
       IntStream staying =
-          group.replicas().stream().filter(replica -> replica.role() != GroupInfo.Role.LEAVING).mapToInt(GroupInfo.ReplicaInfo::id);
+          group.replicas().stream()
+              .filter(replica -> replica.role() != GroupInfo.Role.LEAVING)
+              .mapToInt(GroupInfo.ReplicaInfo::id);
       // An unused ID makes the configuration newer than every replica that leaves.
       int[] voters = IntStream.concat(staying, IntStream.of(group.nextReplica())).toArray();
       request(new MapChange.ConfigReached(group.id(), GroupConfig.of(voters)));
@@ -306,7 +338,9 @@ public final class ScaleModel implements ScaleCluster {
   @Override
   public void addNode() {
     NodeInfo node = info(startNode());
-    request(new MapChange.Joined(node.id(), node.host(), node.port(), node.clients(), node.zone(), node.store()));
+    request(
+        new MapChange.Joined(
+            node.id(), node.host(), node.port(), node.clients(), node.zone(), node.store()));
   }
 
   @Override

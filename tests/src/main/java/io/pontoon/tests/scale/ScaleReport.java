@@ -1,11 +1,12 @@
 package io.pontoon.tests.scale;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.util.function.ToDoubleFunction;
-import java.util.function.Function;
-import java.util.Locale;
+
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
 
 /** Prints the results of several runs side by side, and what the model leaves out. */
 @NullMarked
@@ -18,6 +19,7 @@ public final class ScaleReport {
         Modelled are replicas and Raft (all moves that have begun end together every %d s, which is a
         round; the meta group commits in %d ms), disks, announcements, joining, and the gossip
         protocol (its probes and syncs at their real rates, with estimated sizes; deaths are known at once).
+        Nodes above %d receive patches, but share the resulting map.
       full: all code of nodes and the router, with empty groups and one lane a node. Only the gossip
         library is replaced, and its substitute's frames are not counted.
       """;
@@ -43,7 +45,10 @@ public final class ScaleReport {
     out.println();
     out.print(
         MODELLED.formatted(
-            ModelNode.LANES, ScaleModel.ROUND_NANOS / 1_000_000_000, ScaleModel.COMMIT_NANOS / 1_000_000));
+            ModelNode.LANES,
+            ScaleModel.ROUND_NANOS / 1_000_000_000,
+            ScaleModel.COMMIT_NANOS / 1_000_000,
+            ModelNode.PATCHING_NODES));
     out.flush();
   }
 
@@ -53,7 +58,8 @@ public final class ScaleReport {
     row(out, name + ": sockets", result -> use.apply(result).sockets());
   }
 
-  private void convergence(PrintWriter out, String name, Function<ScaleRun.Result, ScaleRun.Convergence> step) {
+  private void convergence(
+      PrintWriter out, String name, Function<ScaleRun.Result, ScaleRun.Convergence> step) {
     row(out, name + ": new replicas", result -> step.apply(result).replicas());
     row(out, name + ": rounds", result -> step.apply(result).rounds().orElse(-1));
     row(out, name + ": seconds to converge", result -> step.apply(result).nanos() / 1e9);

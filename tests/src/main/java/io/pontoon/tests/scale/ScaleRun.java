@@ -1,18 +1,19 @@
 package io.pontoon.tests.scale;
-import java.util.BitSet;
-import java.util.function.ToDoubleFunction;
-import io.pontoon.common.topology.Neighbors;
-import java.util.List;
-import io.pontoon.common.topology.GroupInfo;
-import java.util.ArrayList;
-import java.util.function.Predicate;
-import org.jspecify.annotations.NullMarked;
+
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.node.meta.MapChange;
-import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.meta.MapChange;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.DoubleSummaryStatistics;
+import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
 
 /** Takes one cluster through idleness, a leader move, growth by a tenth, and the loss of a zone. */
 @NullMarked
@@ -45,7 +46,8 @@ public final class ScaleRun {
   public record Convergence(long replicas, OptionalInt rounds, long nanos) {}
 
   /** All results of a run. */
-  public record Result(int mapBytes, Idle idle, LeaderMove leaderMove, Convergence growth, Convergence zoneLoss) {}
+  public record Result(
+      int mapBytes, Idle idle, LeaderMove leaderMove, Convergence growth, Convergence zoneLoss) {}
 
   private final ScaleCluster cluster;
 
@@ -122,7 +124,9 @@ public final class ScaleRun {
     for (int i = 0; i < added; i++) {
       cluster.addNode();
     }
-    return converge("growth", map -> map.nodes().size() == nodes + added && holders(map).cardinality() == nodes + added);
+    return converge(
+        "growth",
+        map -> map.nodes().size() == nodes + added && holders(map).cardinality() == nodes + added);
   }
 
   private Convergence zoneLoss() {
@@ -150,7 +154,10 @@ public final class ScaleRun {
     ClusterMap seen = cluster.map();
     long firstAt = began;
     long lastAt = began;
-    while (cluster.now() - lastAt < QUIET_NANOS || !isSteady(seen) || !goal.test(seen) || !cluster.isMapEverywhere()) {
+    while (cluster.now() - lastAt < QUIET_NANOS
+        || !isSteady(seen)
+        || !goal.test(seen)
+        || !cluster.isMapEverywhere()) {
       if (replicasCreated(seen) == replicasBefore) {
         firstAt = cluster.now();
       }
@@ -161,8 +168,11 @@ public final class ScaleRun {
       }
     }
     OptionalInt rounds =
-        roundsBefore.isEmpty() ? roundsBefore : OptionalInt.of(cluster.rounds().orElseThrow() - roundsBefore.getAsInt());
-    return new Convergence(replicasCreated(seen) - replicasBefore, rounds, Math.max(0, lastAt - firstAt));
+        roundsBefore.isEmpty()
+            ? roundsBefore
+            : OptionalInt.of(cluster.rounds().orElseThrow() - roundsBefore.getAsInt());
+    return new Convergence(
+        replicasCreated(seen) - replicasBefore, rounds, Math.max(0, lastAt - firstAt));
   }
 
   private static boolean isSteady(ClusterMap map) {
@@ -175,7 +185,8 @@ public final class ScaleRun {
 
   private void step(long nanos, long began, String what) {
     if (cluster.now() - began > PATIENCE_NANOS) {
-      throw new IllegalStateException("the cluster has not converged a simulated hour after " + what);
+      throw new IllegalStateException(
+          "the cluster has not converged a simulated hour after " + what);
     }
     cluster.run(nanos);
   }

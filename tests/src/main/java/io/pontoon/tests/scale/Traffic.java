@@ -1,7 +1,8 @@
 package io.pontoon.tests.scale;
+
+import io.pontoon.common.protocol.Frame;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.protocol.Frame;
 
 /** Counts the frames that each node sends and receives, and the bytes that router loops receive. */
 @NullMarked

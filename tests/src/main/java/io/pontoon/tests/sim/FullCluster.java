@@ -1,22 +1,23 @@
 package io.pontoon.tests.sim;
-import io.pontoon.tests.scale.Traffic;
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.List;
+
+import io.pontoon.common.config.NodeAddress;
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.tests.together.Spread;
-import io.pontoon.tests.check.ConnectionOrder;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.protocol.Frame;
-import io.pontoon.node.meta.MapChange;
-import io.pontoon.tests.scale.ScaleCluster;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.config.NodeAddress;
-import java.util.stream.Stream;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.tests.scale.ScaleCluster;
+import io.pontoon.tests.scale.Traffic;
+import io.pontoon.tests.together.Spread;
+import java.util.Comparator;
+import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The full simulator as a {@link ScaleCluster}: default settings, no faults, and empty groups. */
 @NullMarked
@@ -36,8 +37,10 @@ final class FullCluster implements ScaleCluster {
   }
 
   private static Plan plan(int nodes, long seed) {
-    List<String> zones = IntStream.rangeClosed(1, nodes + Plan.SPARES).mapToObj(ScaleCluster::zoneOf).toList();
-    List<NodeAddress> addresses = IntStream.rangeClosed(1, nodes).mapToObj(id -> Plan.address(id, zones)).toList();
+    List<String> zones =
+        IntStream.rangeClosed(1, nodes + Plan.SPARES).mapToObj(ScaleCluster::zoneOf).toList();
+    List<NodeAddress> addresses =
+        IntStream.rangeClosed(1, nodes).mapToObj(id -> Plan.address(id, zones)).toList();
     NodeConfig node =
         NodeConfig.defaults()
             .with(NodeConfig.CLUSTER_NODES, addresses)
@@ -49,9 +52,30 @@ final class FullCluster implements ScaleCluster {
             .with(PlacementConfig.DEAD_AFTER, 5_000)
             .with(PlacementConfig.ZONE_DEAD_AFTER, 5_000);
     return new Plan(
-        seed, nodes, 1, 0, nodes * GROUPS_PER_NODE + 1, ZONES, 1, 1, 0, MILLI / 4, MILLI, 0, node,
+        seed,
+        nodes,
+        1,
+        0,
+        nodes * GROUPS_PER_NODE + 1,
+        ZONES,
+        1,
+        1,
+        0,
+        MILLI / 4,
+        MILLI,
+        0,
+        node,
         RouterConfig.defaults().with(RouterConfig.CLUSTER_NODES, addresses),
-        false, zones, List.of(), false, LevelWork.Lookers.NONE, false, false, Spread.NONE, 0, ConnectionOrder.NONE);
+        false,
+        zones,
+        List.of(),
+        false,
+        LevelWork.Lookers.NONE,
+        false,
+        false,
+        Spread.NONE,
+        0,
+        ConnectionOrder.NONE);
   }
 
   @Override
@@ -65,7 +89,9 @@ final class FullCluster implements ScaleCluster {
   }
 
   private Stream<ClusterMap> maps() {
-    return world.nodes().stream().filter(node -> node.core() != null).map(node -> node.core().map());
+    return world.nodes().stream()
+        .filter(node -> node.core() != null)
+        .map(node -> node.core().map());
   }
 
   @Override
@@ -80,7 +106,9 @@ final class FullCluster implements ScaleCluster {
   @Override
   public boolean isMapEverywhere() {
     ClusterMap newest = map();
-    return maps().allMatch(newest::equals) && loop().table() != null && loop().table().map().equals(newest);
+    return maps().allMatch(newest::equals)
+        && loop().table() != null
+        && loop().table().map().equals(newest);
   }
 
   @Override
@@ -123,7 +151,12 @@ final class FullCluster implements ScaleCluster {
 
   @Override
   public void useEveryGroup() {
-    world.routers().getFirst().loops().getFirst().execute(() -> map().groups().forEach(group -> loop().link(group.id())));
+    world
+        .routers()
+        .getFirst()
+        .loops()
+        .getFirst()
+        .execute(() -> map().groups().forEach(group -> loop().link(group.id())));
   }
 
   @Override

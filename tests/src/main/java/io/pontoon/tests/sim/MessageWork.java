@@ -181,8 +181,8 @@ final class MessageWork {
         Call publish =
             new Call(topic.prefix.equals("S") ? "SPUBLISH" : "PUBLISH", topic.channel, text);
         // Shard channels are ordered only within their slot.
-String sequence = topic.prefix.equals("S") ? topic.channel : "of ";
-expect(topic.channel, text, sequence + client.number(), publish);
+        String sequence = topic.prefix.equals("S") ? topic.channel : "of ";
+        expect(topic.channel, text, sequence + client.number(), publish);
         calls.add(publish);
       }
       return calls;

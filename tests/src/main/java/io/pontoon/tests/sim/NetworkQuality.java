@@ -32,7 +32,7 @@ final class NetworkQuality {
 
   static boolean isOfReplicas(byte kind) {
     return kind == Frame.RAFT
-|| kind == Frame.COMMITS
+        || kind == Frame.COMMITS
         || kind == Frame.RAFT_PIECE
         || kind == Frame.SNAPSHOT_CHUNK
         || kind == Frame.SNAPSHOT_REPLY;

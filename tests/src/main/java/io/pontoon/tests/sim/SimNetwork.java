@@ -1,5 +1,4 @@
 package io.pontoon.tests.sim;
-import java.util.function.BiConsumer;
 
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerHandler;
@@ -13,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -63,11 +63,11 @@ final class SimNetwork {
   /** Shows each packet that leaves an end. */
   void tap(Consumer<SimConnection.Packet> shown) {
     tapEnds((from, packet) -> shown.accept(packet));
-}
+  }
 
-/** The same, with the end that it leaves. */
-void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
-tap = shown;
+  /** The same, with the end that it leaves. */
+  void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
+    tap = shown;
   }
 
   /** The network as one life has it. */

@@ -1,13 +1,13 @@
 package io.pontoon.tests.sim;
-import io.pontoon.tests.scale.ScaleModel;
-import io.pontoon.tests.scale.ScaleRun;
-import io.pontoon.tests.scale.ScaleReport;
-import io.pontoon.tests.scale.ScaleCluster;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.ops.cli.Verb;
 import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.tests.scale.ScaleCluster;
+import io.pontoon.tests.scale.ScaleModel;
+import io.pontoon.tests.scale.ScaleReport;
+import io.pontoon.tests.scale.ScaleRun;
 import io.pontoon.tests.together.Spread;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,8 +41,8 @@ import picocli.CommandLine.ParameterException;
 public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SHRINKING_RUNS = 300;
   private static final int STACK_FRAMES = 12;
-private static final int SCALE_NODES_MIN = 6;
-private static final int SCALE_NODES_MAX = 1_000;
+  private static final int SCALE_NODES_MIN = 6;
+  private static final int SCALE_NODES_MAX = 1_000;
   private static final long PROGRESS_MILLIS = 2_000;
 
   @Option(
@@ -144,15 +144,18 @@ private static final int SCALE_NODES_MAX = 1_000;
   private Path traces;
 
   @Option(
-names = "--scale",
-paramLabel = "NODES",
-arity = "0..1",
-split = ",",
-fallbackValue = "30,100,1000",
-description = "instead of faults: count messages, bytes, sockets and rounds in clusters of these sizes, with ten groups a node. Replicas are modelled; up to 30 nodes the full code runs too; default 30,100,1000")
-private List<Integer> scale;
+      names = "--scale",
+      paramLabel = "NODES",
+      arity = "0..1",
+      split = ",",
+      fallbackValue = "30,100,1000",
+      description =
+          "instead of faults: count messages, bytes, sockets and rounds in clusters of these sizes,"
+              + " with ten groups a node. Replicas are modelled; up to 30 nodes the full code runs"
+              + " too; default 30,100,1000")
+  private List<Integer> scale;
 
-@CommandLine.Spec private CommandLine.Model.CommandSpec spec;
+  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
 
   private final Clock clock = Clock.system();
   private PrintWriter out;
@@ -167,9 +170,9 @@ private List<Integer> scale;
   public Integer call() throws Exception {
     out = spec.commandLine().getOut();
     if (scale != null) {
-return runScale();
-}
-Settings settings = settings();
+      return runScale();
+    }
+    Settings settings = settings();
     quiet();
     long first = seed != null ? seed : clock.wallMillis() * 1_000;
     out.printf(
@@ -188,30 +191,38 @@ Settings settings = settings();
   }
 
   private int runScale() {
-if (scale.stream().anyMatch(size -> size < SCALE_NODES_MIN || size > SCALE_NODES_MAX)) {
-throw new ParameterException(
-spec.commandLine(), "--scale takes " + SCALE_NODES_MIN + " to " + SCALE_NODES_MAX + " nodes");
-}
-quiet();
-long used = seed != null ? seed : 1;
-ScaleReport report = new ScaleReport();
-for (int size : scale) {
-out.printf("%d nodes, %d groups, seed %d%n", size, size * ScaleCluster.GROUPS_PER_NODE, used);
-out.flush();
-if (size <= FullCluster.NODES_MAX) {
-report.add("full " + size, ScaleRun.of(new FullCluster(size, used)));
-}
-report.add("model " + size, ScaleRun.of(new ScaleModel(size, used)));
-}
-report.print(out);
-return CommandLine.ExitCode.OK;
-}
-
-private Settings settings() {
-    if (nodes < 1 || nodes > FullCluster.NODES_MAX || routers < 1 || clients < 1 || groups < 2 || seeds < 1) {
+    if (scale.stream().anyMatch(size -> size < SCALE_NODES_MIN || size > SCALE_NODES_MAX)) {
       throw new ParameterException(
           spec.commandLine(),
-          "there must be 1 to " + FullCluster.NODES_MAX + " nodes, at least 2 groups, and at least 1 of the others");
+          "--scale takes " + SCALE_NODES_MIN + " to " + SCALE_NODES_MAX + " nodes");
+    }
+    quiet();
+    long used = seed != null ? seed : 1;
+    ScaleReport report = new ScaleReport();
+    for (int size : scale) {
+      out.printf("%d nodes, %d groups, seed %d%n", size, size * ScaleCluster.GROUPS_PER_NODE, used);
+      out.flush();
+      if (size <= FullCluster.NODES_MAX) {
+        report.add("full " + size, ScaleRun.of(new FullCluster(size, used)));
+      }
+      report.add("model " + size, ScaleRun.of(new ScaleModel(size, used)));
+    }
+    report.print(out);
+    return CommandLine.ExitCode.OK;
+  }
+
+  private Settings settings() {
+    if (nodes < 1
+        || nodes > FullCluster.NODES_MAX
+        || routers < 1
+        || clients < 1
+        || groups < 2
+        || seeds < 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "there must be 1 to "
+              + FullCluster.NODES_MAX
+              + " nodes, at least 2 groups, and at least 1 of the others");
     }
     if (workers < 0 || workers > 1_000) {
       throw new ParameterException(spec.commandLine(), "there must be 0 to 1000 workers");

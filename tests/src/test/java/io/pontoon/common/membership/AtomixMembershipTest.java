@@ -30,9 +30,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Atomix's protocol between several members in one process, at the times of the defaults. */
 @Tag("integration")
@@ -154,6 +156,51 @@ class AtomixMembershipTest {
         .filter(change -> change.endsWith(" DEAD") || change.endsWith(" LEFT"))
         .filter(change -> !change.startsWith(name + ":") && !change.contains(": " + name + " "))
         .collect(Collectors.joining("\n"));
+  }
+
+  /** {@code -Dgossip.members} sets another size. The figures are logged. */
+  @Test
+  void aHundredMembersMeetAndNoticeADeath() {
+    int size = Integer.getInteger("gossip.members", 100);
+    List<Integer> nodes = IntStream.rangeClosed(1, size).boxed().toList();
+    int threadsBefore = Thread.activeCount();
+    long began = System.nanoTime();
+    nodes.forEach(id -> start(Hello.Role.NODE, id, nodes));
+    Await.until(
+        "all see all alive",
+        PATIENCE,
+        () ->
+            running.stream()
+                .allMatch(
+                    one ->
+                        one.membership.members().stream()
+                                .filter(each -> each.state() == State.ALIVE)
+                                .count()
+                            == size));
+    long meeting = System.nanoTime() - began;
+    Await.elapse(Duration.ofSeconds(5));
+    changes.clear();
+    long frames = links.frames.get();
+    long bytes = links.bytes.get();
+    Await.elapse(Duration.ofSeconds(10));
+    frames = links.frames.get() - frames;
+    bytes = links.bytes.get() - bytes;
+    int threads = Thread.activeCount() - threadsBefore;
+    began = System.nanoTime();
+    links.kill("node-2");
+    running.get(1).membership.close();
+    awaitSeen("node-2", State.DEAD, allBut("node-2"));
+    LoggerFactory.getLogger("io.pontoon.tests.Gossip")
+        .info(
+            "{} members met in {} ms; each has {} threads and sends {} frames and {} bytes a"
+                + " second; all knew of a death after {} ms",
+            size,
+            meeting / 1_000_000,
+            threads / size,
+            frames / 10 / size,
+            bytes / 10 / size,
+            (System.nanoTime() - began) / 1_000_000);
+    assertEquals("", deathsOfOthersThan("node-2"));
   }
 
   @Test

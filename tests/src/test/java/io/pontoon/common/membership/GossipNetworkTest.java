@@ -1,9 +1,4 @@
 package io.pontoon.common.membership;
-import io.pontoon.common.topology.Bootstrap;
-import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.NodeInfo;
-import java.util.stream.IntStream;
-import io.pontoon.common.topology.GroupInfo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,11 +14,16 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -265,32 +265,32 @@ class GossipNetworkTest {
     assertFalse(failed(unknown));
   }
 
+  @Test
+  void inALargeClusterTheMetaGroupRelaysToRoutersAndOnlyStandingLinksBreak() {
+    List<NodeInfo> nodes =
+        IntStream.rangeClosed(1, 30).mapToObj(id -> new NodeInfo(id, "h", id, "")).toList();
+    ClusterMap map = Bootstrap.map("test", nodes, 1, 3, 1);
+    int relayId = map.group(GroupInfo.META).replicas().getFirst().node();
+    GossipNetwork far = network("node-20");
+    far.follow(map);
+    Line relay = node(relayId);
+    Line other = node(21);
+    far.joined(other);
+    far.joined(relay);
+    far.send(far.frame(GossipFrame.Kind.SAID, 0, "router-a", "gossip", new byte[3]));
+    assertEquals(List.of(), other.sent);
 
-@Test
-void inALargeClusterTheMetaGroupRelaysToRoutersAndOnlyStandingLinksBreak() {
-List<NodeInfo> nodes = IntStream.rangeClosed(1, 30).mapToObj(id -> new NodeInfo(id, "h", id, "")).toList();
-ClusterMap map = Bootstrap.map("test", nodes, 1, 3, 1);
-int relayId = map.group(GroupInfo.META).replicas().getFirst().node();
-GossipNetwork far = network("node-20");
-far.follow(map);
-Line relay = node(relayId);
-Line other = node(21);
-far.joined(other);
-far.joined(relay);
-far.send(far.frame(GossipFrame.Kind.SAID, 0, "router-a", "gossip", new byte[3]));
-assertEquals(List.of(), other.sent);
+    GossipNetwork meta = network("node-" + relayId);
+    meta.follow(map);
+    Line router = router(0xa);
+    meta.joined(router);
+    meta.take(node(20), relay.sent.getFirst());
+    network("router-a").take(node(relayId), router.sent.getFirst());
+    assertEquals("node-20", heard.getFirst().from());
 
-GossipNetwork meta = network("node-" + relayId);
-meta.follow(map);
-Line router = router(0xa);
-meta.joined(router);
-meta.take(node(20), relay.sent.getFirst());
-network("router-a").take(node(relayId), router.sent.getFirst());
-assertEquals("node-20", heard.getFirst().from());
-
-far.parted(other);
-far.parted(relay);
-assertFalse(far.isBroken("node-21"));
-assertTrue(far.isBroken("node-" + relayId));
-}
+    far.parted(other);
+    far.parted(relay);
+    assertFalse(far.isBroken("node-21"));
+    assertTrue(far.isBroken("node-" + relayId));
+  }
 }

@@ -15,8 +15,9 @@ import io.pontoon.common.protocol.Hello;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
@@ -27,7 +28,12 @@ final class MemoryLinks {
   private record Taking(Scheduler loop, Hello self, Function<Scheduler, PeerHandler> handlers) {}
 
   private final Map<Integer, Taking> taking = new ConcurrentHashMap<>();
-  private final List<End> ends = new CopyOnWriteArrayList<>();
+  private final Set<End> ends = ConcurrentHashMap.newKeySet();
+
+  /** What all members have sent. */
+  final AtomicLong frames = new AtomicLong();
+
+  final AtomicLong bytes = new AtomicLong();
 
   /** Whether a frame from one member to another, by their names, is lost. */
   volatile BiPredicate<String, String> lost = (from, to) -> false;
@@ -126,6 +132,8 @@ final class MemoryLinks {
     public void send(ByteBuf frame) {
       byte[] bytes = new byte[frame.readableBytes()];
       frame.readBytes(bytes).release();
+      frames.incrementAndGet();
+      MemoryLinks.this.bytes.addAndGet(bytes.length);
       if (open && !lost.test(Member.name(self), Member.name(other.self))) {
         other.loop.execute(() -> other.take(bytes));
       }

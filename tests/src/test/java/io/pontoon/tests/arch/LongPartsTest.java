@@ -81,11 +81,22 @@ final class LongPartsTest {
     assertTrue(CLASSES.stream().anyMatch(TestClass::hasLongTests));
     Map<String, List<String>> misplaced = new TreeMap<>();
     for (TestClass test : CLASSES) {
-      if ((test.hasLongTests() || test.searchesFurther()) && test.parts().size() != 1) {
+      if ((test.hasLongTests() || test.searchesFurther()) && test.parts().size() != turns(test)) {
         misplaced.put(test.path(), test.parts());
       }
     }
     assertEquals(Map.of(), misplaced, "list each of these in one part of tests/long-parts.txt");
+  }
+
+  /** The variants are shared among parts that each run one turn of them. */
+  private static int turns(TestClass test) {
+    String option = "-Dvariants.turns=";
+    return test.parts().stream()
+        .flatMap(part -> PARTS.get(part).stream())
+        .filter(word -> word.startsWith(option))
+        .mapToInt(word -> Integer.parseInt(word.substring(option.length())))
+        .max()
+        .orElse(1);
   }
 
   @Test

@@ -1,6 +1,4 @@
 package io.pontoon.tests.fuzz;
-import io.pontoon.common.protocol.NodesDown;
-import io.pontoon.common.protocol.MapRequest;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -22,8 +20,10 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.MapRequest;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
@@ -62,9 +62,9 @@ final class FrameBodies {
     all.put(Frame.RAFT, FrameBodies::raft);
     all.put(Frame.LEADER_INFO, message(LeaderInfo.Groups.class));
     all.put(Frame.MAP_REQUEST, MapRequest::read);
-all.put(Frame.COMMITS, method(named(LANE + "CommitNotices"), "read"));
-all.put(Frame.IDLE, body -> {});
-all.put(Frame.NODES_DOWN, message(NodesDown.class));
+    all.put(Frame.COMMITS, method(named(LANE + "CommitNotices"), "read"));
+    all.put(Frame.IDLE, body -> {});
+    all.put(Frame.NODES_DOWN, message(NodesDown.class));
     all.put(Frame.MAP, message(ClusterMap.class));
     all.put(Frame.SNAPSHOT_CHUNK, method(named(LANE + "SnapshotChunk"), "read"));
     all.put(Frame.SNAPSHOT_REPLY, message(named(LANE + "SnapshotChunk$Reply")));

@@ -229,23 +229,23 @@ class ReleaseTest {
 
   @Test
   @Order(5)
-  void threeToFiveToThree() throws Exception {
+  void threeToSixToThree() throws Exception {
     step(
-        "`kubectl scale` from 3 to 5 nodes",
+        "`kubectl scale` from 3 to 6 nodes",
         () -> {
           release.typeFromReadme("Scaling");
           whole();
-          Await.until("five members", Release.PATIENCE, () -> release.members().size() == 5);
+          Await.until("six members", Release.PATIENCE, () -> release.members().size() == 6);
           Await.until(
-              "each leads its share of seven groups",
+              "each leads two of twelve groups, and one also the meta group",
               Release.PATIENCE,
-              () -> Set.of("1", "2").containsAll(release.groupsLed().values()));
+              () -> Set.of("2", "3").containsAll(release.groupsLed().values()));
           return null;
         });
     release.upgrade("--reuse-values");
-    assertEquals(5, release.wanted(), "nodes after an upgrade");
+    assertEquals(6, release.wanted(), "nodes after an upgrade");
     step(
-        "`kubectl scale` from 5 to 3 nodes: their data leaves first",
+        "`kubectl scale` from 6 to 3 nodes: their data leaves first",
         () -> {
           release.scale(3);
           return whole();

@@ -1,16 +1,18 @@
 package io.pontoon.tests.scale;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.function.ToDoubleFunction;
-import org.junit.jupiter.api.Tag;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.Level;
 
 class ScaleRunTest {
   private static Level level;
@@ -41,7 +43,8 @@ class ScaleRunTest {
     report.add("model 18", result);
     StringWriter text = new StringWriter();
     report.print(new PrintWriter(text));
-    assertTrue(text.toString().contains("lost zone: rounds") && text.toString().contains("Modelled are"));
+    assertTrue(
+        text.toString().contains("lost zone: rounds") && text.toString().contains("Modelled are"));
   }
 
   @Tag("long")

@@ -24,14 +24,24 @@ import org.jspecify.annotations.Nullable;
 public final class NodeScenarios extends Scenario {
   private static final Map<String, Consumer<NodeScenarios>> BY_NAME =
       Map.of(
-          "snapshot-not-created", NodeScenarios::snapshotNotCreated,
-          "unreachable-learners", NodeScenarios::unreachableLearners,
-          "transfer-while-hibernating", NodeScenarios::transferWhileHibernating,
-          "quick-rejoin", NodeScenarios::quickRejoin,
-          "removed-while-wiped", NodeScenarios::removedWhileWiped,
-          "log-of-former-replica", NodeScenarios::logOfFormerReplica,
-          "stalled-start", NodeScenarios::stalledStart,
-          "eviction-by-another-lane", NodeScenarios::evictionByAnotherLane);
+          "snapshot-not-created",
+          NodeScenarios::snapshotNotCreated,
+          "unreachable-learners",
+          NodeScenarios::unreachableLearners,
+          "transfer-while-hibernating",
+          NodeScenarios::transferWhileHibernating,
+          "quick-rejoin",
+          NodeScenarios::quickRejoin,
+          "removed-while-wiped",
+          NodeScenarios::removedWhileWiped,
+          "log-of-former-replica",
+          NodeScenarios::logOfFormerReplica,
+          "stalled-start",
+          NodeScenarios::stalledStart,
+          "restart-at-snapshot",
+          NodeScenarios::restartAtSnapshot,
+          "eviction-by-another-lane",
+          NodeScenarios::evictionByAnotherLane);
 
   private static final int GROUP = 1;
   private static final String MAP_FILE = "cluster-map";
@@ -214,6 +224,25 @@ public final class NodeScenarios extends Scenario {
     pass(5 * SECOND);
     assertEquals(world.watch().map().epoch(), node.core().map().epoch());
     check("SET " + key(GROUP) + " 1", "+OK");
+  }
+
+  /** No entry follows the snapshot, so only the snapshot can restore the group's time. */
+  private void restartAtSnapshot() {
+    start(seed, config -> config.with(NodeConfig.RAFT_CHECKSUM_EVERY, 3_600_000));
+    check("SET " + key(GROUP) + " 1", "+OK");
+    pass(SECOND);
+    SimNode node = follower();
+    List<String> before = snapshots(node);
+    retry(
+        "a snapshot",
+        () -> node.core().lanes().wantSnapshot(GROUP),
+        () -> !snapshots(node).equals(before));
+    node.die(SimProcess.End.KILLED);
+    pass(8 * SECOND);
+    assertEquals(
+        leading(GROUP).machine().stamp(),
+        node.core().lanes().of(GROUP).replicas().find(GROUP).machine().stamp(),
+        "the time after a restart");
   }
 
   /** A write crosses the memory limit on one lane, and only another lane has keys to evict. */

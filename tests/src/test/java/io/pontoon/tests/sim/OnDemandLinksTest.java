@@ -1,23 +1,25 @@
 package io.pontoon.tests.sim;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import java.util.List;
-import io.pontoon.common.topology.Neighbors;
-import java.util.ArrayList;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.MembershipConfig;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
-import java.util.BitSet;
-import io.pontoon.common.config.PlacementConfig;
-import java.util.EnumSet;
-import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.config.MembershipConfig;
-import io.pontoon.router.cluster.ClusterClient;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
+import io.pontoon.common.topology.Neighbors;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.router.cluster.ClusterClient;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** A cluster that is too large for a mesh, with a few groups that leave most nodes empty. */
 final class OnDemandLinksTest extends Scenario {
@@ -25,8 +27,14 @@ final class OnDemandLinksTest extends Scenario {
   private static final int GROUP = 7;
 
   private void startLarge() {
-    Plan plan = Plan.draw(1, new Settings(NODES, 2, 1, GROUP + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
-    plan = plan.inAHurry(MILLI / 4, plan.thinkNanos(), plan.lookers(), plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
+    Plan plan =
+        Plan.draw(1, new Settings(NODES, 2, 1, GROUP + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
+    plan =
+        plan.inAHurry(
+            MILLI / 4,
+            plan.thinkNanos(),
+            plan.lookers(),
+            plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
     world =
         new SimWorld(
             plan.with(
@@ -63,7 +71,8 @@ final class OnDemandLinksTest extends Scenario {
     onlyNeighborsAreLinked();
     aLeaderMoveReachesEachLoopOnceAsAPatch();
     aGroupInUseFailsOverAtOnceAndAnUnusedOneIsNotShownAtADeadNode();
-    assertFalse(call("NODES").contains("suspect"), "a status request opens the links that it needs");
+    assertFalse(
+        call("NODES").contains("suspect"), "a status request opens the links that it needs");
   }
 
   private void onlyNeighborsAreLinked() {
@@ -82,7 +91,8 @@ final class OnDemandLinksTest extends Scenario {
         .network()
         .tapEnds(
             (from, packet) -> {
-              if (from.other().processRun.process() == router(2) && (packet.kind() == Frame.MAP || packet.kind() == Frame.MAP_PATCH)) {
+              if (from.other().processRun.process() == router(2)
+                  && (packet.kind() == Frame.MAP || packet.kind() == Frame.MAP_PATCH)) {
                 kinds.add(packet.kind());
               }
             });

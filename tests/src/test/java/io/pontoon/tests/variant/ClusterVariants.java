@@ -93,14 +93,6 @@ final class ClusterVariants {
                   "^(states differ|duplicated|an element twice|lost elements):")
               .under("snapshot,kill", 10),
           Variant.of(
-                  "the state's time is lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
-                  "    stamp = loader.stamp();\n",
-                  "",
-                  300,
-                  "^states differ:")
-              .under("snapshot,kill", 10),
-          Variant.of(
                   "a batch that comes again is carried out again",
                   NODE + "replica/Sessions.java",
                   "return session != null && seq <= session.lastSeq;",

@@ -74,7 +74,15 @@ final class NodeVariants {
                   "excess > 0 && canEvict()",
                   20,
                   "OOM")
-              .under("eviction-by-another-lane", 0));
+              .under("eviction-by-another-lane", 0),
+          Variant.of(
+                  "the state's time is lost on a snapshot",
+                  NODE + "replica/KeyspaceState.java",
+                  "    stamp = loader.stamp();\n",
+                  "",
+                  10,
+                  "the time after a restart")
+              .under("restart-at-snapshot", 0));
 
   private NodeVariants() {}
 }

@@ -208,7 +208,8 @@ class VariantsTest {
 
   /** Each table has an offset of its own, or the short ones would all run in the same builds. */
   private static List<Variant> inTurn(List<Variant> variants, int turns) {
-    long offset = TestSeed.VALUE + variants.getFirst().name().hashCode();
+    long offset =
+        Long.getLong("variants.turn", TestSeed.VALUE) + variants.getFirst().name().hashCode();
     return IntStream.range(0, variants.size())
         .filter(i -> Math.floorMod(offset + i, turns) == 0)
         .mapToObj(variants::get)

@@ -61,7 +61,7 @@ final class AppliedScript {
   private final boolean reachesAllKeys;
 
   private final boolean hasShardSlots;
-private final boolean isTimed;
+  private final boolean isTimed;
   private final long sentMicros;
 
   /** Bytes of its arguments if they came in pieces: it may hold them and pass them on for free. */
@@ -106,7 +106,7 @@ private final boolean isTimed;
     this.sliced = scope.sliced();
     this.uploaded = sliced == null && x.isUploaded() ? CommandCodec.sizeBound(x.args) : 0;
     this.hasShardSlots = ScriptRequest.has(x.args, ScriptRequest.SHARD_SLOTS);
-this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
+    this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
     this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
     this.database = x.database();
@@ -235,8 +235,8 @@ this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
       sliced.published(CommandCodec.sizeBound(args));
     }
     int slot = ScriptScope.homeOf(spec, args, hasShardSlots);
-if (hasWholeGroup && scope.hasChannels(slot)) {
-if (scope.publish(spec, args, slot) != null) {
+    if (hasWholeGroup && scope.hasChannels(slot)) {
+      if (scope.publish(spec, args, slot) != null) {
         x.reply.integer(0);
       }
     } else if (isResultUsed) {

@@ -1,10 +1,10 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.Errors;
@@ -76,12 +76,12 @@ public final class MessageCommands {
   }
 
   /** The first argument is a key that names the slot. */
-private static int slot(Execution x) {
-return Slots.plain(x.args.array(), x.args.offset(0), x.args.length(0));
-}
+  private static int slot(Execution x) {
+    return Slots.plain(x.args.array(), x.args.offset(0), x.args.length(0));
+  }
 
-private static SubscriptionTable subscriptions(Execution x) {
-return x.events.mailboxes().subscriptions(slot(x));
+  private static SubscriptionTable subscriptions(Execution x) {
+    return x.events.mailboxes().subscriptions(slot(x));
   }
 
   /** For a command that posts or changes who is told: the events before it are posted first. */
@@ -132,7 +132,8 @@ return x.events.mailboxes().subscriptions(slot(x));
     boolean fits = true;
     for (int i = 4; i + 1 < x.args.count(); i += 2) {
       fits &=
-          mailboxes.subscribe(slot(x), kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1), heapMax);
+          mailboxes.subscribe(
+              slot(x), kind, x.args.text(i), mailbox.id(), smallNumber(x, i + 1), heapMax);
     }
     if (!fits) {
       x.reply.error(TOO_MANY);

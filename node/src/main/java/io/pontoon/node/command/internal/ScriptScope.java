@@ -1,11 +1,11 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptState;
 import io.pontoon.node.message.SubscriptionTable;
@@ -107,22 +107,24 @@ final class ScriptScope {
   }
 
   /** The slot that has a message's subscribers; {@code bySlot}: shard channels have their own. */
-static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
-return bySlot && spec.hasShardChannels() ? Slots.plain(args.array(), args.offset(0), args.length(0)) : ChannelKind.SLOT;
-}
+  static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
+    return bySlot && spec.hasShardChannels()
+        ? Slots.plain(args.array(), args.offset(0), args.length(0))
+        : ChannelKind.SLOT;
+  }
 
-/** Whether this group has the subscriptions of a slot, and so posts their messages itself. */
-boolean hasChannels(int slot) {
-return x.script.slots().owns(slot);
-}
+  /** Whether this group has the subscriptions of a slot, and so posts their messages itself. */
+  boolean hasChannels(int slot) {
+    return x.script.slots().owns(slot);
+  }
 
-/**
-* If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
-* receivers. Returns null, or instead the error of PUBLISH.
-*/
-@Nullable String publish(CommandSpec spec, Args args, int slot) {
-SubscriptionTable subscriptions = x.events.mailboxes().subscriptions(slot);
-if (!x.events.mailboxes().makeRoom(x.now)) {
+  /**
+   * If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
+   * receivers. Returns null, or instead the error of PUBLISH.
+   */
+  @Nullable String publish(CommandSpec spec, Args args, int slot) {
+    SubscriptionTable subscriptions = x.events.mailboxes().subscriptions(slot);
+    if (!x.events.mailboxes().makeRoom(x.now)) {
       return MessageCommands.UNREAD;
     }
     if (!subscriptions.canMatch(args.length(0))) {

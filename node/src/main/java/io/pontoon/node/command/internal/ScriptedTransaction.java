@@ -1,6 +1,5 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
@@ -9,6 +8,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
@@ -96,22 +96,23 @@ final class ScriptedTransaction {
     } else if (!Publications.takes(spec)) {
       scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
     } else {
-int slot = ScriptScope.homeOf(spec, each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
-return publish(each, slot, scope, place);
-}
-return null;
-}
+      int slot = ScriptScope.homeOf(spec, each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
+      return publish(each, slot, scope, place);
+    }
+    return null;
+  }
 
-/** Routers expect only the group of the channels' slot to publish within a transaction. */
-private static @Nullable ScriptRefusal publish(Execution each, int slot, ScriptScope scope, int place) {
-if (!scope.hasChannels(ChannelKind.SLOT) || !scope.hasChannels(slot)) {
-scope.deferred().addQueued(each.spec(), each.args, place);
-each.reply.integer(0);
-} else if (scope.budget() <= 0) {
-return ScriptRefusal.OVER_BUDGET;
-} else {
-String error = scope.publish(each.spec(), each.args, slot);
-if (error != null) {
+  /** Routers expect only the group of the channels' slot to publish within a transaction. */
+  private static @Nullable ScriptRefusal publish(
+      Execution each, int slot, ScriptScope scope, int place) {
+    if (!scope.hasChannels(ChannelKind.SLOT) || !scope.hasChannels(slot)) {
+      scope.deferred().addQueued(each.spec(), each.args, place);
+      each.reply.integer(0);
+    } else if (scope.budget() <= 0) {
+      return ScriptRefusal.OVER_BUDGET;
+    } else {
+      String error = scope.publish(each.spec(), each.args, slot);
+      if (error != null) {
         each.reply.error(error);
       }
     }

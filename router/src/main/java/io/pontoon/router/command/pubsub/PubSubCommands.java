@@ -118,14 +118,15 @@ public final class PubSubCommands {
   private final class Publish extends Step {
     private final ChannelKind kind;
     private final int slot;
-private final Request command;
+    private final Request command;
 
     Publish(Request request, ChannelKind kind) {
       super(request);
       this.kind = kind;
       Args args = request.args();
       this.slot = kind == ChannelKind.SHARD ? bus.slotOf(kind, args.text(0)) : ChannelKind.SLOT;
-this.command = request.with(publish, MessageBus.toPublish(slot, kind, args.bytes(0), args.bytes(1)));
+      this.command =
+          request.with(publish, MessageBus.toPublish(slot, kind, args.bytes(0), args.bytes(1)));
     }
 
     @Override

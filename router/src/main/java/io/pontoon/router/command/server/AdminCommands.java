@@ -257,11 +257,14 @@ final class AdminCommands {
     boolean resp3 = client.state().resp3;
     boolean status = InfoReply.needsStatus(sections);
     boolean asksNodes = status || sections.contains("keyspace");
-if (asksNodes && !InfoReply.needsReplicas(sections) && client.clusterClient().prefersTotals()) {
-reportTotals(sections, client, (keys, cluster) -> answer(info.text(sections, keys, cluster, migration), resp3, sink));
-return false;
-}
-if (!sections.contains("keyspace")) {
+    if (asksNodes && !InfoReply.needsReplicas(sections) && client.clusterClient().prefersTotals()) {
+      reportTotals(
+          sections,
+          client,
+          (keys, cluster) -> answer(info.text(sections, keys, cluster, migration), resp3, sink));
+      return false;
+    }
+    if (!sections.contains("keyspace")) {
       if (!status) {
         to.verbatim("txt", info.text(sections, null, null, migration));
         return true;
@@ -294,19 +297,23 @@ if (!sections.contains("keyspace")) {
   }
 
   /** Each group is asked for its keys only if some leader could not count them at once. */
-private void reportTotals(Set<String> sections, ClientContext client, BiConsumer<long[], ClusterStatus> then) {
-client.clusterClient().askTotals(cluster -> {
-long[] keys = cluster.keys();
-if (keys == null && sections.contains("keyspace")) {
-keyspace(client, asked -> then.accept(asked, cluster));
-} else {
-then.accept(keys, cluster);
-}
-});
-}
+  private void reportTotals(
+      Set<String> sections, ClientContext client, BiConsumer<long[], ClusterStatus> then) {
+    client
+        .clusterClient()
+        .askTotals(
+            cluster -> {
+              long[] keys = cluster.keys();
+              if (keys == null && sections.contains("keyspace")) {
+                keyspace(client, asked -> then.accept(asked, cluster));
+              } else {
+                then.accept(keys, cluster);
+              }
+            });
+  }
 
-/**
-* Passes on, for each database, how many keys it has in all groups and how many of them expire;
+  /**
+   * Passes on, for each database, how many keys it has in all groups and how many of them expire;
    * null when a group did not reply.
    */
   private void keyspace(ClientContext client, Consumer<long[]> then) {

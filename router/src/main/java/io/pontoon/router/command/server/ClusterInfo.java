@@ -1,12 +1,11 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.router.status.ReplicationSummary;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.GroupView;
-import java.util.List;
+import io.pontoon.router.status.ReplicationSummary;
 
 /**
  * The sections of INFO about groups and replicas: {@code replication} in Redis's field names, where
@@ -17,11 +16,9 @@ public final class ClusterInfo {
   private static final String ZEROS = "0".repeat(40);
 
   private final ClusterStatus cluster;
-  
 
   public ClusterInfo(ClusterStatus cluster) {
     this.cluster = cluster;
-    
   }
 
   private static void line(StringBuilder to, String name, Object value) {
@@ -37,12 +34,12 @@ public final class ClusterInfo {
   public void replication(StringBuilder to, String replicationId, long end) {
     line(to, "role", "master");
     ReplicationSummary summary = ReplicationSummary.of(cluster);
-StringBuilder slaves = new StringBuilder();
+    StringBuilder slaves = new StringBuilder();
     int count = 0;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       GroupTotals.Lag lag = summary.lags().get(answer.node().id());
-if (answer.status() != null && lag != null) {
-slave(slaves, count++, answer, lag, end);
+      if (answer.status() != null && lag != null) {
+        slave(slaves, count++, answer, lag, end);
       }
     }
     line(to, "connected_slaves", count);
@@ -59,10 +56,11 @@ slave(slaves, count++, answer, lag, end);
     summary(to, summary);
   }
 
-  private static void slave(StringBuilder to, int number, ClusterStatus.Answer answer, GroupTotals.Lag lag, long end) {
-int node = answer.node().id();
-long behind = lag.entries();
-line(
+  private static void slave(
+      StringBuilder to, int number, ClusterStatus.Answer answer, GroupTotals.Lag lag, long end) {
+    int node = answer.node().id();
+    long behind = lag.entries();
+    line(
         to,
         "slave" + number,
         "ip="
@@ -82,7 +80,7 @@ line(
   }
 
   private void summary(StringBuilder to, ReplicationSummary summary) {
-StringBuilder silent = new StringBuilder();
+    StringBuilder silent = new StringBuilder();
     int answered = 0;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       if (answer.status() != null) {
@@ -100,20 +98,23 @@ StringBuilder silent = new StringBuilder();
     line(to, "pontoon_nodes_answered", answered);
     line(to, "pontoon_nodes_silent", silent);
     line(to, "pontoon_groups", summary.groups());
-line(to, "pontoon_groups_without_leader", summary.withoutLeader());
-line(to, "pontoon_groups_not_fully_answered", summary.notFullyAnswered());
-line(to, "pontoon_max_lag_entries", summary.lagMax());
-for (GroupView.Verdict verdict : GroupView.Verdict.values()) {
-line(to, "pontoon_groups_checksums_" + verdict.word(), summary.checksums().getOrDefault(verdict, 0L));
-}
-}
+    line(to, "pontoon_groups_without_leader", summary.withoutLeader());
+    line(to, "pontoon_groups_not_fully_answered", summary.notFullyAnswered());
+    line(to, "pontoon_max_lag_entries", summary.lagMax());
+    for (GroupView.Verdict verdict : GroupView.Verdict.values()) {
+      line(
+          to,
+          "pontoon_groups_checksums_" + verdict.word(),
+          summary.checksums().getOrDefault(verdict, 0L));
+    }
+  }
 
-public void raft(StringBuilder to) {
+  public void raft(StringBuilder to) {
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       node(to, answer);
     }
     for (GroupView group : GroupView.of(cluster)) {
-group(to, group);
+      group(to, group);
       for (GroupView.Member member : group.members()) {
         member(to, group, member);
       }

@@ -82,14 +82,14 @@ final class InfoReply {
   }
 
   /** Whether the nodes' totals do not suffice. */
-static boolean needsReplicas(Set<String> sections) {
-return sections.contains("raft") || sections.contains("node") || sections.contains("storage");
-}
+  static boolean needsReplicas(Set<String> sections) {
+    return sections.contains("raft") || sections.contains("node") || sections.contains("storage");
+  }
 
-/** Whether the status of the nodes is needed. */
-static boolean needsStatus(Set<String> sections) {
-return sections.contains("replication")
-|| needsReplicas(sections)
+  /** Whether the status of the nodes is needed. */
+  static boolean needsStatus(Set<String> sections) {
+    return sections.contains("replication")
+        || needsReplicas(sections)
         || sections.contains("memory")
         || sections.contains("stats");
   }

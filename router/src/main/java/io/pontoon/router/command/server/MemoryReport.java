@@ -1,8 +1,8 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.metrics.ProcessMemory;
+import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
@@ -73,7 +73,8 @@ final class MemoryReport {
         GroupView.of(cluster).stream().flatMap(group -> newest(group).stream()).toList();
     keys = replicas.stream().mapToLong(ReplicaStatus::keys).sum();
     long led = cluster.totals().stream().mapToLong(GroupTotals::dataBytes).sum();
-datasetBytes = Math.min(usedBytes, led + replicas.stream().mapToLong(ReplicaStatus::dataBytes).sum());
+    datasetBytes =
+        Math.min(usedBytes, led + replicas.stream().mapToLong(ReplicaStatus::dataBytes).sum());
   }
 
   /**

@@ -43,7 +43,7 @@ public final class BackupCut {
   private static final long HOLD_NANOS = 1_000_000_000;
 
   private static final long HOLD_NANOS_OF_GROUP = 2_000_000;
-private static final long ASK_AGAIN_NANOS = 2_000_000;
+  private static final long ASK_AGAIN_NANOS = 2_000_000;
   private static final long PAUSE_NANOS = 100_000_000;
   private static final long PREPARE_AGAIN_NANOS = 20_000_000;
   private static final int STALLS_MAX = 20;
@@ -151,7 +151,7 @@ private static final long ASK_AGAIN_NANOS = 2_000_000;
 
     void begin() {
       after(
-HOLD_NANOS + HOLD_NANOS_OF_GROUP * round.groups().size(),
+          HOLD_NANOS + HOLD_NANOS_OF_GROUP * round.groups().size(),
           () -> {
             of.stalls++;
             again("BUSY no backup: groups " + open + " did not answer in time", PAUSE_NANOS);

@@ -1,0 +1,88 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.message.ChannelKind;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.harness.TestSeed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Shard channels live in the groups of their slots, and move with them. */
+@Tag("integration")
+final class ShardChannelsTest extends Scenario {
+  private final List<String> received = new ArrayList<>();
+
+  private void subscribe(String channels) {
+    Work listener =
+        new Work() {
+          @Override
+          public SimProcess server(SimWorld in, SimRandom random) {
+            return router(1);
+          }
+
+          @Override
+          public List<PendingCommand> batch(SimClient client, int count) {
+            return List.of();
+          }
+
+          @Override
+          public boolean takesPush(Reply value) {
+            if (value.kind() != '>') {
+              return false;
+            }
+            List<Reply> parts = value.elements();
+            if (parts.getFirst().text().equals("smessage")) {
+              received.add(parts.getLast().text());
+              return true;
+            }
+            return !channels.endsWith(parts.get(1).text());
+          }
+        };
+    SimClient client = new SimClient(world, 99, listener, 0, SECOND);
+    client.rest();
+    var reply = ask(client, router(1), "HELLO 3; SSUBSCRIBE " + channels, null, false);
+    await("the subscription", () -> reply.get() != null);
+  }
+
+  private void expect(String... messages) {
+    await("the messages", () -> received.size() >= messages.length);
+    assertEquals(List.of(messages), received);
+    received.clear();
+  }
+
+  @Test
+  void theyDependOnlyOnTheirOwnGroup() {
+    start(TestSeed.VALUE, 3, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    int first = world.watch().map().slots().of(ChannelKind.SLOT);
+    SimNode avoided = leader(first);
+    int[] others = IntStream.rangeClosed(1, 3).filter(group -> group != first).toArray();
+    String one = key(others[0]);
+    String two = key(others[1]);
+    subscribe(one + " " + two);
+    check("PUBSUB SHARDNUMSUB " + two + " nobody", "[$" + two + ", :1, $nobody, :0]");
+    check("PUBSUB SHARDCHANNELS " + one, "[$" + one + "]");
+    for (String key : List.of(one, two, key(first))) {
+      check("EVAL return(redis.call('spublish',ARGV[1],'script')) 1 " + key + " " + one, ":1");
+      check("MULTI; SET " + key + " 1; SPUBLISH " + one + " multi; EXEC", "[+OK, :1]");
+      expect("script", "multi");
+    }
+
+    world.nemesis().request(new MapChange.Depart(slotOf(one), others[0], others[1]));
+    await("the move", () -> groupOf(one) == others[1]);
+    assertNotEquals(avoided, leader(others[1]));
+    pass(SECOND);
+    avoided.downFor(3_600 * SECOND);
+    avoided.die(SimProcess.End.KILLED);
+    check("SPUBLISH " + one + " moved", ":1");
+    expect("moved");
+    subscribe(two);
+    check("SPUBLISH " + two + " both", ":2");
+    expect("both", "both");
+  }
+}

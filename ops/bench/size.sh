@@ -5,7 +5,7 @@
 #     --scale X           multiplies amounts of data and durations (1)
 #     --set NAME=VALUE    a setting of the clusters, which otherwise have the defaults
 # Each workload starts its own cluster and prints its figures beside their targets. The exit code is 1 if a target was missed.
-# Needs Linux, 16 GB of memory, 40 GB of disk below $TMPDIR, and: apt-get install redis-server. full-disk mounts a tmpfs, which needs root.
+# Needs Linux, 16 GB of memory, 40 GB of disk below $TMPDIR, and: apt-get install redis-server iproute2. full-disk mounts a tmpfs, which needs root.
 set -euo pipefail
 
 bench=$(cd "$(dirname "$0")" && pwd -P)

@@ -59,6 +59,10 @@ final class Cluster implements AutoCloseable {
     return directory.resolve("node" + node + "/data");
   }
 
+  int routerPid() throws IOException {
+    return number(directory.resolve("router1/pid"), "(\\d+)");
+  }
+
   Optional<ProcessHandle> process(int node) throws IOException {
     return ProcessHandle.of(number(directory.resolve("node" + node + "/pid"), "(\\d+)"));
   }

@@ -26,6 +26,7 @@ final class Size {
     all.put("groups", Overwrites::manyGroups);
     all.put("zone", Faults::zone);
     all.put("full-disk", Faults::fullDisk);
+    all.put("messages", Messages::measure);
     all.put("add-nodes", Scaling::nodes);
     all.put("add-groups", Scaling::groups);
     all.put("skew", Scaling::skew);

@@ -136,13 +136,22 @@ public final class OnDemandLink implements PeerLink {
   @Override
   public boolean send(ByteBuf frame) {
     use();
-    return link == null || opening ? queue(frame) : link.send(frame);
+    return (link == null || opening) ? queue(frame) : link.send(frame);
   }
 
   @Override
   public boolean send(ByteBuf frame, Runnable taken) {
     use();
-    return link == null || opening ? PeerLink.super.send(frame, taken) : link.send(frame, taken);
+    return (link == null || opening) ? PeerLink.super.send(frame, taken) : link.send(frame, taken);
+  }
+
+  /** Sends a frame if the link is connected, without counting that as a use. */
+  public void sendIfUp(ByteBuf frame) {
+    if (link != null && link.isUp()) {
+      link.send(frame);
+    } else {
+      frame.release();
+    }
   }
 
   private boolean queue(ByteBuf frame) {

@@ -416,8 +416,7 @@ final class BatchExecutor {
         stopped = true;
         continue;
       }
-      // Replies to reads may differ between replicas: the order of a scan, when a key was last
-      // used.
+      // Replies to reads may differ between replicas, as the order of a scan does.
       alike &= spec.isWrite();
       boolean mustWait = budget.isSpent(spec);
       if (mustWait && runFlags == 0 && enough != Integer.MAX_VALUE) {

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class SlotTrafficTest {
     traffic.end(bytes, 0);
   }
 
-  private TreeMap<Integer, Long> samples() {
+  private NavigableMap<Integer, Long> samples() {
     TreeMap<Integer, Long> work = new TreeMap<>();
     traffic.samples((slot, amount) -> work.merge(slot, (long) amount, Long::sum));
     return work;
@@ -42,7 +43,7 @@ class SlotTrafficTest {
     }
     assertEquals(40_000, traffic.servedPerSecond());
     assertEquals(50_000, traffic.executedPerSecond());
-    TreeMap<Integer, Long> work = samples();
+    NavigableMap<Integer, Long> work = samples();
     assertEquals(2, work.size());
     assertEquals(3, (double) work.lastEntry().getValue() / work.firstEntry().getValue(), 0.5);
   }

@@ -40,7 +40,7 @@ final class NodeLink implements PeerHandler {
   private final ByteBufAllocator allocator;
   private final OnDemandLink peer;
   private final ReplyBatch answer = new ReplyBatch();
-  private PeerChannel channel;
+
   private long found;
   private int connections;
   private boolean reportsLeaders;
@@ -186,11 +186,11 @@ final class NodeLink implements PeerHandler {
 
   /** It does not count as a use, or the regular request would keep idle links open. */
   void askForMap() {
-    if (channel != null && peer.isUp()) {
+    if (peer.isUp()) {
       RouteTable known = clusterClient.table();
       MapRequest request =
           known == null ? MapRequest.WHOLE : new MapRequest(known.map().clusterId(), known.epoch());
-      channel.send(Frame.of(allocator, Frame.MAP_REQUEST, request));
+      peer.sendIfUp(Frame.of(allocator, Frame.MAP_REQUEST, request));
     }
   }
 
@@ -272,7 +272,7 @@ final class NodeLink implements PeerHandler {
 
   @Override
   public void onUp(PeerChannel up) {
-    channel = up;
+
     found = up.hello().id();
     connections++;
     clusterClient.onNodeUp(this);

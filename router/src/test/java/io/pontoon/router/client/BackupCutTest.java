@@ -138,7 +138,8 @@ class BackupCutTest {
   void keysAreNotHeldForLong() {
     taking = Status.LATER;
     client.send(BEGIN);
-    world.passMillis(999);
+    // The limit is one second, and 2 ms for each of the two groups.
+    world.passMillis(1_003);
     assertEquals("take 2", heard.getLast());
     world.passMillis(2);
     assertEquals("abort 2", heard.getLast());

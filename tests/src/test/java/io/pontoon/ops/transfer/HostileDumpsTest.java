@@ -156,6 +156,7 @@ class HostileDumpsTest {
   }
 
   @Test
+  @Tag("long")
   void gigabytesAreNotReadForAStringOfOneByte() {
     ByteArrayInputStream claim =
         new ByteArrayInputStream(HexFormat.of().parseHex("c3807fffffff01"));

@@ -12,6 +12,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.SlotOwners;
+import io.pontoon.node.replica.KeyRanks;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -111,7 +112,7 @@ class MessagesTest {
     Class<?> plain = (Class<?>) type;
     if (plain == int.class || plain == Integer.class) {
       return random.nextInt(12) == 0 ? random.nextInt() : random.nextInt(100);
-    } else if (plain == long.class) {
+    } else if (plain == long.class || plain == Long.class) {
       return random.nextLong() >> random.nextInt(64);
     } else if (plain == boolean.class) {
       return random.nextBoolean();
@@ -123,6 +124,8 @@ class MessagesTest {
       return plain.getEnumConstants()[random.nextInt(plain.getEnumConstants().length)];
     } else if (plain == PrefixRules.class) {
       return new PrefixRules(List.of("bull:*:", "rq:").subList(0, random.nextInt(3)));
+    } else if (plain == KeyRanks.class) {
+      return new KeyRanks(random.nextInt(1_000), random.longs(random.nextInt(4), 0, 1L << 40));
     } else if (plain == SlotOwners.class) {
       return new SlotOwners(new int[SlotOwners.SLOTS]).with(7, random.nextInt(SlotOwners.SLOTS));
     }

@@ -101,6 +101,7 @@ class ClientPortsTest {
   }
 
   @Test
+  @Tag("long")
   void jedisFindsEachKeyAtItsNodeAndTheRouterSeesTheSame() {
     awaitLeadersStay();
     try (JedisCluster jedis = jedisCluster();

@@ -112,6 +112,7 @@ class BigValueTest {
 
   /** Each value fits into a log entry, but not all of them into one answer. */
   @Test
+  @Tag("long")
   void manyBigValuesAtOnceAreAnsweredInFullOrInWords(Target target) {
     Value value = new Value(8);
     String[] mget = new String[17];

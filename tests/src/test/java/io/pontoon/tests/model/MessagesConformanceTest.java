@@ -33,7 +33,9 @@ class MessagesConformanceTest {
         a: UNSUBSCRIBE; PUNSUBSCRIBE; SUNSUBSCRIBE; UNSUBSCRIBE never
         a: SUBSCRIBE news sport news; PSUBSCRIBE n[ae]*; SSUBSCRIBE news
         b3: SUBSCRIBE news; PSUBSCRIBE n[ae]*; SSUBSCRIBE news; ECHO allowed
-        p: PUBLISH news 1; SPUBLISH news 2; PUBLISH sport 3; PUBLISH name 4; PUBLISH other 5
+        p: PUBLISH news 1
+        p: SPUBLISH news 2
+        p: PUBLISH sport 3; PUBLISH name 4; PUBLISH other 5
         p: PUBSUB NUMSUB news sport other; PUBSUB NUMSUB; PUBSUB NUMPAT; PUBSUB CHANNELS s*
         p: PUBSUB SHARDCHANNELS; PUBSUB SHARDNUMSUB news sport
         p: PUBSUB; PUBSUB what; PUBSUB CHANNELS a b; PUBSUB NUMPAT a; PUBLISH a; SUBSCRIBE

@@ -218,6 +218,7 @@ final class LongScriptsTest extends LongScriptScenario {
   }
 
   @Test
+  @Tag("long")
   void aLeaderAndThenARouterDieMeanwhile() {
     underFaults(2);
   }

@@ -53,6 +53,7 @@ final class SeveralKeysTest {
   }
 
   @Test
+  @Tag("long")
   void scriptsAreAtomicAndIsolated() {
     simulate(SETTINGS.with(Spread.SCRIPTS), (WORLDS + 1) / 2);
   }

@@ -44,6 +44,7 @@ class ToolsTest {
 
   /** Redis knows no UPGRADE, but says so only to who has logged in. */
   @Test
+  @Tag("long")
   void aToolLogsInAtARedisOverTls() throws IOException {
     Path pki = Pki.OURS.certificate("ca").getParent();
     int port = Places.freePort();

@@ -191,8 +191,8 @@ final class RaftVariants {
           Variant.of(
               "the lease never ends",
               ROOM + "HeartbeatRounds.java",
-              "return leasedBy > 0 && !forfeited && now - leaseEnd < 0;",
-              "return leasedBy > 0 && !forfeited;",
+              "leasedBy > 0 && now - leaseEnd < 0",
+              "leasedBy > 0",
               70,
               "stale read: LEASE"),
           Variant.of(

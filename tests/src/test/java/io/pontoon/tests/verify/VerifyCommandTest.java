@@ -64,6 +64,7 @@ class VerifyCommandTest {
 
   /** Frames, clocks and disks fail on command; namespaces have tests of their own. */
   @Test
+  @Tag("long")
   void aClusterUnderEveryFaultIsRight() {
     String history = directory.resolve("history.jsonl").toString();
     Ended run =

@@ -1,0 +1,96 @@
+package size;
+
+import io.pontoon.ops.client.RespConnection;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** What commands cost in messages between processes, with few groups and with many. */
+final class Messages {
+  private static final int COMMANDS = 40_000;
+  private static final int INFO_CALLS = 100;
+  private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
+
+  private record Cost(double set, double get, double infoBytes) {}
+
+  private Messages() {}
+
+  static void measure(Run run) throws Exception {
+    Cost few = cost(run, 6);
+    Cost many = cost(run, 256);
+    run.report(
+        "Raft messages for a command of 50 clients, with 6 and with 256 groups",
+        "SET %.2f and %.2f; GET %.3f and %.3f".formatted(few.set, many.set, few.get, many.get),
+        "SET at most 5; GET none",
+        many.set <= 5 && many.get < 0.01);
+    run.report(
+        "bytes from the nodes for an INFO, with 6 and with 256 groups",
+        "%.0f and %.0f".formatted(few.infoBytes, many.infoBytes),
+        "no more with 256",
+        many.infoBytes <= few.infoBytes);
+  }
+
+  private static Cost cost(Run run, int groups) throws Exception {
+    try (Cluster cluster = new Cluster(run, "", "--shards", "" + groups)) {
+      messages(cluster, "set");
+      double set = messages(cluster, "set");
+      Thread.sleep(5_000); // the groups' last messages for those writes are not the reads'
+      double get = messages(cluster, "get");
+      try (RespConnection connection = RespConnection.open(cluster.port)) {
+        long before = receivedByRouter(cluster);
+        for (int i = 0; i < INFO_CALLS; i++) {
+          connection.ask("INFO");
+        }
+        return new Cost(set, get, (double) (receivedByRouter(cluster) - before) / INFO_CALLS);
+      }
+    }
+  }
+
+  private static double messages(Cluster cluster, String command) throws Exception {
+    long before = raftMessages(cluster);
+    output(
+        "redis-benchmark",
+        "-p",
+        "" + cluster.port,
+        "-q",
+        "-t",
+        command,
+        "-c",
+        "50",
+        "-n",
+        "" + COMMANDS,
+        "-r",
+        "100000",
+        "-d",
+        "64");
+    return (double) (raftMessages(cluster) - before) / COMMANDS;
+  }
+
+  private static long raftMessages(Cluster cluster) throws IOException {
+    long sum = 0;
+    for (int node = 1; node <= 3; node++) {
+      sum += cluster.metric(node, "raft_messages_total");
+    }
+    return sum;
+  }
+
+  /** As the kernel counts them, over all of the router's connections. */
+  private static long receivedByRouter(Cluster cluster) throws Exception {
+    String owner = "pid=" + cluster.routerPid() + ",";
+    return output("ss", "-tipOH")
+        .lines()
+        .filter(line -> line.contains(owner))
+        .flatMap(line -> RECEIVED.matcher(line).results())
+        .mapToLong(found -> Long.parseLong(found.group(1)))
+        .sum();
+  }
+
+  private static String output(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(command[0] + " failed: " + text);
+    }
+    return text;
+  }
+}

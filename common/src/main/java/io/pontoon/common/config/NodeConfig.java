@@ -180,7 +180,8 @@ public final class NodeConfig {
           "raft.hibernate-after",
           duration("0", "1h"),
           "3s",
-          "idle time after which a group stops sending heartbeats; 0: never");
+          "time without a write after which a group is no longer ticked; 0: never, and each group"
+              + " sends its own heartbeats");
   public static final Setting<Integer> RAFT_LEASE_DRIFT =
       Setting.of(
           "raft.lease-drift",

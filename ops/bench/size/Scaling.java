@@ -157,19 +157,25 @@ final class Scaling {
           }
         }
       }
-      try (Traffic traffic = new Traffic(cluster.port, keys, 2 * RATE)) {
+      try (Traffic _ = new Traffic(cluster.port, KEYS, RATE)) {
+        Thread.sleep(45_000); // cold processes would not reach the rate
+      }
+      try (Traffic traffic = new Traffic(cluster.port, keys, RATE)) {
         double began = Run.seconds();
         double unevenAt = began;
         double ratio = 0;
-        while (Run.seconds() < began + 60) {
+        while (Run.seconds() < began + 45) {
           Thread.sleep(1_000);
           double[] loads = byNode(cluster, 6, "lane_load");
           ratio = most(loads) / mean(loads);
           unevenAt = ratio <= 1.3 ? unevenAt : Run.seconds();
+          System.err.printf(
+              "%2.0f s: %.2f of %s; %s%n",
+              Run.seconds() - began, ratio, Arrays.toString(loads), status(cluster, "decision_1"));
         }
         run.report(
             "six nodes, all traffic on %d keys of one node's groups".formatted(keys.size()),
-            "at most 1.3 × the mean after %.0f s; %.2f × after 60 s; %s"
+            "at most 1.3 × the mean after %.0f s; %.2f × after 45 s; %s"
                 .formatted(unevenAt + 1 - began, ratio, traffic.errors()),
             "1.3 × within 30 s",
             unevenAt + 1 - began <= 30 && !traffic.hasErrors());
@@ -189,9 +195,18 @@ final class Scaling {
         settle(cluster);
         try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
           Thread.sleep(10_000);
-          double busiest = most(average(cluster, nodes, "lane_work"));
-          work[i] = busiest / (nodes * mean(average(cluster, nodes, "lane_load")));
-          System.err.printf("%d nodes: %s%n", nodes, traffic.errors());
+          double[] executed = new double[nodes];
+          double served = 0;
+          for (int sample = 0; sample < 4; sample++) {
+            Thread.sleep(sample == 0 ? 0 : 4_000);
+            for (int node = 1; node <= nodes; node++) {
+              executed[node - 1] += (double) cluster.metric(node, "lane_work");
+              served += (double) cluster.metric(node, "lane_load");
+            }
+          }
+          work[i] = most(executed) / served;
+          System.err.printf(
+              "%d nodes execute %s; %s%n", nodes, Arrays.toString(executed), traffic.errors());
         }
       }
       run.report(

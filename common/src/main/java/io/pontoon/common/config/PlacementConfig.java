@@ -78,13 +78,14 @@ public final class PlacementConfig {
       Setting.of(
           "rebalance.slots-per-node",
           integer("slots", 1, 1_000),
-          "64",
-          "maximum concurrent slot moves out of the groups that one node leads, and into them");
+          "256",
+          "maximum concurrent slot moves out of the groups that one node leads, and into them; a"
+              + " slot counts once for each 32 KiB, up to four times");
   public static final Setting<Integer> SLOT_MOVES_PER_GROUP =
       Setting.of(
           "rebalance.slots-per-group",
           integer("slots", 1, 100),
-          "32",
+          "100",
           "maximum concurrent slot moves out of one group");
   public static final Setting<Integer> SLOTS_PER_SECOND =
       Setting.of(

@@ -118,7 +118,12 @@ final class GroupLoads {
   }
 
   boolean isOverloaded(int node) {
-    return plan.mayLead(node) && matters(led[node]) && level(node) > OVERLOADED * mean;
+    return matters(led[node]) && isUneven(node);
+  }
+
+  /** Whether a node leads too much of the load, however small that is. */
+  boolean isUneven(int node) {
+    return plan.mayLead(node) && level(node) > OVERLOADED * mean;
   }
 
   /** Whether a group has more work than a lane should have, wherever it is led. */

@@ -70,12 +70,16 @@ final class LoadBalancer {
     return List.of();
   }
 
+  /** Relieves every uneven node at once, because the next change must wait for these slots. */
   void moveSlots() {
-    List<Integer> nodes = overloaded(SLOTS_AFTER);
     // Weights are an operator's choice of the groups' shares.
-    if (!nodes.isEmpty() && layout.groups.stream().allMatch(group -> group.weight() <= 1)) {
+    if (!overloaded(SLOTS_AFTER).isEmpty()
+        && layout.groups.stream().allMatch(group -> group.weight() <= 1)) {
       SlotShedding shedding = new SlotShedding(plan, loads, exchange);
-      nodes.forEach(shedding::relieve);
+      loads.coolestFirst().reversed().stream()
+          .filter(loads::isUneven)
+          .toList()
+          .forEach(shedding::relieve);
       shedding.finish();
     }
   }

@@ -39,7 +39,7 @@ public record PlacementLimits(
   public static final int UNLIMITED = Integer.MAX_VALUE;
 
   public static final PlacementLimits DEFAULT =
-      new PlacementLimits(60_000, UNLIMITED, 2, 8, UNLIMITED, 32, 10_000, 64, Thresholds.DEFAULT);
+      new PlacementLimits(60_000, UNLIMITED, 2, 8, UNLIMITED, 100, 10_000, 256, Thresholds.DEFAULT);
 
   public PlacementLimits {
     if (deadAfterMillis < 1

@@ -16,6 +16,14 @@ import java.util.Arrays;
  * out only when both groups have a leader and enough voters to go on.
  */
 final class SlotRebalancer {
+  /**
+   * Small slots wait mostly for commits, so many move at once. A large one has a whole piece in
+   * flight, ahead of the clients' writes, and counts more against a node's limit.
+   */
+  private static final int BYTES_OF_WEIGHT = 32 << 10;
+
+  private static final int WEIGHT_MAX = 4;
+
   private final PlanBuilder planBuilder;
   private final ClusterLayout clusterLayout;
 
@@ -67,8 +75,9 @@ final class SlotRebalancer {
 
   private void count(int from, int to) {
     moving++;
-    nodeSending[leader(from)]++;
-    nodeReceiving[leader(to)]++;
+    int weight = Math.clamp(slotBytes(from) / BYTES_OF_WEIGHT, 1, WEIGHT_MAX);
+    nodeSending[leader(from)] += weight;
+    nodeReceiving[leader(to)] += weight;
   }
 
   /** The node that should lead a group that has a majority. */

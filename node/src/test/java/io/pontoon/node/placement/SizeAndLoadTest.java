@@ -199,6 +199,28 @@ class SizeAndLoadTest {
   }
 
   @Test
+  void oneChangeOfTheRingRelievesEveryUnevenNode() {
+    ModelCluster cluster = settle(cluster(6, 1, 6, 1));
+    for (int i = 0; i < 150; i++) {
+      cluster.slotWork.put(slotsLedBy(cluster, 1)[10 * i], 2L);
+      cluster.slotWork.put(slotsLedBy(cluster, 2)[10 * i], 1L); // below placement.load-min
+    }
+    cluster.finish();
+    cluster.forget();
+    assertTrue(busiestToMean(settle(cluster)) <= 1.3, () -> "" + busiestToMean(cluster));
+    assertEquals(1, cluster.count(MapChange.Reshape.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,256", "1000000,64"})
+  void fewerLargeSlotsThanSmallOnesMoveAtOnce(long slotBytes, long moves) {
+    ModelCluster cluster = settle(cluster(1, 1, 4, 1));
+    IntStream.range(0, SlotOwners.SLOTS).forEach(slot -> cluster.slotBytes.put(slot, slotBytes));
+    cluster.map = MapChange.apply(cluster.map, new MapChange.Weigh(1, 4));
+    assertEquals(moves, cluster.plan().stream().filter(MapChange.Depart.class::isInstance).count());
+  }
+
+  @Test
   void leadersMoveFirstThenReplicasThenSlots() {
     ModelCluster cluster = settle(cluster(9, 1, 45, 1));
     loadOneNode(cluster, 5);

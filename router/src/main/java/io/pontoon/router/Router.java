@@ -10,13 +10,16 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
+import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.router.auth.AccessControl;
+import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.client.ClientServer;
 import io.pontoon.router.http.HttpFront;
@@ -27,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /** A router that runs. Start and close it from any thread but its own. */
@@ -203,6 +207,22 @@ public final class Router implements AutoCloseable {
   /** Its users. */
   public AccessControl access() {
     return core.access();
+  }
+
+  /**
+   * Returns a recorder, for one thread, of wrong passwords at {@code /metrics}. It takes the host
+   * and the user name, counts the failure and adds it to {@code ACL LOG}.
+   */
+  public BiConsumer<String, String> newLoginFailureRecorder() {
+    SingleWriterCounter failures = metrics().counter(MetricName.AUTH_FAILURES);
+    return (host, user) -> {
+      failures.increment();
+      access()
+          .log()
+          .add(
+              new AclLog.Denied("auth", "toplevel", "AUTH", user),
+              "addr=" + host + " lib-name=http");
+    };
   }
 
   /** Sets who saves backups for clients; until then they are refused. */

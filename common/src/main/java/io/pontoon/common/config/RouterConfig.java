@@ -227,6 +227,13 @@ public final class RouterConfig {
           "host names, separated by commas, by which the REST API and the console may be called,"
               + " besides localhost and IP addresses");
 
+  public static final Setting<Integer> HTTP_IDLE_TIMEOUT =
+      Setting.of(
+          "http.idle-timeout",
+          duration("1s", "1d"),
+          "75s",
+          "how long a client of metrics.port may be silent; keep it above a load balancer's");
+
   public static final Schema SCHEMA =
       new Schema(
               "Settings of a router",
@@ -262,7 +269,8 @@ public final class RouterConfig {
                   METRICS_BIND,
                   METRICS_PORT,
                   HTTP_API,
-                  HTTP_HOSTS))
+                  HTTP_HOSTS,
+                  HTTP_IDLE_TIMEOUT))
           .and(LogConfig.ALL)
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)

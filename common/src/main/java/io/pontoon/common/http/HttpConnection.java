@@ -7,19 +7,21 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
-import java.time.Duration;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -36,7 +38,13 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
   private static final int PIPELINED_MAX = 64;
-  private static final int PIPELINED_HEAD_BYTES_MAX = 128 << 10;
+  private static final int PIPELINED_BYTES_MAX = 128 << 10;
+
+  /** A request that keeps arriving may take this many timeouts, so its memory is freed at last. */
+  private static final int TIMEOUTS_OF_REQUEST = 4;
+
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
   /** A request with its body, or with the response that rejects it. */
   private static final class Received {
@@ -47,8 +55,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** Whether the stream cannot be parsed beyond this request. */
     boolean isLast;
 
+    /** Of the head as it arrived. */
+    private final int headBytes;
+
     Received(HttpRequest head) {
       this.head = head;
+      int bytes = head.uri().length();
+      for (Map.Entry<String, String> header : head.headers()) {
+        bytes += header.getKey().length() + header.getValue().length() + 64;
+      }
+      this.headBytes = bytes;
+    }
+
+    /** An estimate. */
+    int heapBytes() {
+      return headBytes + body.size();
     }
   }
 
@@ -65,6 +86,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Future<?> timer;
   private long deadline;
 
+  /** When the first bytes of the next request arrived; valid while {@link #receiving}. */
+  private long receivingSince;
+
+  private boolean receiving;
+  private int queuedBytes;
+
+  /** The last response is sent, and input is dropped until the client closes. */
+  private boolean lingering;
+
   /** The time that the handler takes is not the client's. */
   private boolean inHandler;
 
@@ -72,14 +102,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean inputEnded;
   private boolean closed;
 
-  HttpConnection(
-      Channel channel,
-      HttpConnections connections,
-      Duration timeout,
-      HttpEndpoint.Handler handler) {
+  HttpConnection(Channel channel, HttpConnections connections, HttpEndpoint.Handler handler) {
     this.channel = channel;
     this.connections = connections;
-    this.timeoutNanos = timeout.toNanos();
+    this.timeoutNanos = handler.idleTimeout().toNanos();
     this.handler = handler;
   }
 
@@ -110,7 +136,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
-    if (closed) {
+    if (closed || lingering) {
       return;
     }
     if (part instanceof HttpRequest head) {
@@ -122,11 +148,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     if (part.decoderResult().isFailure()) {
       request.isLast = true;
-      reject(request, HttpResponseStatus.BAD_REQUEST, "the request is not valid HTTP/1.1");
+      request.rejection = RequestHeads.malformed(part.decoderResult().cause(), handler);
     } else if (part instanceof HttpContent content) {
       append(request, content.content());
-    } else if (HttpUtil.is100ContinueExpected(request.head)) {
-      answerExpectation(request);
+    } else {
+      request.rejection = RequestHeads.unsupported(request.head, handler);
+      request.isLast = !RequestHeads.hasKnownLength(request.head);
+      if (HttpUtil.is100ContinueExpected(request.head)) {
+        answerExpectation(request);
+      }
     }
     if (request.isLast || part instanceof LastHttpContent) {
       incomplete = null;
@@ -134,14 +164,33 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
+  /** Any input extends the deadline, also a part of a line that the decoder has kept. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    if (lingering || !requests.isEmpty()) {
+      return;
+    }
+    if (!receiving) {
+      receiving = true;
+      receivingSince = now();
+    }
+    long left = receivingSince + TIMEOUTS_OF_REQUEST * timeoutNanos - now();
+    deadline = now() + Math.min(timeoutNanos, left);
+  }
+
   private void answerExpectation(Received request) {
     if (HttpUtil.getContentLength(request.head, 0L) > handler.bodyBytesMax()) {
-      request.isLast = true;
       rejectAsTooLarge(request);
+    }
+    if (request.rejection != null) {
+      request.isLast = true;
     } else if (requests.isEmpty()) {
+      // The codec would count this as the request's response, and mistake which ones are to HEAD.
       var _ =
-          channel.writeAndFlush(
-              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+          channel
+              .pipeline()
+              .context(HttpServerCodec.class)
+              .writeAndFlush(Unpooled.copiedBuffer(CONTINUE, StandardCharsets.US_ASCII));
     }
   }
 
@@ -181,25 +230,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     connections.release(held);
   }
 
+  /** A long pipeline waits in the socket. What one read has delivered is still queued. */
   private void enqueue(Received request) {
-    if (requests.isEmpty()) {
-      requests.add(request);
+    receiving = false;
+    requests.add(request);
+    queuedBytes += request.heapBytes();
+    if (requests.size() == 1) {
       serve(request);
-    } else if (requests.size() == PIPELINED_MAX
-        || requests.stream().mapToInt(HttpConnection::headBytes).sum() > PIPELINED_HEAD_BYTES_MAX) {
-      close();
-    } else {
-      requests.add(request);
+    } else if (requests.size() > PIPELINED_MAX || queuedBytes > PIPELINED_BYTES_MAX) {
+      channel.config().setAutoRead(false);
     }
-  }
-
-  /** What a queued request takes on the heap without its body, roughly. */
-  private static int headBytes(Received request) {
-    int bytes = request.head.uri().length();
-    for (Map.Entry<String, String> header : request.head.headers()) {
-      bytes += header.getKey().length() + header.getValue().length() + 64;
-    }
-    return bytes;
   }
 
   private void serve(Received request) {
@@ -212,8 +252,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     DefaultFullHttpRequest full =
         new DefaultFullHttpRequest(
             head.protocolVersion(),
-            head.method(),
-            head.uri(),
+            head.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : head.method(),
+            RequestHeads.toOriginForm(head),
             Unpooled.wrappedBuffer(request.body.toByteArray()),
             head.headers(),
             EmptyHttpHeaders.INSTANCE);
@@ -228,7 +268,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     boolean keepAlive =
         !request.isLast && HttpUtil.isKeepAlive(request.head) && HttpUtil.isKeepAlive(response);
     HttpUtil.setKeepAlive(response.headers(), request.head.protocolVersion(), keepAlive);
-    HttpUtil.setContentLength(response, response.content().readableBytes());
+    response.headers().set(HttpHeaderNames.DATE, connections.date());
+    // The codec omits the body of a response to HEAD.
+    if (!response.status().equals(HttpResponseStatus.NOT_MODIFIED)) {
+      HttpUtil.setContentLength(response, response.content().readableBytes());
+    }
     inHandler = false;
     restartDeadline();
     var _ =
@@ -236,8 +280,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void written(boolean keepAlive) {
-    release(requests.remove().body.size());
-    if (!keepAlive || (inputEnded && requests.isEmpty())) {
+    Received done = requests.remove();
+    queuedBytes -= done.heapBytes();
+    release(done.body.size());
+    if (requests.size() <= 1 && !channel.config().isAutoRead()) {
+      channel.config().setAutoRead(true);
+    }
+    if (!keepAlive && (done.isLast || !requests.isEmpty())) {
+      linger();
+    } else if (!keepAlive || (inputEnded && requests.isEmpty())) {
       close();
     } else if (requests.isEmpty()) {
       restartDeadline();
@@ -246,7 +297,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Bytes that trickle in do not extend it. */
+  /** Closing with unread input resets the connection, and the client could lose the response. */
+  private void linger() {
+    if (closed || inputEnded || !(channel instanceof DuplexChannel duplex)) {
+      close();
+      return;
+    }
+    lingering = true;
+    requests.clear();
+    incomplete = null;
+    release(reservedBytes);
+    channel.config().setAutoRead(true);
+    var _ = duplex.shutdownOutput();
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    timer = channel.eventLoop().schedule(this::close, LINGER_NANOS, TimeUnit.NANOSECONDS);
+  }
+
   private void restartDeadline() {
     deadline = now() + timeoutNanos;
     if (!closed && !promoted) {

@@ -1,6 +1,11 @@
 package io.pontoon.common.http;
 
+import io.pontoon.common.env.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.SequencedSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -8,11 +13,26 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class HttpConnections {
   private static final long BODIES_BYTES_MAX = 32 << 20;
+  private static final DateTimeFormatter DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
 
   /** Least recently answered first. */
   private final SequencedSet<HttpConnection> counted = new LinkedHashSet<>();
 
   private long bodyBytes;
+  private long dateSecond = -1;
+  private String date = "";
+
+  /** The value of the {@code Date} header, which is formatted once a second. */
+  String date() {
+    long second = Clock.system().wallMillis() / 1_000;
+    if (second != dateSecond) {
+      dateSecond = second;
+      date = DATE.format(Instant.ofEpochSecond(second));
+    }
+    return date;
+  }
 
   void touch(HttpConnection connection) {
     counted.addLast(connection);

@@ -30,16 +30,27 @@ public final class HttpEndpoint implements AutoCloseable {
   /** Fits the file descriptors that a process reserves for everything but its clients. */
   static final int CONNECTIONS_MAX = 128;
 
-  private static final int LINE_BYTES_MAX = 16 << 10;
-  private static final int HEADER_BYTES_MAX = 64 << 10;
+  static final int LINE_BYTES_MAX = 16 << 10;
+  static final int HEADER_BYTES_MAX = 64 << 10;
   private static final int BODY_BYTES_MAX = 16 << 10;
   private static final int BACKLOG = 511;
+
+  /** More requests than one read can hold; {@link HttpConnection} stops reading far earlier. */
+  private static final int DECODED_MAX = 16 << 10;
+
+  /** Longer than the 60 s of common load balancers, so that they close an idle connection first. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(75);
 
   /** Answers requests. Called on the event loop, so slow work belongs on another thread. */
   @FunctionalInterface
   public interface Handler {
-    /** The request's body is on the heap and need not be released. */
+    /** The body is on the heap and need not be released. {@code HEAD} arrives as {@code GET}. */
     CompletionStage<FullHttpResponse> handle(Channel client, FullHttpRequest request);
+
+    /** How long a client may be silent, and may take to read a response. */
+    default Duration idleTimeout() {
+      return IDLE_TIMEOUT;
+    }
 
     /** Larger bodies are rejected. */
     default int bodyBytesMax() {
@@ -68,11 +79,9 @@ public final class HttpEndpoint implements AutoCloseable {
   /**
    * Starts listening.
    *
-   * @param timeout how long a client may take to send a request, and to read its response
    * @throws IOException when the address is in use or not this machine's
    */
-  public static HttpEndpoint listen(InetSocketAddress address, Duration timeout, Handler handler)
-      throws IOException {
+  public static HttpEndpoint listen(InetSocketAddress address, Handler handler) throws IOException {
     EventLoopGroup loop = Transport.eventLoops(1, "http");
     HttpConnections connections = new HttpConnections();
     ChannelFuture bound =
@@ -94,8 +103,8 @@ public final class HttpEndpoint implements AutoCloseable {
                         .pipeline()
                         .addLast(
                             new TlsDetector(handler),
-                            new HttpServerCodec(decoding()),
-                            new HttpConnection(channel, connections, timeout, handler));
+                            new HttpServerCodec(decoding(), DECODED_MAX),
+                            new HttpConnection(channel, connections, handler));
                   }
                 })
             .bind(address)

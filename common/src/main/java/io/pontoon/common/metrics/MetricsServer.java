@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.http.AcceptHeader;
 import io.pontoon.common.http.HttpEndpoint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,7 +48,6 @@ import java.util.function.Supplier;
  * thread checks passwords and reads the gauges, so that neither delays a probe.
  */
 public final class MetricsServer implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int QUEUED_MAX = 256;
   private static final Set<String> PATHS = Set.of("/metrics", "/health", "/ready");
 
@@ -62,6 +62,11 @@ public final class MetricsServer implements AutoCloseable {
 
     /** {@code authorization}: that header of the request; null when it has none. */
     boolean admits(String host, String authorization);
+
+    /** Whether these credentials are not checked for now, because too many were wrong. */
+    default boolean isThrottled(String host, String authorization) {
+      return false;
+    }
   }
 
   private final HttpEndpoint endpoint;
@@ -87,7 +92,7 @@ public final class MetricsServer implements AutoCloseable {
     this.readers = readers;
     this.sources = sources;
     this.unready = unready;
-    this.endpoint = HttpEndpoint.listen(address, TIMEOUT, new Paths(others));
+    this.endpoint = HttpEndpoint.listen(address, new Paths(others));
   }
 
   /** Answers this server's own paths, and leaves all else to {@code others}. */
@@ -111,6 +116,11 @@ public final class MetricsServer implements AutoCloseable {
       }
       String host = ((InetSocketAddress) client.remoteAddress()).getAddress().getHostAddress();
       return PATHS.contains(path) ? answer(host, path, request) : others.handle(client, request);
+    }
+
+    @Override
+    public Duration idleTimeout() {
+      return others.idleTimeout();
     }
 
     @Override
@@ -172,12 +182,20 @@ public final class MetricsServer implements AutoCloseable {
 
   private CompletionStage<FullHttpResponse> answer(String host, String path, HttpRequest request) {
     if (!request.method().equals(HttpMethod.GET)) {
-      return completedStage(empty(METHOD_NOT_ALLOWED));
+      FullHttpResponse refusal = empty(METHOD_NOT_ALLOWED);
+      refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+      return completedStage(refusal);
     }
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     BooleanSupplier admitted = () -> readers.admits(host, authorization);
     if (path.equals("/metrics")) {
-      return onWorker(() -> admitted.getAsBoolean() ? metrics() : unauthorized());
+      return onWorker(
+          () -> {
+            if (readers.isThrottled(host, authorization)) {
+              return throttled();
+            }
+            return admitted.getAsBoolean() ? metrics() : unauthorized();
+          });
     }
     String missing = path.equals("/ready") ? unready.get() : null;
     if (path.equals("/health") && wantsJson(request)) {
@@ -195,7 +213,7 @@ public final class MetricsServer implements AutoCloseable {
   }
 
   private static boolean wantsJson(HttpRequest request) {
-    return request.headers().get(HttpHeaderNames.ACCEPT, "").contains("application/json");
+    return AcceptHeader.prefers(request.headers(), "application/json", "text/plain");
   }
 
   private CompletionStage<FullHttpResponse> onWorker(Supplier<FullHttpResponse> slow) {
@@ -220,6 +238,13 @@ public final class MetricsServer implements AutoCloseable {
     FullHttpResponse response =
         say(UNAUTHORIZED, "NOAUTH a user who may call INFO, and its password, are required");
     response.headers().set("WWW-Authenticate", "Basic realm=\"pontoon\"");
+    return response;
+  }
+
+  private static FullHttpResponse throttled() {
+    FullHttpResponse response =
+        say(HttpResponseStatus.TOO_MANY_REQUESTS, "too many wrong passwords; retry in 10 s");
+    response.headers().set(HttpHeaderNames.RETRY_AFTER, 10);
     return response;
   }
 

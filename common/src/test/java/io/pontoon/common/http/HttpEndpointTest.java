@@ -2,10 +2,18 @@ package io.pontoon.common.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.pontoon.common.metrics.MetricsServer;
 import java.io.IOException;
@@ -14,8 +22,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -88,16 +100,134 @@ final class HttpEndpointTest {
     }
   }
 
+  /** Answers with the method, the target, the host and the body. */
+  private static HttpEndpoint echo(Duration idleTimeout) throws IOException {
+    return HttpEndpoint.listen(
+        new InetSocketAddress(LOOPBACK, 0),
+        new HttpEndpoint.Handler() {
+          @Override
+          public CompletionStage<FullHttpResponse> handle(Channel client, FullHttpRequest request) {
+            String text =
+                "<%s %s %s %s>\n"
+                    .formatted(
+                        request.method(),
+                        request.uri(),
+                        request.headers().get("host"),
+                        request.content().toString(US_ASCII));
+            return CompletableFuture.completedStage(
+                new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1,
+                    HttpResponseStatus.OK,
+                    Unpooled.copiedBuffer(text, US_ASCII)));
+          }
+
+          @Override
+          public Duration idleTimeout() {
+            return idleTimeout;
+          }
+        });
+  }
+
   @Test
   void anIncompleteRequestTimesOut() throws Exception {
-    HttpEndpoint.Handler ok =
-        (_, _) ->
-            CompletableFuture.completedStage(
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK));
-    try (HttpEndpoint endpoint =
-        HttpEndpoint.listen(new InetSocketAddress(LOOPBACK, 0), Duration.ofMillis(50), ok)) {
-      assertTrue(statuses(send(endpoint.port(), "")).isEmpty());
+    try (HttpEndpoint endpoint = echo(Duration.ofMillis(50))) {
+      for (String part : HALF_SENT) {
+        assertTrue(statuses(send(endpoint.port(), part)).isEmpty());
+      }
     }
+  }
+
+  @Test
+  void aRequestThatKeepsArrivingOutlastsTheIdleTimeoutButNotForEver() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.freezeTime();
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(),
+            new HttpConnection(channel, new HttpConnections(), MetricsServer.NO_OTHER_PATHS));
+    for (String part : List.of("PUT / HT", "TP/1.1\r\nContent-Length: 9\r\n", "\r\n1", "2", "3")) {
+      assertTrue(channel.isOpen(), part);
+      channel.writeInbound(Unpooled.copiedBuffer(part, US_ASCII));
+      channel.advanceTimeBy(70, TimeUnit.SECONDS);
+      channel.runPendingTasks();
+    }
+    assertFalse(channel.isOpen());
+  }
+
+  @Test
+  void aLongPipelineIsAnsweredInFull() throws Exception {
+    String requests = "GET /health HTTP/1.1\r\n\r\n".repeat(500) + get("/health");
+    try (MetricsServer server = MetricsServer.start("127.0.0.1", 0, List.of())) {
+      assertEquals(Collections.nCopies(501, "200"), statuses(send(server.port(), requests)));
+    }
+  }
+
+  @Test
+  void headIsGetWithoutTheBodyAndAnAbsoluteTargetNamesTheHost() throws Exception {
+    String requests =
+        "PUT /a HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx"
+            + "HEAD /b HTTP/1.1\r\n\r\n"
+            + "GET http://db.example:80?c HTTP/1.0\r\nHost: other\r\n\r\n";
+    try (HttpEndpoint endpoint = echo(Duration.ofHours(1))) {
+      String text = text(send(endpoint.port(), requests));
+      assertEquals(
+          List.of("<PUT /a null x>", "<GET /?c db.example:80 >"),
+          text.lines().filter(line -> line.startsWith("<")).toList());
+      assertTrue(text.contains("content-length: " + "<GET /b null >\n".length()), text);
+      String date = "date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT";
+      assertEquals(3, text.lines().filter(line -> line.matches(date)).count(), text);
+    }
+  }
+
+  @Test
+  void aBodyThatIsNotThePlainContentIsRefused() throws Exception {
+    String put = "PUT / HTTP/1.1\r\n%s\r\n\r\n%s";
+    String requests =
+        put.formatted("Content-Encoding: GZip\r\nContent-Length: 1", "x")
+            + put.formatted("Content-Range: bytes 0-0/2\r\nContent-Length: 1", "x")
+            + put.formatted("Transfer-Encoding: gzip, chunked", "1\r\nx\r\n0\r\n\r\n")
+            + put.formatted("Content-Encoding: identity\r\nContent-Length: 1", "x")
+            + put.formatted("Transfer-Encoding: gzip", get("/"));
+    try (HttpEndpoint endpoint = echo(Duration.ofHours(1))) {
+      assertEquals(
+          List.of("415", "400", "501", "200", "400"), statuses(send(endpoint.port(), requests)));
+    }
+  }
+
+  @Test
+  void refusalsHaveTheirOwnStatusAndHeaders() throws Exception {
+    try (MetricsServer server = MetricsServer.start("127.0.0.1", 0, List.of())) {
+      String large = "a".repeat(100_000);
+      assertEquals(List.of("414"), statuses(send(server.port(), get("/" + large))));
+      assertEquals(
+          List.of("431"),
+          statuses(send(server.port(), "GET / HTTP/1.1\r\nX: " + large + "\r\n\r\n")));
+      String refusal = text(send(server.port(), "PUT /health HTTP/1.0\r\n\r\n"));
+      assertTrue(refusal.contains("allow: GET, HEAD"), refusal);
+    }
+  }
+
+  @Test
+  void theAcceptHeaderRanksTypes() {
+    Map.of(
+            "application/json", true,
+            "text/plain, Application/JSON", true,
+            "application/json; q=0", false,
+            "application/json;q=0.5, text/*", false,
+            "application/json;q=0.5, */*;q=.1", true,
+            "text/plain;q=0, */*", true,
+            "application/json-seq", false,
+            "*/*", false)
+        .forEach(
+            (header, json) ->
+                assertEquals(
+                    json,
+                    AcceptHeader.prefers(
+                        new DefaultHttpHeaders().add("accept", header),
+                        "application/json",
+                        "text/plain"),
+                    header));
   }
 
   private static String get(String path) {
@@ -113,8 +243,12 @@ final class HttpEndpointTest {
   }
 
   /** Reads until the server closes. */
+  private static String text(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+  }
+
   private static List<String> statuses(Socket socket) throws IOException {
-    return new String(socket.getInputStream().readAllBytes(), US_ASCII)
+    return text(socket)
         .lines()
         .filter(line -> line.startsWith("HTTP/1.1 "))
         .map(line -> line.substring(9, 12))

@@ -225,7 +225,8 @@ public final class Components {
       Router door = door(config, tls, node);
       Function<String, Account> accounts =
           door != null ? door.access()::account : name -> Account.find(node.map().users(), name);
-      return new RunningNode(node, door, readers(config.get(AuthConfig.METRICS_AUTH), accounts));
+      return new RunningNode(
+          node, door, readers(config.get(AuthConfig.METRICS_AUTH), accounts, door));
     } catch (StartupException refused) {
       node.close();
       throw refused;
@@ -244,12 +245,18 @@ public final class Components {
                 .users()
                 .filter(users -> !configured || users.revision() > 0)
                 .map(users -> Account.find(users, name))
-                .orElse(null));
+                .orElse(null),
+        null);
   }
 
-  private static MetricsServer.Readers readers(Switch auth, Function<String, Account> accounts) {
+  /** {@code router} records failed logins; null for a node without a client port. */
+  private static MetricsServer.Readers readers(
+      Switch auth, Function<String, Account> accounts, Router router) {
     return auth == Switch.ON
-        ? new BasicAuth(accounts, Clock.system())
+        ? new BasicAuth(
+            accounts,
+            router == null ? (_, _) -> {} : router.newLoginFailureRecorder(),
+            Clock.system())
         : MetricsServer.Readers.ANYBODY;
   }
 
@@ -313,7 +320,7 @@ public final class Components {
             router,
             tls.clients()));
     return new RunningRouter(
-        router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account));
+        router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account, router));
   }
 
   /**

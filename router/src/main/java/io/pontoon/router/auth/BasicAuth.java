@@ -9,6 +9,7 @@ import io.pontoon.common.metrics.MetricsServer;
 import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -22,11 +23,17 @@ public final class BasicAuth implements MetricsServer.Readers {
   private static final long DELAY_NANOS_MAX = 100_000_000;
 
   private final Function<String, Account> accounts;
+  private final BiConsumer<String, String> onFailure;
   private final Passwords passwords;
 
-  /** {@code accounts}: by name; null for none. */
-  public BasicAuth(Function<String, Account> accounts, Clock clock) {
+  /**
+   * @param accounts by name; null for none
+   * @param onFailure gets the host and the user name of each failed login
+   */
+  public BasicAuth(
+      Function<String, Account> accounts, BiConsumer<String, String> onFailure, Clock clock) {
     this.accounts = accounts;
+    this.onFailure = onFailure;
     this.passwords = new Passwords(clock);
   }
 
@@ -37,20 +44,31 @@ public final class BasicAuth implements MetricsServer.Readers {
       return anonymous != null && anonymous.user().isOpen() && mayRead(anonymous.user());
     }
     String[] credentials = credentials(authorization).split(":", 2);
-    String name = credentials[0].isEmpty() ? User.DEFAULT : credentials[0];
-    Account account = accounts.apply(name);
-    Passwords.Origin origin = new Passwords.Origin(host, name);
-    if (credentials.length < 2
-        || account == null
-        || passwords.delayNanos(origin) >= DELAY_NANOS_MAX) {
+    if (credentials.length < 2 || isThrottled(host, authorization)) {
       return false;
     }
+    Account account = accounts.apply(credentials[0].isEmpty() ? User.DEFAULT : credentials[0]);
     byte[] digest = PasswordHash.digest(credentials[1].getBytes(StandardCharsets.ISO_8859_1));
-    if (!passwords.verify(account.user(), digest)) {
+    // An unknown user counts as a failure too, or the throttling would reveal which users exist.
+    if (account == null || !passwords.verify(account.user(), digest)) {
+      Passwords.Origin origin = origin(host, authorization);
       passwords.failed(origin);
+      onFailure.accept(host, origin.user());
       return false;
     }
     return mayRead(account.user());
+  }
+
+  @Override
+  public boolean isThrottled(String host, String authorization) {
+    return authorization != null
+        && passwords.delayNanos(origin(host, authorization)) >= DELAY_NANOS_MAX;
+  }
+
+  private static Passwords.Origin origin(String host, String authorization) {
+    String name = credentials(authorization).split(":", 2)[0];
+    return new Passwords.Origin(
+        host, name.isEmpty() ? User.DEFAULT : name.substring(0, Math.min(name.length(), 256)));
   }
 
   /** Empty when the header is of another kind. */

@@ -14,6 +14,7 @@ import com.google.gson.stream.JsonToken;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.pontoon.common.http.AcceptHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -84,9 +85,14 @@ final class ApiRequest {
     return bytes.toByteArray();
   }
 
-  /** The key at the end of the path. It may contain slashes. */
+  /** The key at the end of the path, where it may contain slashes, or in {@code name}. */
   byte[] key() {
-    return requireKey(decode(path.substring(route.prefix().length())));
+    return requireKey(
+        route.hasKeyInPath() ? decode(path.substring(route.prefix().length())) : bytes("name"));
+  }
+
+  Precondition precondition() {
+    return Precondition.of(http.headers());
   }
 
   static byte[] requireKey(byte[] key) {
@@ -130,8 +136,9 @@ final class ApiRequest {
     return text;
   }
 
-  boolean accepts(String type) {
-    return http.headers().get(HttpHeaderNames.ACCEPT, "").contains(type);
+  /** Whether the client prefers this type to JSON. */
+  boolean prefers(String type) {
+    return AcceptHeader.prefers(http.headers(), type, JSON);
   }
 
   boolean hasType(String type) {

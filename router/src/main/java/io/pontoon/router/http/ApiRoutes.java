@@ -25,6 +25,9 @@ final class ApiRoutes {
           route("GET keys/{key}", COUNTED, READ, KeyApi::getCounted),
           route("PUT keys/{key}", COUNTED, WRITE, KeyApi::put),
           route("DELETE keys/{key}", COUNTED, DELETE, KeyApi::deleteCounted),
+          route("GET key", COUNTED, "name " + READ, KeyApi::getCounted),
+          route("PUT key", COUNTED, "name " + WRITE, KeyApi::put),
+          route("DELETE key", COUNTED, "name " + DELETE, KeyApi::deleteCounted),
           route("GET keys", PLAIN, SCAN, KeyScan::run),
           route("GET scan", PLAIN, SCAN, KeyScan::run),
           route("POST keys", COUNTED, WRITE, KeyApi::getOrSetBatch),
@@ -40,6 +43,9 @@ final class ApiRoutes {
           route("POST cluster/join", PLAIN, "leader node_id address", ClusterApi::join),
           route("POST cluster/add-node", PLAIN, "", ClusterApi::addNode),
           route("POST cluster/remove-node", PLAIN, "", ClusterApi::removeNode),
+          route("GET node/health", COUNTED, "", ClusterApi::nodeHealth),
+          route("GET node/leader", COUNTED, "group", ClusterApi::nodeLeader),
+          route("POST node/transfer-leadership", PLAIN, TRANSFER, ClusterApi::transfer),
           route("GET openapi.json", PLAIN, "", Resources.file("openapi.json", ApiRequest.JSON)));
 
   private ApiRoutes() {}

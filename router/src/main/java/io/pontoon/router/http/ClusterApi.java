@@ -49,8 +49,27 @@ final class ClusterApi {
   }
 
   static CompletableFuture<FullHttpResponse> leader(ApiRequest request, GateClient client) {
+    return leaderOf(group(request), client).thenApply(Responses::success);
+  }
+
+  static CompletableFuture<FullHttpResponse> nodeLeader(ApiRequest request, GateClient client) {
+    return leaderOf(group(request), client)
+        .thenApply(body -> Responses.counted(client.map(), body, 1, List.of()));
+  }
+
+  /** Healthy means that this router has a map and knows a leader of the meta group. */
+  static CompletableFuture<FullHttpResponse> nodeHealth(ApiRequest request, GateClient client) {
+    return leaderOf(GroupInfo.META, client)
+        .thenApply(
+            body -> {
+              body.addProperty("healthy", true);
+              return Responses.counted(client.map(), body, 1, List.of());
+            });
+  }
+
+  private static CompletableFuture<JsonObject> leaderOf(long group, GateClient client) {
     return client
-        .call(words("LEADER", group(request)))
+        .call(words("LEADER", group))
         .thenApply(
             reply -> {
               if (reply.field("leader_id").isNil()) {
@@ -58,7 +77,7 @@ final class ClusterApi {
               }
               JsonObject data = new JsonObject();
               data.addProperty("leader", reply.field("leader_id").text());
-              return Responses.success(data);
+              return data;
             });
   }
 

@@ -18,6 +18,7 @@ import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.console.ConsoleState;
 import io.pontoon.router.request.RouterLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +42,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
   private final AccessGuard guard;
   private final List<GateClients> fronts;
   private final List<Route> routes;
+  private final Duration idleTimeout;
   private int nextFront;
 
   /** {@code tls}: that of the client port; null when it has none. */
@@ -52,6 +54,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
       Supplier<List<Member>> members) {
     this.tls = tls;
     this.access = access;
+    this.idleTimeout = Duration.ofMillis(config.get(RouterConfig.HTTP_IDLE_TIMEOUT));
     this.guard = new AccessGuard(config, tls != null && !tls.allowsPlain());
     this.fronts = loops.stream().map(GateClients::new).toList();
     this.routes = new ArrayList<>(ApiRoutes.ALL);
@@ -95,9 +98,22 @@ public final class HttpFront implements HttpEndpoint.Handler {
             _ ->
                 completedFuture(identity)
                     .thenCompose(client::begin)
-                    .thenCompose(_ -> route.operation().run(request, client))
+                    .thenCompose(_ -> runIfConditionHolds(route, request, client))
                     .handle((response, thrown) -> finish(route, client, response, thrown)),
             client.loop().scheduler());
+  }
+
+  private static CompletionStage<FullHttpResponse> runIfConditionHolds(
+      Route route, ApiRequest request, GateClient client) {
+    Precondition condition = request.precondition();
+    if (condition == Precondition.NONE || route.writesOneKey()) {
+      return route.operation().run(request, client);
+    }
+    if (!route.method().equals("GET")) {
+      throw new ApiException(
+          412, "If-Match and If-None-Match apply only to a single key; nothing was changed");
+    }
+    return route.operation().run(request, client).thenApply(condition::afterRead);
   }
 
   private static FullHttpResponse finish(
@@ -124,7 +140,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
     String allowed =
         routes.stream()
             .filter(route -> route.matches(path))
-            .map(Route::method)
+            .map(route -> route.method().equals("GET") ? "GET, HEAD" : route.method())
             .collect(Collectors.joining(", "));
     if (allowed.isEmpty()) {
       return rejection(
@@ -147,6 +163,11 @@ public final class HttpFront implements HttpEndpoint.Handler {
     var _ =
         channel.closeFuture().addListener(_ -> client.loop().scheduler().execute(client::leave));
     return client;
+  }
+
+  @Override
+  public Duration idleTimeout() {
+    return idleTimeout;
   }
 
   @Override

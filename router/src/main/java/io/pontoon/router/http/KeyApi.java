@@ -37,7 +37,7 @@ final class KeyApi {
         .thenApply(
             value -> {
               byte[] bytes = found(value);
-              return request.accepts(ApiRequest.BINARY)
+              return request.prefers(ApiRequest.BINARY)
                   ? Responses.of(HttpResponseStatus.OK, ApiRequest.BINARY, bytes)
                   : values(request, client, List.of(key), List.of(value));
             });
@@ -74,15 +74,54 @@ final class KeyApi {
   static CompletableFuture<FullHttpResponse> set(ApiRequest request, GateClient client) {
     JsonObject body = request.json("key", "value");
     List<byte[]> command = setCommand(request, key(request, body.get("key")), value(request, body));
-    return client.call(write(request, command)).thenApply(_ -> Responses.success("OK"));
+    return setOne(request, client, command).thenApply(_ -> Responses.success("OK"));
   }
 
   static CompletableFuture<FullHttpResponse> put(ApiRequest request, GateClient client) {
     byte[] value =
         request.hasType(ApiRequest.BINARY) ? request.body() : value(request, request.json("value"));
-    return client
-        .call(write(request, setCommand(request, request.key(), value)))
+    return setOne(request, client, setCommand(request, request.key(), value))
         .thenApply(_ -> done(client, 1, List.of()));
+  }
+
+  private static CompletableFuture<?> setOne(
+      ApiRequest request, GateClient client, List<byte[]> set) {
+    Precondition condition = request.precondition();
+    set.addAll(
+        switch (condition) {
+          case NONE -> words();
+          case EXISTS -> words("XX");
+          case ABSENT -> words("NX");
+          case IMPOSSIBLE -> throw condition.failed();
+        });
+    return client
+        .call(write(request, set))
+        .thenAccept(
+            reply -> {
+              if (reply.isNil()) {
+                throw condition.failed();
+              }
+            });
+  }
+
+  /** Completes with whether the key existed. */
+  private static CompletableFuture<Boolean> deleteOne(ApiRequest request, GateClient client) {
+    Precondition condition = request.precondition();
+    if (condition == Precondition.IMPOSSIBLE) {
+      throw condition.failed();
+    }
+    // A key that must be absent leaves nothing to delete.
+    String command = condition == Precondition.ABSENT ? "EXISTS" : "DEL";
+    return client
+        .call(write(request, words(command, request.key())))
+        .thenApply(
+            count -> {
+              boolean existed = count.number() > 0;
+              if (condition == (existed ? Precondition.ABSENT : Precondition.EXISTS)) {
+                throw condition.failed();
+              }
+              return existed;
+            });
   }
 
   static CompletableFuture<FullHttpResponse> getOrSetBatch(ApiRequest request, GateClient client) {
@@ -111,18 +150,15 @@ final class KeyApi {
   }
 
   static CompletableFuture<FullHttpResponse> delete(ApiRequest request, GateClient client) {
-    return client
-        .call(write(request, words("DEL", request.key())))
-        .thenApply(_ -> Responses.success("OK"));
+    return deleteOne(request, client).thenApply(_ -> Responses.success("OK"));
   }
 
   static CompletableFuture<FullHttpResponse> deleteCounted(ApiRequest request, GateClient client) {
     boolean mustExist = mustExist(request);
-    return client
-        .call(write(request, words("DEL", request.key())))
+    return deleteOne(request, client)
         .thenApply(
-            deleted -> {
-              if (mustExist && deleted.number() == 0) {
+            existed -> {
+              if (mustExist && !existed) {
                 throw new ApiException(404, "Key not found");
               }
               return done(client, 1, List.of());

@@ -4,6 +4,7 @@ import static io.pontoon.router.http.GateClient.words;
 
 import com.google.gson.JsonObject;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.pontoon.common.acl.PasswordHash;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Base64;
@@ -29,9 +30,15 @@ final class KeyScan {
   /** Bounds the work of one request for a rare prefix. */
   private static final int CALLS_MAX = 1000;
 
-  /** The start of a call; within a call also its COUNT, its end and the last key returned. */
+  /** A longer last key is replaced by its digest, so that the cursor fits into a URL. */
+  private static final int CURSOR_KEY_BYTES_MAX = 256;
+
+  /**
+   * The start of a call; within a call also its COUNT, its end and the last key returned, or a
+   * tilde and that key's digest.
+   */
   private static final Pattern CURSOR =
-      Pattern.compile("([0-9]{1,20})(?:\\.([1-9][0-9]{0,3})\\.([0-9]{1,20})\\.([\\w-]*))?");
+      Pattern.compile("([0-9]{1,20})(?:\\.([1-9][0-9]{0,3})\\.([0-9]{1,20})\\.(~?)([\\w-]*))?");
 
   private final ApiRequest request;
   private final GateClient client;
@@ -46,6 +53,7 @@ final class KeyScan {
   private String end = "";
 
   private byte[] lastKey = {};
+  private boolean isDigest;
 
   private KeyScan(ApiRequest request, GateClient client) {
     this.request = request;
@@ -76,14 +84,15 @@ final class KeyScan {
 
   private void resumeAt(String cursor) {
     Matcher parts = CURSOR.matcher(cursor);
-    if (!parts.matches() || (parts.group(4) != null && parts.group(4).length() % 4 == 1)) {
+    if (!parts.matches() || (parts.group(5) != null && parts.group(5).length() % 4 == 1)) {
       throw new ApiException(400, "invalid cursor; pass the cursor of the previous page unchanged");
     }
     start = parts.group(1);
     if (parts.group(2) != null) {
       count = Integer.parseInt(parts.group(2));
       end = parts.group(3);
-      lastKey = Base64.getUrlDecoder().decode(parts.group(4));
+      isDigest = !parts.group(4).isEmpty();
+      lastKey = Base64.getUrlDecoder().decode(parts.group(5));
     }
   }
 
@@ -104,9 +113,14 @@ final class KeyScan {
     }
     NavigableSet<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
     reply.elements().getLast().elements().forEach(key -> found.add(key.bytes()));
-    for (byte[] key : repeats ? found.tailSet(lastKey, false) : found) {
+    for (byte[] key : repeats ? afterLastKey(found) : found) {
       if (keys.size() == limit) {
-        String last = Base64.getUrlEncoder().withoutPadding().encodeToString(lastKey);
+        boolean isLong = lastKey.length > CURSOR_KEY_BYTES_MAX;
+        String last =
+            (isLong ? "~" : "")
+                + Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(isLong ? PasswordHash.digest(lastKey) : lastKey);
         return CompletableFuture.completedFuture(start + "." + count + "." + next + "." + last);
       }
       keys.add(key);
@@ -117,6 +131,18 @@ final class KeyScan {
     }
     start = next;
     return collect();
+  }
+
+  /** If the key with the cursor's digest was deleted, all are returned again. */
+  private NavigableSet<byte[]> afterLastKey(NavigableSet<byte[]> found) {
+    if (!isDigest) {
+      return found.tailSet(lastKey, false);
+    }
+    return found.stream()
+        .filter(key -> Arrays.equals(PasswordHash.digest(key), lastKey))
+        .findFirst()
+        .map(key -> found.tailSet(key, false))
+        .orElse(found);
   }
 
   private CompletableFuture<FullHttpResponse> page(String cursor) {

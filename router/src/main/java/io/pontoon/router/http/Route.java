@@ -31,13 +31,23 @@ record Route(String method, String path, Form form, List<String> parameters, Ope
     CompletableFuture<FullHttpResponse> run(ApiRequest request, GateClient client);
   }
 
+  /** Whether its operation writes one key, and evaluates a {@link Precondition} atomically. */
+  boolean writesOneKey() {
+    return !method.equals("GET")
+        && (hasKeyInPath() || path.endsWith("/key") || path.endsWith("/v1/set"));
+  }
+
+  boolean hasKeyInPath() {
+    return path.endsWith(KEY);
+  }
+
   /** The path before its key. */
   String prefix() {
     return path.substring(0, path.length() - KEY.length());
   }
 
   boolean matches(String requested) {
-    return path.endsWith(KEY)
+    return hasKeyInPath()
         ? requested.regionMatches(0, path, 0, path.length() - KEY.length())
         : requested.equals(path);
   }

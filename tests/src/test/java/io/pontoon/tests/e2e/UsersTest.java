@@ -333,6 +333,30 @@ class UsersTest {
     assertEquals(200, page("/health", null).statusCode());
   }
 
+  @Test
+  void wrongPasswordsAtMetricsAreLoggedCountedAndThrottled() throws Exception {
+    call(admin, "ACL SETUSER guessed on >g +info");
+    call(admin, "ACL SETUSER counter on >c +info");
+    for (String user : List.of("guessed", "unknown")) {
+      long before = authFailures();
+      for (int i = 0; i < 10; i++) {
+        assertEquals(401, page("/metrics", user + ":wrong").statusCode());
+      }
+      assertEquals(429, page("/metrics", user + ":g").statusCode());
+      assertEquals(before + 10, authFailures());
+      assertTrue(admin.call("ACL", "LOG", "1").toString().contains(user));
+    }
+  }
+
+  private static long authFailures() throws Exception {
+    return page("/metrics", "counter:c")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("pontoon_auth_failures_total"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
   private static HttpResponse<String> page(String path, String credentials) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + METRICS_PORT + path));

@@ -121,7 +121,9 @@ final class HttpRouter implements AutoCloseable {
     return new Response(
         status,
         headers,
-        new String(in.readNBytes(Integer.parseInt(headers.get("content-length"))), ISO_8859_1));
+        new String(
+            in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0"))),
+            ISO_8859_1));
   }
 
   private static String line(InputStream in) throws IOException {

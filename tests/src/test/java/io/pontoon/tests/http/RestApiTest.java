@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -115,6 +116,11 @@ final class RestApiTest {
     assertResponse(200, "'success_count':1", call("DELETE keys/k?error_on_not_exists=true"));
     assertResponse(404, "'code':5", call("DELETE keys/k?error_on_not_exists=true"));
     assertResponse(200, "'code':0", call("DELETE keys/k"));
+    assertResponse(200, "'code':0", json("PUT key?name=a//../b", "{'value':'v'}"));
+    assertEquals("v", router.resp("GET", "a//../b"));
+    assertResponse(200, "'key':'a//../b'", call("GET key?name=a%2F%2F..%2Fb"));
+    assertResponse(200, "'code':0", call("DELETE key?name=a//../b&error_on_not_exists=true"));
+    assertResponse(400, "Key is required", call("GET key"));
   }
 
   private static void batches() {
@@ -141,6 +147,9 @@ final class RestApiTest {
     assertEquals(
         "200 {'success':true,'data':{'leader':'node1'}}", call("GET cluster/leader").shown());
     assertResponse(200, "'id':'node1'", call("GET cluster/members"));
+    assertResponse(200, "'healthy':true", call("GET node/health"));
+    assertResponse(200, "'leader':'node1'", call("GET node/leader"));
+    assertResponse(200, "initiated", call("POST node/transfer-leadership?target=1"));
     assertResponse(
         200, "Leadership transfer initiated", call("POST cluster/transfer-leadership?target=1"));
     assertResponse(404, "no such node", call("POST cluster/transfer-leadership?target=node9"));
@@ -175,6 +184,49 @@ final class RestApiTest {
       }
       assertResponse(200, "Successfully removed node node2", removal);
     }
+  }
+
+  @Test
+  void aFailedPreconditionChangesNothing() {
+    String absent = "If-None-Match: *";
+    String exists = "If-Match: *";
+    assertResponse(412, "does not exist", json("PUT keys/if", "{'value':'0'}", exists));
+    assertResponse(412, "does not exist", call("DELETE keys/if", exists));
+    assertEquals(200, json("PUT keys/if?ttl=900", "{'value':'1'}", absent).status());
+    for (String header : List.of(absent, "If-Match: \"tag\"")) {
+      assertEquals(412, json("PUT keys/if", "{'value':'2'}", header).status());
+      assertEquals(412, json("PUT key?name=if", "{'value':'2'}", header).status());
+      assertEquals(412, json("POST set", "{'key':'if','value':'2'}", header).status());
+      assertEquals(412, json("PUT keys", "{'kvs':[{'key':'if','value':'2'}]}", header).status());
+      assertEquals(412, call("DELETE keys/if", header).status());
+      assertEquals(412, call("DELETE delete/if", header).status());
+    }
+    assertEquals(412, call("GET keys/if", "If-Match: \"tag\"").status());
+    assertEquals(304, router.send("GET /api/v1/keys/if", new byte[0], absent).status());
+    assertEquals("1", router.resp("GET", "if"));
+    assertEquals(200, json("PUT keys/if", "{'value':'3'}", exists).status());
+    assertResponse(200, "'value':'3'", call("GET keys/if", "If-None-Match: \"tag\""));
+    assertEquals(200, call("DELETE keys/if", exists).status());
+    assertEquals("0", router.resp("EXISTS", "if"));
+  }
+
+  @Test
+  void theCursorAfterALongKeyFitsIntoAUrl() {
+    Set<String> keys = new TreeSet<>();
+    for (int i = 0; i < 5; i++) {
+      keys.add("long:" + "k".repeat(20_000) + i);
+    }
+    keys.forEach(key -> router.resp("SET", key, "v"));
+    List<String> found = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonObject page =
+          call("GET scan?prefix=long:&limit=1&cursor=" + cursor).json().getAsJsonObject("data");
+      found.addAll(page.getAsJsonObject("items").keySet());
+      cursor = page.has("cursor") ? page.get("cursor").getAsString() : "";
+    } while (!cursor.isEmpty());
+    assertEquals(List.copyOf(keys), found.stream().sorted().toList());
+    keys.forEach(key -> router.resp("DEL", key));
   }
 
   @Test

@@ -26,10 +26,8 @@ final class FileDisk implements Disk {
   }
 
   static FileDisk lock(Path directory) throws IOException {
-    Files.createDirectories(directory);
-    FileChannel channel =
-        FileChannel.open(
-            directory.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    PrivateFiles.createDirectory(directory);
+    FileChannel channel = PrivateFiles.open(directory.resolve(LOCK_FILE));
     if (!tryLock(channel)) {
       channel.close();
       throw new DirectoryLockedException(directory.toString());
@@ -53,11 +51,9 @@ final class FileDisk implements Disk {
   @Override
   public DiskFile open(String name) throws IOException {
     Path path = resolve(name);
-    return new OpenFile(
-        name,
-        path,
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    FileChannel channel = PrivateFiles.open(path);
+    PrivateFiles.restrict(path); // an earlier release may have created it
+    return new OpenFile(name, path, channel);
   }
 
   @Override
@@ -112,6 +108,7 @@ final class FileDisk implements Disk {
       Files.createDirectory(below);
       syncDirectory();
     }
+    PrivateFiles.restrict(below);
     return new FileDisk(below, null);
   }
 

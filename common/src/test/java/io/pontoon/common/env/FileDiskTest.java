@@ -9,8 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.env.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,5 +83,25 @@ class FileDiskTest {
     assertThrows(Disk.DirectoryLockedException.class, sim::lock);
     sim.crash(SimDisk.Loss.EVERYTHING, () -> 0);
     sim.lock();
+  }
+
+  @Test
+  void onlyTheOwnerCanReadTheData(@TempDir Path parent) throws IOException {
+    Path data = Files.createDirectory(parent.resolve("data"));
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+    try (Disk disk = FileDisk.lock(data)) {
+      Path old = Files.createFile(data.resolve("old"));
+      Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rw-r--r--"));
+      disk.open("old").close();
+      disk.directory("wal").open("segment").close();
+    }
+    try (Stream<Path> paths = Files.walk(data)) {
+      for (Path path : paths.toList()) {
+        assertEquals(
+            Files.isDirectory(path) ? "rwx------" : "rw-------",
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(path)),
+            path.toString());
+      }
+    }
   }
 }

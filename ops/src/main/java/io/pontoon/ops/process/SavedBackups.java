@@ -2,6 +2,7 @@ package io.pontoon.ops.process;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.env.PrivateFiles;
 import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
@@ -58,7 +59,9 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
   /** Returns the call that reports the result; by then the next backup may begin. */
   private Runnable write(Path file, Consumer<String> saved, Consumer<Failure> failed) {
     try {
-      Files.createDirectories(file.getParent());
+      if (!Files.isDirectory(file.getParent())) {
+        PrivateFiles.createDirectory(file.getParent());
+      }
       Access access =
           new Access(
               tls == null ? null : tls.self(),

@@ -8,9 +8,11 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A blocking connection that speaks RESP, plain enough to send what no client library would, and to
@@ -30,9 +32,13 @@ public final class RespConnection implements AutoCloseable {
   private final OutputStream out;
   private final ReplyParser replies;
 
+  /** With TLS 1.3, a server that rejects the client closes only after the handshake. */
+  private volatile boolean awaitsTlsVerdict;
+
   private RespConnection(String server, Socket socket, Socket secured) throws IOException {
     this.server = server;
     this.socket = socket;
+    this.awaitsTlsVerdict = secured instanceof SSLSocket;
     this.in = new BufferedInputStream(secured.getInputStream(), 1 << 16);
     this.out = secured.getOutputStream();
     this.replies = new ReplyParser(in);
@@ -127,7 +133,7 @@ public final class RespConnection implements AutoCloseable {
     try {
       out.write(bytes, 0, count);
     } catch (IOException e) {
-      throw new ServerException(server + " is gone", e);
+      throw failed(server + " is gone", e);
     }
   }
 
@@ -211,17 +217,32 @@ public final class RespConnection implements AutoCloseable {
 
   private <T> T reading(Read<T> step) {
     try {
-      return step.read();
+      T value = step.read();
+      if (awaitsTlsVerdict) {
+        awaitsTlsVerdict = false;
+      }
+      return value;
     } catch (IOException e) {
-      throw new ServerException("cannot read from " + server, e);
+      throw failed("cannot read from " + server, e);
     }
+  }
+
+  private ServerException failed(String action, IOException cause) {
+    boolean isRejected = awaitsTlsVerdict && !(cause instanceof SocketTimeoutException);
+    return new ServerException(
+        isRejected
+            ? server
+                + " closed the connection after the TLS handshake, perhaps for want of a valid"
+                + " client certificate"
+            : action,
+        cause);
   }
 
   /** Reads until the other side closes; returns what it said before. */
   public String readToEnd() {
     try {
       return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-    } catch (java.net.SocketTimeoutException e) {
+    } catch (SocketTimeoutException e) {
       throw new ServerException(server + " keeps the connection open", e);
     } catch (IOException e) {
       // Reset: the other side closed while bytes of ours were still unread there.

@@ -41,6 +41,9 @@ public final class KeyReader implements AutoCloseable {
   private static final Pattern TEMPORARY =
       Pattern.compile("(?s)(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY|MASTERDOWN) .*");
 
+  private static final Pattern NO_SUCH_DATABASE =
+      Pattern.compile("(?i)out of range|invalid DB index|cluster mode|unknown command");
+
   /** Receives one key's reply to DUMP, and its deadline in ms since 1970 or -1. */
   public interface Values {
     void accept(int index, Reply dump, long expireAt);
@@ -80,7 +83,9 @@ public final class KeyReader implements AutoCloseable {
               numbers.add(Integer.parseInt(name.substring(2)));
             }
           }
-          for (int number = 1; info.isError() && exists(place, number); number++) {
+          for (int number = 1;
+              info.isError() && !source.isCluster() && exists(place, number);
+              number++) {
             numbers.add(number);
           }
         });
@@ -105,6 +110,10 @@ public final class KeyReader implements AutoCloseable {
   private boolean exists(HostPort place, int database) {
     try (RespConnection connection = source.at(place).connect(TIMEOUT_MILLIS)) {
       Reply reply = connection.call("SELECT", Integer.toString(database));
+      // Any other error hides whether the database exists.
+      if (reply.isError() && !NO_SUCH_DATABASE.matcher(reply.utf8()).find()) {
+        throw refused(place, "INFO, and SELECT " + database + ",", reply);
+      }
       return !reply.isError() && database < 1 << 10; // some proxies accept any number
     }
   }

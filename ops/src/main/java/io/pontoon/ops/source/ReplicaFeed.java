@@ -103,6 +103,9 @@ public final class ReplicaFeed implements AutoCloseable {
     ReplicaLink.Start start =
         source.start(resumes ? id : NO_HISTORY, current == null ? 0 : current.received());
     wasAccepted = true;
+    if (current != null && start.offset() >= 0) {
+      requireSameHistory(start.id());
+    }
     if (current == null || start.offset() >= 0) {
       current = download(source, start.offset());
     }
@@ -116,6 +119,18 @@ public final class ReplicaFeed implements AutoCloseable {
     while (!isClosed && !current.isSuperseded()) {
       current.append(buffer, source.read(buffer, 0, buffer.length));
       silence.reset();
+    }
+  }
+
+  /** A new snapshot replaces the imported keys, which may be the only copy that is left. */
+  private void requireSameHistory(String newId) {
+    try (SourceServer server = new SourceServer(from)) {
+      if (!newId.equals(id) && !id.equals(server.info("replication").get("master_replid2"))) {
+        throw new SourceException(
+            from.place()
+                + " has come back empty or with other data, as after a restart. Pontoon keeps its"
+                + " keys; to replace them with the source's, import again with --flush");
+      }
     }
   }
 
@@ -154,7 +169,8 @@ public final class ReplicaFeed implements AutoCloseable {
   private void acknowledge(ReplicaLink source) {
     try {
       while (!isClosed) {
-        source.acknowledge(applied.getAsLong());
+        // FAILOVER promotes the first replica that has acknowledged everything, so one byte is not.
+        source.acknowledge(Math.max(0, applied.getAsLong() - 1));
         Timer.pause(ACKNOWLEDGE_MILLIS);
       }
     } catch (ServerException e) {

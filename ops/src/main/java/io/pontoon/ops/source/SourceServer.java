@@ -74,15 +74,39 @@ public final class SourceServer implements AutoCloseable {
     return mode.equals("cluster");
   }
 
-  /** Every user may send HELLO; servers without it have no users who may not send INFO. */
-  private String mode() {
+  /**
+   * Refuses a replica that accepts writes, because it does not pass them on to its own replicas.
+   */
+  public void requireNoWritableReplica() {
+    if (!"replica".equals(hello("role"))) {
+      return;
+    }
+    String readOnly = info("replication").get("slave_read_only");
+    if (!"1".equals(readOnly)) {
+      throw new SourceException(
+          endpoint.place()
+              + (readOnly == null
+                  ? " is a replica that may have writes of its own; allow +info to check that,"
+                  : " is a writable replica, whose own writes are not replicated; use --scan,")
+              + " or import from its master");
+    }
+  }
+
+  /** A field of the reply to HELLO; null if there is none. */
+  private @Nullable String hello(String field) {
     List<Reply> hello = call("HELLO", "2").parts();
     for (int i = 0; hello != null && i + 1 < hello.size(); i += 2) {
-      if (hello.get(i).utf8().equals("mode")) {
+      if (hello.get(i).utf8().equals(field)) {
         return hello.get(i + 1).utf8();
       }
     }
-    return info("server").getOrDefault("redis_mode", "standalone");
+    return null;
+  }
+
+  /** Every user may send HELLO; servers without it have no users who may not send INFO. */
+  private String mode() {
+    String mode = hello("mode");
+    return mode != null ? mode : info("server").getOrDefault("redis_mode", "standalone");
   }
 
   /** The fields of a section of INFO; none if the server does not allow it. */

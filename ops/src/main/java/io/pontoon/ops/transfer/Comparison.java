@@ -163,7 +163,9 @@ public final class Comparison {
     settle(source, target);
     changing.forEach(key -> report.notCompared("keys that kept changing at the source", key));
     if (isBegun) {
-      Functions.of(source).compareWith(Functions.of(target), report);
+      Functions.of(source)
+          .compareWith(
+              Functions.of(target), report, options.has(ImportOptions.Flag.SKIP_UNSUPPORTED));
     }
   }
 

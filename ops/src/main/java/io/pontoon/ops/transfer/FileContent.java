@@ -4,6 +4,7 @@ import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.ops.source.CommandReader;
 import io.pontoon.ops.source.DataFiles;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class FileContent {
   private static final String FIX = "; redis-check-aof --fix cuts a copy of it to its valid part";
+
+  /** {@code redis-cli --rdb -} cannot cut off the mark that ends a diskless transfer. */
+  private static final int MARK_BYTES = 40;
 
   private final DataFiles files;
   private final long size;
@@ -66,7 +70,7 @@ final class FileContent {
     }
   }
 
-  private static void read(
+  private void read(
       Path file,
       RdbInput in,
       boolean isAof,
@@ -78,7 +82,12 @@ final class FileContent {
         Snapshots.read(in, false, keys);
       }
       remedy = FIX;
-      if (!in.isAtEnd()) {
+      if (!isAof && files.size(file) - in.position() == MARK_BYTES) {
+        byte[] rest = in.readBytes(MARK_BYTES);
+        if (!new String(rest, StandardCharsets.ISO_8859_1).matches("[0-9a-f]+")) {
+          readCommands(new RdbInput(rest, 0, rest.length, DumpInput.STRING_MAX), commands);
+        }
+      } else if (!in.isAtEnd()) {
         readCommands(in, commands);
       }
     } catch (RdbException damaged) {

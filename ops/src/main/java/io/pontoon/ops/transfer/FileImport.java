@@ -81,7 +81,7 @@ public final class FileImport {
         report.note(
             "Pontoon also has keys that are not in the file; --flush deletes all keys first");
       }
-      state.reportEvictions(report);
+      state.reportLastEvictions(report);
       resumeExpiry();
       if (options.has(ImportOptions.Flag.COMPARE)) {
         new FileComparison(report, options, messages).compare(content, target);

@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param codes by library name
  * @param refusal the server's error, if it has or may have libraries but does not list them
- * @param hasHidden whether it is known to have libraries that it does not list
  */
 @NullMarked
-record Functions(Map<String, byte[]> codes, @Nullable String refusal, boolean hasHidden) {
+record Functions(Map<String, byte[]> codes, @Nullable String refusal) {
   static final String DIFFERENT = "function libraries that Pontoon lacks or has with other code";
 
   /** Asks a server, or one master of a cluster. */
@@ -31,7 +30,7 @@ record Functions(Map<String, byte[]> codes, @Nullable String refusal, boolean ha
         !info.isError()
             && info.lines().stream().anyMatch(line -> line.matches("number_of_libraries:[1-9].*"));
     boolean mayHaveAny = hasHidden || (info.isError() && !list.utf8().contains("unknown command"));
-    return new Functions(Map.of(), mayHaveAny ? list.utf8().strip() : null, hasHidden);
+    return new Functions(Map.of(), mayHaveAny ? list.utf8().strip() : null);
   }
 
   /** Parses the reply to {@code FUNCTION LIST WITHCODE}; an error has no libraries. */
@@ -48,7 +47,7 @@ record Functions(Map<String, byte[]> codes, @Nullable String refusal, boolean ha
         codes.put(name.utf8(), code.bytes());
       }
     }
-    return new Functions(codes, null, false);
+    return new Functions(codes, null);
   }
 
   boolean contains(byte[] code) {
@@ -56,11 +55,16 @@ record Functions(Map<String, byte[]> codes, @Nullable String refusal, boolean ha
   }
 
   /** Reports the libraries of this source that Pontoon lacks or has in another version. */
-  void compareWith(Functions ours, TransferReport report) {
+  void compareWith(Functions ours, TransferReport report, boolean maySkip) {
     if (refusal != null || ours.refusal != null) {
-      report.note(
+      String why =
           "function libraries were not compared, because FUNCTION LIST fails: "
-              + (refusal == null ? ours.refusal : refusal));
+              + (refusal == null ? ours.refusal : refusal);
+      if (maySkip) {
+        report.note(why);
+      } else {
+        report.incomplete(why + "; allow +function|list, or pass --skip-unsupported");
+      }
       return;
     }
     codes.forEach(

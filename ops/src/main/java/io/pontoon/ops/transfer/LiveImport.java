@@ -4,6 +4,7 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.SourceServer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -38,6 +39,11 @@ public final class LiveImport {
       ImportRun run = new ImportRun(source, target, state, options, report, messages);
       if (!options.has(ImportOptions.Flag.SCAN)) {
         state.requireRedisSemantics();
+        if (!source.isCluster()) {
+          try (SourceServer server = new SourceServer(from)) {
+            server.requireNoWritableReplica();
+          }
+        }
         String refusal = new ReplicaImport(run, () -> isStopped).run();
         if (refusal == null) {
           return;

@@ -132,7 +132,7 @@ final class ReplicaImport {
       }
     }
     run.messages().progress(progress(shards));
-    run.state().reportEvictions(report);
+    run.state().reportLastEvictions(report);
     if (!isLevel) {
       report.incomplete(
           "stopped without the source's last writes (%s); import again with --flush"

@@ -59,7 +59,7 @@ final class ScanImport {
       if (admit()) {
         copyAll();
         converge();
-        run.state().reportEvictions(report);
+        run.state().reportLastEvictions(report);
       }
     }
   }
@@ -155,7 +155,7 @@ final class ScanImport {
     String why =
         "function libraries cannot be copied, because the source answers FUNCTION LIST with: "
             + functions.refusal();
-    if (functions.hasHidden() && !run.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
+    if (functions.refusal() != null && !run.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
       report.incomplete(
           why + "; allow +function|list, or leave them behind with --skip-unsupported");
     } else if (functions.refusal() != null) {

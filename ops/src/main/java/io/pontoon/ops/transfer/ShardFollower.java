@@ -192,8 +192,7 @@ final class ShardFollower {
               + " has come back empty, as after a restart without persistence. Pontoon keeps its"
               + " keys; to delete them, import again with --flush");
     }
-    run.state().flush();
-    run.state().flushImportedFunctions();
+    run.state().flushImported();
   }
 
   private long applied() {

@@ -7,7 +7,11 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.source.Timer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,10 +19,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TargetState {
   private static final int TIMEOUT_MILLIS = 30_000;
+  private static final int EVICTION_MILLIS = 2_000;
 
   private final Endpoint place;
   private final long evicted;
-  private final boolean hadFunctions;
+  private volatile boolean hadFunctions;
   private final boolean acceptsAnyKeys;
 
   /**
@@ -39,7 +44,7 @@ final class TargetState {
       IntStream.range(0, 16).forEach(i -> spread.add(CommandBytes.utf8("pontoon:import:" + i)));
       acceptsAnyKeys = !to.insist(spread, true).isError();
     }
-    evicted = evicted();
+    evicted = number(info(), "evicted_keys");
   }
 
   /** Whether one command may name keys of several groups. */
@@ -75,13 +80,18 @@ final class TargetState {
     return 0;
   }
 
-  /** Deletes all keys. */
+  /** Deletes all keys and function libraries, as {@code --flush} asks. */
   void flush() {
     require(Words.of("FLUSHALL"));
+    if (hadFunctions) {
+      require(Words.of("FUNCTION", "FLUSH"));
+      hadFunctions = false;
+    }
   }
 
-  /** Deletes the function libraries, if all of them were imported. */
-  void flushImportedFunctions() {
+  /** Deletes all keys, and the function libraries if all of them were imported. */
+  void flushImported() {
+    require(Words.of("FLUSHALL"));
     if (!hadFunctions) {
       require(Words.of("FUNCTION", "FLUSH"));
     }
@@ -101,12 +111,28 @@ final class TargetState {
   void requireRedisSemantics() {
     try (RespConnection connection = place.connect(TIMEOUT_MILLIS)) {
       List<String> value = connection.call("CONFIG", "GET", "default-expiry").lines();
-      if (value.size() == 2 && !value.getLast().equals("0")) {
+      if (value.size() == 2 ? !value.getLast().equals("0") : addsExpiry(connection)) {
         throw new TransferException(
             "the cluster's default-expiry would give imported strings a TTL that they do not have;"
                 + " run CONFIG SET default-expiry 0 for the time of the import");
       }
     }
+  }
+
+  /** For a user without {@code CONFIG}: tries a write, and undoes it in the same transaction. */
+  private static boolean addsExpiry(RespConnection connection) {
+    String key = "pontoon:import:" + UUID.randomUUID();
+    connection.call("MULTI");
+    connection.call("SET", key, "");
+    connection.call("PTTL", key);
+    connection.call("DEL", key);
+    List<Reply> replies = connection.call("EXEC").parts();
+    if (replies == null || replies.stream().anyMatch(Reply::isError)) {
+      throw new TransferException(
+          "nothing was imported, because the cluster's default-expiry cannot be read; allow"
+              + " +config|get for the Pontoon user");
+    }
+    return replies.get(1).number() >= 0;
   }
 
   /** Refuses a source that is this cluster, whose keys --flush would delete. */
@@ -129,17 +155,52 @@ final class TargetState {
     }
   }
 
-  private long evicted() {
+  private Map<String, String> info() {
     try (SourceServer server = new SourceServer(place)) {
-      return Long.parseLong(server.info("stats").getOrDefault("evicted_keys", "0"));
-    } catch (ServerException e) {
-      return evicted; // whoever writes will notice
+      Map<String, String> fields = new HashMap<>(server.info("stats"));
+      fields.putAll(server.info("memory"));
+      if (!fields.containsKey("evicted_keys")) {
+        throw new TransferException(
+            place.place()
+                + " does not answer INFO, so evicted keys would go unnoticed; allow +info for the"
+                + " Pontoon user");
+      }
+      return fields;
     }
   }
 
+  private static long number(Map<String, String> info, String field) {
+    return Long.parseLong(info.getOrDefault(field, "0"));
+  }
+
+  private static boolean mayEvict(Map<String, String> info) {
+    return number(info, "maxmemory") > 0 && !"noeviction".equals(info.get("maxmemory_policy"));
+  }
+
+  /** A check during the import, which tolerates a cluster that is briefly unreachable. */
   void reportEvictions(TransferReport report) {
-    if (evicted() > evicted) {
+    try {
+      reportEvictions(info(), report);
+    } catch (ServerException e) {
+      // The last check fails if this lasts.
+    }
+  }
+
+  /** The check after the last write. Eviction runs in the background, so it is given time. */
+  void reportLastEvictions(TransferReport report) {
+    Map<String, String> info = info();
+    if (mayEvict(info)) {
+      Timer.pause(EVICTION_MILLIS);
+      info = info();
+    }
+    reportEvictions(info, report);
+  }
+
+  private void reportEvictions(Map<String, String> info, TransferReport report) {
+    if (number(info, "evicted_keys") > evicted) {
       report.incomplete("Pontoon has evicted keys during the import; raise its maxmemory");
+    } else if (mayEvict(info) && number(info, "used_memory") > number(info, "maxmemory")) {
+      report.incomplete("Pontoon is above its maxmemory and will evict keys; raise it");
     }
   }
 }

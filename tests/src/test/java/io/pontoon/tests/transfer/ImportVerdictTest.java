@@ -341,6 +341,97 @@ class ImportVerdictTest {
 
   @Tag("long")
   @Test
+  void aSourceThatRestartsAndGetsOneKeyDoesNotEmptyPontoon() throws InterruptedException {
+    try (CuttingProxy proxy = new CuttingProxy(redis.port())) {
+      Process process = launcher.start(output, arguments(proxy.port()));
+      awaitOutput(SAFE);
+      proxy.downDuring(
+          () -> {
+            redis.kill();
+            redis.start();
+            call(redis, "SET", "new", "1");
+          });
+      assertEquals(1, process.waitFor());
+    }
+    assertEquals(2, call(pontoon, "EXISTS", "a", "b", "new").number());
+    assertEquals("1", call(pontoon, "GET", "a").text());
+  }
+
+  @Tag("long")
+  @Test
+  void whatTheSourceUserCannotSeeIsAFailure() {
+    call(redis, "ACL", "SETUSER", "default", "-@all", "+@read", "+acl");
+    assertEnds(1, "+function|list", redis.port(), "--until-caught-up");
+    call(redis, "ACL", "SETUSER", "default", "+function|list");
+    assertEnds(1, "+select", redis.port(), "--until-caught-up");
+    assertEquals(0, call(pontoon, "DBSIZE").number());
+  }
+
+  @Tag("long")
+  @Test
+  void whatTheTargetUserCannotSeeIsAFailure() {
+    try {
+      call(pontoon, "CONFIG", "SET", "default-expiry", "1000");
+      call(pontoon, "ACL", "SETUSER", "default", "-config");
+      assertEnds(1, "default-expiry would give", redis.port(), "--until-caught-up");
+      call(pontoon, "ACL", "SETUSER", "default", "-info");
+      assertEnds(1, "allow +info", redis.port(), "--until-caught-up", "--scan");
+      assertEquals(0, call(pontoon, "DBSIZE").number());
+    } finally {
+      call(pontoon, "ACL", "SETUSER", "default", "+@all");
+      call(pontoon, "CONFIG", "SET", "default-expiry", "0");
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void evictionsAfterTheLastWriteAreAFailure() {
+    call(redis, "EVAL", "for i = 1, 500 do redis.call('SETRANGE', i, 20000, 'x') end", "0");
+    try {
+      call(pontoon, "CONFIG", "SET", "maxmemory", "8mb", "maxmemory-policy", "allkeys-lru");
+      assertEnds(1, "maxmemory", redis.port(), "--until-caught-up");
+    } finally {
+      call(pontoon, "CONFIG", "SET", "maxmemory", "0", "maxmemory-policy", "noeviction");
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void flushDeletesLibrariesAndADumpMayEndWithAMark() throws IOException {
+    call(pontoon, "FUNCTION", "LOAD", library("stale", 1));
+    call(redis, "SAVE");
+    Path dump = Path.of(call(redis, "CONFIG", "GET", "dir").texts().getLast(), "dump.rdb");
+    Files.writeString(dump, "0f".repeat(20), StandardOpenOption.APPEND);
+    assertEnds(0, "all alike", dump, "--flush", "--compare");
+    assertTrue(call(pontoon, "FCALL", "stale", "0").isError());
+  }
+
+  @Tag("long")
+  @Test
+  void aWritableReplicaIsRefused() {
+    try (RedisServer replica =
+        new RedisServer(
+            "--replicaof", "127.0.0.1", "" + redis.port(), "--replica-read-only", "no")) {
+      assertEnds(1, "is a writable replica", replica.port(), "--until-caught-up");
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void theSourceDoesNotFailOverToTheImport() {
+    try (RunningImport running = new RunningImport(redis.port(), pontoon)) {
+      running.await(SAFE);
+      call(redis, "INCR", "a");
+      RedisCluster.await(pontoon, "2", "GET", "a");
+      assertEquals("OK", call(redis, "FAILOVER", "TIMEOUT", "1500").text());
+      RedisCluster.await(redis, "master_failover_state:no-failover", "INFO", "replication");
+      assertEquals(3, call(redis, "INCR", "a").number());
+      running.assertSwitches(List.of(redis.port()), pontoon);
+    }
+  }
+
+  @Tag("long")
+  @Test
   void valuesLargerThanDumpAllowsAreTakenAndCompared() {
     call(redis, "SETRANGE", "large", "" + (20 << 20), "end");
     String fill =

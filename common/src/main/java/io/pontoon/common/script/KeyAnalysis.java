@@ -36,7 +36,8 @@ import java.util.Set;
  * the second variable of a loop over {@code ipairs(KEYS)} for an element of {@code KEYS}.
  */
 final class KeyAnalysis {
-  private static final Set<String> GUARDED = Set.of("KEYS", "redis", "_G", "load", "loadstring");
+  private static final Set<String> GUARDED =
+      Set.of("KEYS", "redis", "server", "_G", "load", "loadstring");
   private static final int NAME_MAX = 64;
 
   /** Commands that reach into another database. */
@@ -155,7 +156,7 @@ final class KeyAnalysis {
   }
 
   private void index(Index index) {
-    if (!(isGlobal(index.table(), "redis") && index.key() instanceof Constant)) {
+    if (!(isLibrary(index.table()) && index.key() instanceof Constant)) {
       read(index.table());
       escaping.add(index.key());
     }
@@ -234,9 +235,13 @@ final class KeyAnalysis {
 
   private static boolean isCommandCall(Expression function) {
     return meaning(function) instanceof Index index
-        && isGlobal(index.table(), "redis")
+        && isLibrary(index.table())
         && index.key() instanceof Constant(String name)
         && (name.equals("call") || name.equals("pcall"));
+  }
+
+  private static boolean isLibrary(Expression value) {
+    return isGlobal(value, "redis") || isGlobal(value, "server");
   }
 
   private static boolean isGlobal(Expression value, String name) {

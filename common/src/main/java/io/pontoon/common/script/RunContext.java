@@ -14,6 +14,11 @@ final class RunContext extends Traceable {
   final PendingCommand command = new PendingCommand();
   final List<String> log = new ArrayList<>();
   boolean resp3;
+
+  /** Whether the global {@code server} exists, and whether the run has read it. */
+  boolean knowsServer = true;
+
+  boolean usedServer;
   Permissions permissions = User.OPEN_DEFAULT.permissions();
 
   /** Null unless a library is being loaded. */

@@ -50,6 +50,14 @@ final class Sandbox {
     if (args.count() != 2) {
       throw LuaError.ofLibrary("Wrong number of arguments to luaProtectedTableError");
     }
+    // Valkey's name for the library is resolved here, so the tables are those that old entries saw.
+    if ("server".equals(args.get(2))
+        && args.get(1) instanceof LuaTable globals
+        && globals.get("redis") instanceof LuaTable library
+        && RunContext.of(args).knowsServer) {
+      RunContext.of(args).usedServer = true;
+      return library;
+    }
     if (!Values.isText(args.get(2))) {
       throw LuaError.ofLibrary(
           "Second argument to luaProtectedTableError must be a string or number");

@@ -40,6 +40,7 @@ public final class Script {
   private final Map<String, LuaFunction> sharedCallbacks;
   private final boolean declaresAllKeys;
   private final long heapBytes;
+  private final boolean needsServer;
 
   private Script(
       byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, boolean declaresAllKeys) {
@@ -49,6 +50,7 @@ public final class Script {
     this.declaresAllKeys = declaresAllKeys;
     sha1 = sha1(source);
     libraryName = null;
+    needsServer = false;
     functions = List.of(body);
     byName = Map.of("", body);
     sharedCallbacks = Map.of();
@@ -63,7 +65,9 @@ public final class Script {
     sha1 = sha1(source);
     declaresAllKeys = false;
     Meter meter = new Meter(LOAD_MEMORY_MAX);
-    Registrations loaded = load(chunk, dialect, meter);
+    RunContext loading = load(chunk, dialect, meter);
+    Registrations loaded = loading.registrations;
+    needsServer = loading.usedServer;
     functions = List.copyOf(loaded.functions);
     byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     functions.forEach(function -> byName.putIfAbsent(function.name(), function));
@@ -126,7 +130,7 @@ public final class Script {
     }
   }
 
-  private static Registrations load(Chunk chunk, Dialect dialect, Meter meter) {
+  private static RunContext load(Chunk chunk, Dialect dialect, Meter meter) {
     RunContext context = new RunContext();
     context.registrations = new Registrations();
     Machine machine = new Machine(meter, Library.stringMetatable(), dialect, context);
@@ -142,7 +146,7 @@ public final class Script {
     if (context.registrations.functions.isEmpty()) {
       throw new ScriptException("No functions registered");
     }
-    return context.registrations;
+    return context;
   }
 
   /** Forty hexadecimal digits in lower case. */
@@ -175,6 +179,11 @@ public final class Script {
 
   public boolean isLibrary() {
     return libraryName != null;
+  }
+
+  /** Whether it is a library that uses the global {@code server} while it is loaded. */
+  public boolean needsServer() {
+    return needsServer;
   }
 
   /** Null for an EVAL script. */

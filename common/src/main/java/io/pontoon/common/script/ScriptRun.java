@@ -128,6 +128,11 @@ public final class ScriptRun {
     context.permissions = permissions;
   }
 
+  /** Sets whether the global {@code server} exists, as it does from cluster version 7. */
+  public void knowsServer(boolean known) {
+    context.knowsServer = known;
+  }
+
   /** Makes the commands of later cluster versions unknown, as they are to older builds. */
   public void clusterVersion(int version) {
     context.command.clusterVersion = version;

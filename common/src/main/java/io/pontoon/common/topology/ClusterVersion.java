@@ -118,6 +118,9 @@ public final class ClusterVersion {
   /** From here on a shard channel lives in the group of its slot. */
   public static final int SHARD_SLOTS = 7;
 
+  /** Scripts know {@code redis} by Valkey's name {@code server} too. */
+  public static final int LUA_SERVER = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

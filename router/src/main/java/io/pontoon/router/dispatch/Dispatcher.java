@@ -82,6 +82,9 @@ public final class Dispatcher implements CommandDispatcher {
         facts.isNodePort()
             ? new Redirects(facts.node(), facts.lane(), loop.clients().loopCount(), cluster)
             : null;
+    if (redirects != null) {
+      loop.bus().actAsMasterOf(redirects::isMasterOf);
+    }
     this.gate = new Gate(table, loop, redirects);
     this.handlers = new HandlerTable(table);
     FanOut fanOut = new FanOut(table, randomness);

@@ -73,7 +73,9 @@ final class GroupRouting implements Routing {
     this.moveChains = new MoveChains(table, loop);
     this.compound = new CompoundCommand(table);
     this.pipelines = new Pipelines(loop, fanOut, coordinator);
-    this.scripts = new ScriptCommands(table, loop, this, pipelines, coordinator, randomness);
+    this.scripts =
+        new ScriptCommands(
+            table, loop, this, pipelines, coordinator, randomness, facts.isNodePort());
     this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
   }
 

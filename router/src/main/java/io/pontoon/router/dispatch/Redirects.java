@@ -4,10 +4,12 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.RouteTable;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -77,6 +79,15 @@ final class Redirects {
     return node == null || node.clients().isNone()
         ? null
         : "MOVED " + slot + " " + node.host() + ":" + node.clients().ofGroup(group);
+  }
+
+  /** Whether clients take this port for the master of a key, or know no other. */
+  boolean isMasterOf(String key) {
+    RouteTable routes = clusterClient.table();
+    int group = routes.groupOf(Slots.plain(key.getBytes(StandardCharsets.ISO_8859_1)));
+    int leader = clusterClient.leader(group);
+    NodeInfo node = routes.map().node(leader);
+    return leader == self ? isHere(group) : node == null || node.clients().isNone();
   }
 
   /** The groups for commands without keys: those that this lane leads. */

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -39,6 +40,35 @@ final class Channels {
         receivers.get(kind).remove(name);
       }
     }
+  }
+
+  /** Answers an internal command of PUBSUB from this loop's subscriptions. */
+  RespWriter describe(String command, ChannelKind kind, List<String> words) {
+    Map<String, Set<Subscriber>> all = receivers.get(kind);
+    RespWriter to = new RespWriter(256);
+    switch (command) {
+      case "count_channels" -> to.integer(all.size());
+      case "count_subscribers" -> {
+        to.array(2 * words.size());
+        for (String name : words) {
+          to.bulk(name);
+          to.integer(all.getOrDefault(name, Set.of()).size());
+        }
+      }
+      default -> list(all.keySet(), words.isEmpty() ? "*" : words.getFirst(), to);
+    }
+    return to;
+  }
+
+  private static void list(Set<String> names, String pattern, RespWriter to) {
+    if (names.stream()
+        .anyMatch(name -> (long) pattern.length() * name.length() > ChannelKind.MATCH_STEPS_MAX)) {
+      to.error("ERR the pattern is too long to be matched with the channels; shorten it");
+      return;
+    }
+    List<String> found = names.stream().filter(name -> Glob.matches(pattern, name)).toList();
+    to.array(found.size());
+    found.forEach(to::bulk);
   }
 
   /** Publishes a keyspace event to the subscribers of this loop. */

@@ -6,12 +6,14 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * One loop's way to publish, and to be told by the groups. Idle, and unknown to them, while no
@@ -33,6 +35,9 @@ public final class MessageBus {
   private ClusterSettings settings;
   private OutputLimit outputLimit;
 
+  /** At a node's client port, the keys whose events it publishes; null at a router. */
+  private Predicate<String> ownKeys;
+
   /** When last all that the groups tell was wanted. */
   private long wantedAt;
 
@@ -52,10 +57,24 @@ public final class MessageBus {
     this.channels = new Channels(meters);
     this.subscriptions =
         new Subscriptions(inbox, requests, channels, () -> loop.now() + cluster.deadline());
-    this.merger = new EventMerger(channels::deliver);
+    this.merger = new EventMerger(this::deliver);
     this.tracking = new TrackingTable(meters, trackingBytes);
     configure(ClusterSettings.DEFAULTS);
     cluster.notices(inbox::receive);
+  }
+
+  /**
+   * Makes this loop speak for itself alone, as a master of a Redis Cluster does. Clients of such a
+   * cluster add up what all masters count, and subscribe to keyspace events at each.
+   */
+  public void actAsMasterOf(Predicate<String> keys) {
+    ownKeys = keys;
+  }
+
+  private void deliver(Notice.KeyEvent event) {
+    if (ownKeys == null || ownKeys.test(event.key())) {
+      channels.deliver(event);
+    }
   }
 
   private void configure(ClusterSettings current) {
@@ -143,7 +162,10 @@ public final class MessageBus {
 
   /** Sends an internal command about all channels of a kind; {@code words} follow the kind. */
   public void ask(String command, ChannelKind kind, List<String> words, ReplySink sink) {
-    if (kind != ChannelKind.SHARD || !requests.hasShardSlots()) {
+    if (ownKeys != null) {
+      RespWriter reply = channels.describe(command, kind, words);
+      sink.onReply(reply.array(), 0, reply.length());
+    } else if (kind != ChannelKind.SHARD || !requests.hasShardSlots()) {
       requests.toChannels(ChannelKind.SLOT, command, kind, words, sink);
     } else if (command.equals("list_channels")) {
       ShardQueries.channels(requests, cluster.table(), words, sink);

@@ -11,6 +11,7 @@ import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
 import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.scatter.Countdown;
@@ -34,6 +35,7 @@ public final class CatalogCommand {
   private final Args args;
   private final ReplySink sink;
   private final RespWriter to = new RespWriter(64);
+  private boolean isRepeatable;
 
   /** {@code args} are kept, and begin with the subcommand's name. */
   public CatalogCommand(
@@ -44,6 +46,15 @@ public final class CatalogCommand {
     this.args = args;
     this.sink = sink;
     to.protocol(session.resp3());
+  }
+
+  /**
+   * Accepts a change that is in force already. Cluster clients send each to every master, and all
+   * masters here share one set of libraries.
+   */
+  public CatalogCommand repeatable(boolean accepted) {
+    isRepeatable = accepted;
+    return this;
   }
 
   /** {@code now}: monotonic nanoseconds. */
@@ -140,7 +151,7 @@ public final class CatalogCommand {
     for (int i = 1; i < code; i++) {
       require(args.is(i, "REPLACE"), "Unknown option given: " + args.text(i));
     }
-    Script library = Script.library(args.bytes(code));
+    Script library = library(args.bytes(code));
     // Applications replace their library whenever they start, mostly by the same.
     catalog.libraries(
         all -> {
@@ -153,18 +164,33 @@ public final class CatalogCommand {
         this::fail);
   }
 
+  private Script library(byte[] source) {
+    Script library = Script.library(source);
+    require(
+        !library.needsServer()
+            || session.clusterClient().table().map().version() >= ClusterVersion.LUA_SERVER,
+        "the global 'server' needs cluster version 7; use 'redis', or run UPGRADE FINISH");
+    return library;
+  }
+
   private void load(Script library, boolean replaces) {
     String name = library.libraryName();
     change(
         all -> {
-          require(replaces || !all.has(name), "Library '" + name + "' already exists");
+          require(
+              replaces || !all.has(name) || isRepeated(all, library),
+              "Library '" + name + "' already exists");
           return all.next(name::equals, List.of(library));
         },
         () -> bulk(name));
   }
 
+  private boolean isRepeated(Libraries all, Script library) {
+    return isRepeatable && all.all().stream().anyMatch(each -> each.sha1().equals(library.sha1()));
+  }
+
   private Libraries without(Libraries all) {
-    require(all.has(args.text(1)), "Library not found");
+    require(isRepeatable || all.has(args.text(1)), "Library not found");
     return all.next(args.text(1)::equals, List.of());
   }
 
@@ -185,7 +211,7 @@ public final class CatalogCommand {
           FunctionPayload.sources(
                   payload, 0, payload.length - ValueWriter.FOOTER, Libraries.BYTES_MAX)
               .stream()
-              .map(Script::library)
+              .map(this::library)
               .toList();
     } catch (RdbException damaged) {
       fail("ERR " + damaged.getMessage());
@@ -193,7 +219,12 @@ public final class CatalogCommand {
     }
     Set<String> names = restored.stream().map(Script::libraryName).collect(Collectors.toSet());
     change(
-        all -> all.next(name -> flushes || replaces && names.contains(name), restored), this::ok);
+        all -> {
+          boolean overwrites =
+              replaces || restored.stream().allMatch(each -> isRepeated(all, each));
+          return all.next(name -> flushes || overwrites && names.contains(name), restored);
+        },
+        this::ok);
   }
 
   private void list() {

@@ -125,6 +125,52 @@ class ClientPortsTest {
   }
 
   @Test
+  void eachPortCountsOnlyItsOwnSubscribersAndAcceptsTheSameLibrary() {
+    try (RespConnection listener = RespConnection.open(doors.getFirst())) {
+      listener.call("SUBSCRIBE", "counted");
+      listener.call("PSUBSCRIBE", "counted*");
+      long subscribers = 0;
+      long patterns = 0;
+      long channels = 0;
+      for (int door : doors) {
+        subscribers += ask(door, "PUBSUB", "NUMSUB", "counted").parts().getLast().number();
+        patterns += ask(door, "PUBSUB", "NUMPAT").number();
+        channels += ask(door, "PUBSUB", "CHANNELS", "count*").parts().size();
+      }
+      assertEquals(List.of(1L, 1L, 1L), List.of(subscribers, patterns, channels));
+    }
+    String code = "#!lua name=each\nredis.register_function('each', function() return 1 end)";
+    doors.forEach(door -> assertEquals("each", ask(door, "FUNCTION", "LOAD", code).text()));
+    assertTrue(ask(doors.getFirst(), "FUNCTION", "LOAD", code + " ").isError());
+    assertTrue(ask(cluster.port(), "FUNCTION", "LOAD", code).isError());
+    doors.forEach(door -> assertEquals("OK", ask(door, "FUNCTION", "DELETE", "each").text()));
+  }
+
+  @Test
+  @Tag("long")
+  void onlyTheMasterOfAKeyPublishesItsEvents() {
+    awaitLeadersStay();
+    List<RespConnection> listeners = doors.stream().map(RespConnection::open).toList();
+    try {
+      ask(cluster.port(), "CONFIG", "SET", "notify-keyspace-events", "E$");
+      listeners.forEach(listener -> listener.call("SUBSCRIBE", "__keyevent@0__:set"));
+      // Plain channels belong to slot 0, as this key does, so the marker follows its event.
+      ask(cluster.port(), "SET", "{06S}event", "1");
+      ask(cluster.port(), "PUBLISH", "__keyevent@0__:set", "end");
+      int events = 0;
+      for (RespConnection listener : listeners) {
+        while (!listener.read().texts().getLast().equals("end")) {
+          events++;
+        }
+      }
+      assertEquals(1, events);
+    } finally {
+      listeners.forEach(RespConnection::close);
+      ask(cluster.port(), "CONFIG", "SET", "notify-keyspace-events", "");
+    }
+  }
+
+  @Test
   void lettuceTakesTheRouterAsItsSeedAndCountsEachKeyOnce() {
     awaitLeadersStay();
     RedisClusterClient client =

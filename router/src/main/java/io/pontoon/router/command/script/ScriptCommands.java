@@ -59,6 +59,7 @@ public final class ScriptCommands {
   private final ScriptCatalog catalog;
   private final ScriptRouting scriptRouting;
   private final ExecRouting execRouting;
+  private final boolean isNodePort;
 
   public ScriptCommands(
       CommandTable table,
@@ -66,7 +67,9 @@ public final class ScriptCommands {
       Routing routing,
       Pipelines pipelines,
       TransactionCoordinator coordinator,
-      Randomness randomness) {
+      Randomness randomness,
+      boolean isNodePort) {
+    this.isNodePort = isNodePort;
     this.randomness = randomness;
     this.table = table;
     this.loop = loop;
@@ -99,6 +102,7 @@ public final class ScriptCommands {
   private void manage(Request own) {
     new CatalogCommand(
             catalog, loop.clients().scripts(), own.session(), own.args(), own.holdUntilReply())
+        .repeatable(isNodePort)
         .run(own.spec(), loop.now());
   }
 

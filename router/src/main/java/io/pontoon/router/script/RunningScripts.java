@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The scripts that the loops of one router run themselves. It bounds their number and so their
@@ -24,6 +25,8 @@ public final class RunningScripts {
   private final Semaphore large = new Semaphore(LARGE_MAX);
   private final Set<Run> longRuns = ConcurrentHashMap.newKeySet();
   private final AtomicInteger longCount = new AtomicInteger();
+  private final AtomicLong smallEnded = new AtomicLong();
+  private final AtomicLong largeEnded = new AtomicLong();
 
   /** Small scripts get a quarter of the heap together, and large ones an eighth. */
   public RunningScripts(long heapBytes) {
@@ -83,6 +86,7 @@ public final class RunningScripts {
       }
       if (permit != null) {
         permit.release();
+        (permit == large ? largeEnded : smallEnded).incrementAndGet();
       }
     }
   }
@@ -99,6 +103,11 @@ public final class RunningScripts {
   Run begin(Invocation invocation, boolean isLarge, long now) {
     Semaphore permit = isLarge ? large : small;
     return permit.tryAcquire() ? new Run(invocation, now, permit) : null;
+  }
+
+  /** The number of large runs, or of small ones, that have ended. */
+  long ended(boolean isLarge) {
+    return (isLarge ? largeEnded : smallEnded).get();
   }
 
   public boolean hasLong() {

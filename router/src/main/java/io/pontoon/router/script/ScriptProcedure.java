@@ -12,6 +12,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.cluster.ReplyScan;
 import io.pontoon.router.scatter.ScanCursor;
@@ -54,6 +55,10 @@ public final class ScriptProcedure implements Procedure {
   private static final int SCAN_COUNT_MAX = 4096;
 
   private static final long RETRY_NANOS = 10_000_000;
+
+  /** Waiting scripts have no order, so under lasting overload one could wait for ever. */
+  private static final long WAIT_NANOS_MAX = 120_000_000_000L;
+
   private static final String NOT_ALLOWED = "-ERR This Redis command is not allowed from script";
   static final String KILLED = "ERR Script killed by user with SCRIPT KILL...";
   static final String TOO_MANY_STEPS =
@@ -70,6 +75,11 @@ public final class ScriptProcedure implements Procedure {
   private final long seed;
 
   private boolean isLarge;
+
+  /** {@link RunningScripts#ended} when it last found no memory; negative before that. */
+  private long endedSeen = -1;
+
+  private long waitingSince;
 
   /** Whether it has found no room among the long ones: it does not begin again until there is. */
   private boolean awaitsLong;
@@ -91,11 +101,23 @@ public final class ScriptProcedure implements Procedure {
     }
     RunningScripts.Run permit = running.begin(invocation, isLarge, caller.now());
     if (permit == null) {
-      planner.retry(RETRY_NANOS, TOO_MANY);
+      waitForMemory(planner);
     } else {
       planner.onGiveUp(permit::close);
       new Pass(planner, permit, result).proceed();
     }
+  }
+
+  /** The deadline starts again whenever another script has freed its memory. */
+  private void waitForMemory(Planner planner) {
+    long now = caller.now();
+    long ended = running.ended(isLarge);
+    waitingSince = endedSeen < 0 ? now : waitingSince;
+    if (ended != endedSeen && now - waitingSince < WAIT_NANOS_MAX) {
+      planner.restartDeadline();
+    }
+    endedSeen = ended;
+    planner.retry(RETRY_NANOS, TOO_MANY);
   }
 
   /** One run from the script's beginning. */
@@ -145,6 +167,7 @@ public final class ScriptProcedure implements Procedure {
       ScriptRun run = invocation.start(memoryMax, seed);
       run.permit(caller.permissions());
       run.clusterVersion(planner.clusterVersion());
+      run.knowsServer(planner.clusterVersion() >= ClusterVersion.LUA_SERVER);
       return run;
     }
 
@@ -202,7 +225,7 @@ public final class ScriptProcedure implements Procedure {
               > SMALL_PLAN_BYTES) {
         isLarge = true;
         if (!permit.becomeLarge()) {
-          planner.retry(RETRY_NANOS, TOO_MANY);
+          waitForMemory(planner);
         }
       }
       return !planner.isOver();
@@ -216,6 +239,7 @@ public final class ScriptProcedure implements Procedure {
                 + " MiB of memory; not executed");
       } else {
         isLarge = true;
+        planner.restartDeadline();
         planner.retry(0, TOO_MANY);
       }
     }

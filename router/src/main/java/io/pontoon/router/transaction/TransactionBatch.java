@@ -78,6 +78,12 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     driver.loop.later(nanos, () -> beginInTime(late));
   }
 
+  /** Counts the members' deadlines from now. */
+  public void restartDeadline() {
+    long deadline = driver.loop.now() + driver.loop.clusterClient().deadline();
+    members.forEach(each -> each.deadline = Math.max(each.deadline, deadline));
+  }
+
   /** Nothing was done. Of several members each begins again alone: perhaps only one is to blame. */
   public void fail(Failure failure) {
     if (members.size() == 1) {

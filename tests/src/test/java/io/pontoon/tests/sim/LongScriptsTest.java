@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.tests.harness.TestSeed;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -62,6 +63,40 @@ final class LongScriptsTest extends LongScriptScenario {
     awaitOpen(1);
     ask(router(2), "INCR " + key, ":401");
     judge();
+    replicasAreAlike();
+  }
+
+  @Test
+  void largeScriptsWaitForMemoryWhileOthersFinish() {
+    begin(1, 2);
+    String script =
+        "local big = string.rep('x', 2e6) local n = 0 for i = 1, 2 do"
+            + " n = n + redis.call('incr', KEYS[i]) end return n + #big";
+    List<Supplier<String>> replies = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      replies.add(ask(router(1), eval(script, "2 " + key(1) + " " + key(2)), null));
+    }
+    for (int i = 0; i < 100 && replies.stream().anyMatch(reply -> reply.get() == null); i++) {
+      delay(leader(1), router(1), 300 * MILLI);
+      pass(300 * MILLI + 2 * world.plan().latency());
+    }
+    await("all replies", () -> replies.stream().allMatch(reply -> reply.get() != null));
+    replies.forEach(reply -> assertEquals(":2000002", reply.get()));
+  }
+
+  @Test
+  void serverIsAnotherNameForRedisInGroupsAndInTheRouter() {
+    begin(1, 2);
+    String script = "for _, k in ipairs(KEYS) do server.call('incr', k) end return server == redis";
+    String key = key(1);
+    check(eval(script, "1 " + key), ":1");
+    check(eval(script, "2 " + key + " " + key(2)), ":1");
+    check(eval("return server.call('incr', KEYS[1])", "1 " + key), ":3");
+    String library =
+        "#!lua name=v\nserver.register_function('up', function(k)"
+            + " return server.call('incr', k[1]) end)";
+    check("FUNCTION LOAD " + library.replace(' ', '\t'), "$v");
+    check("MULTI; FCALL up 1 " + key + "; EXEC", "[:4]");
     replicasAreAlike();
   }
 

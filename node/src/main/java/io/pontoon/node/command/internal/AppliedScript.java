@@ -124,6 +124,7 @@ final class AppliedScript {
     run =
         invocation.start(sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED, random.nextLong());
     run.permit(permissions);
+    run.knowsServer(hasShardSlots); // both come with cluster version 7
     if (!x.acceptsNewOptions()) {
       run.clusterVersion(ClusterVersion.EXTENDED_COMMANDS - 1);
     }

@@ -435,6 +435,10 @@ final class PlannedAttempt implements PrepareRound.Owner {
     giveUp(() -> batch.retry(nanos, error));
   }
 
+  void restartDeadline() {
+    batch.restartDeadline();
+  }
+
   void tooLarge() {
     fail(
         Failure.of(

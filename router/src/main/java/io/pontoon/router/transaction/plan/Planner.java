@@ -302,6 +302,11 @@ public final class Planner {
     attempt.retry(nanos, Failure.of(error));
   }
 
+  /** Gives the transaction its whole deadline again. */
+  public void restartDeadline() {
+    attempt.restartDeadline();
+  }
+
   /** Ends the procedure with an error, and nothing done. */
   public void cancel(String error) {
     attempt.fail(Failure.of(error));

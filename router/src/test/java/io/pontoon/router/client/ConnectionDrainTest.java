@@ -72,7 +72,7 @@ class ConnectionDrainTest {
 
   @Test
   void clientsThatWantToKnowAreToldAndLeaveByThemselves() {
-    client.send("HELLO 3\r\nCLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type internal-ip\r\n");
+    client.send("HELLO 3\r\nCLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type none\r\n");
     assertTrue(client.replies().endsWith("+OK|"));
     world.pass(1);
     world.drain(10);
@@ -82,6 +82,19 @@ class ConnectionDrainTest {
     assertTrue(client.isOpen());
     world.pass(2);
     assertFalse(client.isOpen());
+  }
+
+  @Test
+  void aClientThatAsksForAnEndpointIsRefusedAndGetsNoNotice() {
+    client.send("HELLO 3\r\n");
+    for (String type : new String[] {"internal-ip", "external-fqdn", "nonsense"}) {
+      client.replies();
+      client.send("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type " + type + "\r\n");
+      assertTrue(client.replies().startsWith("-ERR this server names no new endpoint"));
+    }
+    world.pass(1);
+    world.drain(10);
+    assertEquals("", client.replies());
   }
 
   @Test

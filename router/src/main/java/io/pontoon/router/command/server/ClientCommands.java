@@ -128,10 +128,9 @@ final class ClientCommands {
   }
 
   /**
-   * With it a client asks to be told, by a push {@code MOVING}, that its server is about to go. It
-   * may say what kind of address it wants for the next one, but a router knows none that is better
-   * than the one the client has, behind which other routers stand. Clients of a Redis Cluster want
-   * notices of another kind, about slots, and do without when they get an error.
+   * With it a client asks for a {@code MOVING} push before its server stops. A router cannot name
+   * another address, so it refuses a client that asks for one; that client would fail on a push
+   * without it. Clients of a Redis Cluster want notices about slots, and do without after an error.
    */
   private static void moveNotices(Args args, ClientState state, boolean nodePort, RespWriter to) {
     boolean typed = args.count() == 4 && args.is(2, "MOVING-ENDPOINT-TYPE");
@@ -141,6 +140,8 @@ final class ClientCommands {
       to.error("ERR syntax error");
     } else if (args.is(1, "ON") && !state.resp3) {
       to.error("ERR maintenance notifications need RESP3: send HELLO 3 first");
+    } else if (typed && args.is(1, "ON") && !args.is(3, "NONE")) {
+      to.error("ERR this server names no new endpoint; use moving-endpoint-type none");
     } else {
       onOff(args, to, on -> state.moveNotices = on);
     }

@@ -28,6 +28,9 @@ import org.jspecify.annotations.NullMarked;
 public final class RouterCommands {
   private static final byte[] PONG = {'+', 'P', 'O', 'N', 'G', '\r', '\n'};
 
+  private static final String NOT_READY =
+      "LOADING Pontoon is waiting for the cluster map from one of cluster.nodes; not executed";
+
   private final RouterFacts facts;
   private final RouterLoop loop;
   private final Routing routing;
@@ -46,7 +49,7 @@ public final class RouterCommands {
     LocalCommands local = new LocalCommands(handlers);
     ConfigParameters config = new ConfigParameters(facts);
     CommandReplies commandReplies = new CommandReplies(facts.table());
-    handlers.bind("ping", RouterCommands::ping);
+    handlers.bind("ping", this::ping);
     handlers.bind(
         "time", afterEarlier(local.handler(Writing.handler((args, client, to) -> time(to)))));
     handlers.bind("reset", reset(local.handler(Writing.handler(RouterCommands::resetState))));
@@ -70,7 +73,11 @@ public final class RouterCommands {
   }
 
   /** PING without an argument is answered without a copy; a subscriber in RESP2 gets an array. */
-  private static void ping(Request request) {
+  private void ping(Request request) {
+    if (loop.clusterClient().table() == null) {
+      request.fail(NOT_READY); // scripts that wait for PONG would go on too early
+      return;
+    }
     Args args = request.args();
     boolean listens = request.client().onlyListens();
     if (args.count() == 0 && !listens) {

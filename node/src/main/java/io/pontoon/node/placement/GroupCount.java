@@ -190,7 +190,7 @@ final class GroupCount {
     List<Integer> retired = new ArrayList<>();
     while (retired.size() < count) {
       Integer g = small.stream().min(order).orElseThrow();
-      small.remove(g);
+      small.remove(/* element */ g);
       onLane[plan.shares.lane(g, node)]--;
       retired.add(g);
     }

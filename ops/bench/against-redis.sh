@@ -5,6 +5,7 @@
 # values) with SET and GET, one command at a time and sixteen, and prints for each the median of the rounds, the ratio, and the processor time
 # that all server processes together spent on one command. The first round warms up and does not count.
 set -euo pipefail
+unset CDPATH
 
 requests=200000 rounds=3 nodes=3 shards=6
 settings=()

@@ -11,6 +11,7 @@
 #     --commands N        SETs that the pipe workloads load (1000000)
 # Needs: apt-get install redis-server redis-tools npm ruby-sidekiq python3-celery python3-redis
 set -euo pipefail
+unset CDPATH
 
 apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
 shards=6 dir="" list=""

@@ -5,6 +5,7 @@
 # process:  all that redis-server takes for it in pipelines of 16, its socket and parser too
 # command:  what redis-server counts for the command alone (INFO commandstats), which is the same stretch as ours
 set -euo pipefail
+unset CDPATH
 
 home=$(cd "$(dirname "$0")/../.." && pwd -P)
 case "${1:-}" in -h | --help) sed -n '2,6s/^# \{0,1\}//p' "$0"; exit 0 ;; esac

@@ -5,6 +5,7 @@
 # and with sixteen commands under way, uniform and zipfian, the levels in turn. Then one hot key at ANY MAXLAG 100 beside STRONG; then a mix with a write
 # in ten and a node that leads paused for 50 ms of every 200 ms, beside the same without pauses. Prints medians over the rounds.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

@@ -6,6 +6,7 @@
 # for three seconds, and counts what the others said of it and, which should be nothing, of anybody else. At last a node is ended in order.
 # Prints p50 and the longest, over all observers.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 kills=10 pauses=3 nodes=3

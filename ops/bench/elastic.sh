@@ -6,6 +6,7 @@
 # elsewhere, a node is decommissioned and removed, and all are restarted one by one. Prints for each of these how long it took, what commands
 # took and how many failed; when the kill was noticed; how long full replication took after the node was given up; and slots a second.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

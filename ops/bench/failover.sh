@@ -6,6 +6,7 @@
 # node. A node that led none of the groups makes a round of some milliseconds, so rounds are only counted when the node led: the time
 # without any success is then at least the election's. Prints all rounds, and p50, p99 and the longest of those where the node led.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

@@ -3,6 +3,7 @@
 #   ops/bench/fairness.sh [--commands N] [--rounds N] [--port N] [--set SETTING=VALUE]…
 # Starts three nodes with six groups and a router in a temporary directory. Prints medians; times are milliseconds.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

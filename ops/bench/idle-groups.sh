@@ -5,6 +5,7 @@
 # lets it settle (20 s), then measures over SECONDS (60): processor time of each process (user and system) as a share of one core, resident
 # memory, threads that woke, and the messages that the nodes' groups sent. The sum over the nodes is the number to look at.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 nodes=3 shards=1000 settle=20 seconds=60

@@ -5,6 +5,7 @@
 # nodes). When that has caught up the writer stops, as at a switch. The judge is Redis itself: a backup of the cluster is loaded in place of the
 # source's data, and DEBUG DIGEST, which covers every key and value, must be what it was. Ends with 1 if not.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 keys=10000000 rate=10000 nodes=3

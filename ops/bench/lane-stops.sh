@@ -5,6 +5,7 @@
 # the lane answers between its other work. For each step, in ms: p99.9 and the longest of the answers; the longest without the time in which lane or
 # client waited for a processor; and the most processor time that the lane used during one. Linux only.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

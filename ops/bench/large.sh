@@ -10,6 +10,7 @@
 # lines of a label, a tab and a number for which less is better.
 # Needs: apt-get install redis-server redis-tools npm python3
 set -euo pipefail
+unset CDPATH
 
 bench=$(cd "$(dirname "$0")" && pwd -P)
 shards="1 6" scales=1 dir="" list=""

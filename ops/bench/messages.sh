@@ -3,6 +3,7 @@
 #   ops/bench/messages.sh [--subscribers N] [--publishers "N…"] [--seconds N] [--rounds N]
 # Starts three nodes with six groups and two routers in a temporary directory. A message counts when all subscribers have read it. Prints medians.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

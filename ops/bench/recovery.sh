@@ -6,6 +6,7 @@
 # groups are read back through the router and all are counted; further the bytes of snapshots and log it had to read, and its processor
 # time. --cold drops the file cache of the machine before (root only). The same files are read in each round (1).
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

@@ -4,6 +4,7 @@
 # Starts a cluster of real processes (OPTIONs go to `pontoon cluster start`) and reads one 64-byte value at 50 connections without
 # pipelining: by RESP with redis-benchmark, and by REST with wrk. Each has one client thread and a warm-up run of the same length.
 set -euo pipefail
+unset CDPATH
 
 # shellcheck source=ops/bench/servers.sh
 . "$(dirname "${BASH_SOURCE[0]}")/servers.sh"

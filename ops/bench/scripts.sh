@@ -3,6 +3,7 @@
 #   ops/bench/scripts.sh [ROUNDS]
 # Starts three nodes with six groups and a router in a temporary directory, and prints medians. BullMQ is fetched with npm.
 set -euo pipefail
+unset CDPATH
 
 home=$(cd "$(dirname "$0")/../.." && pwd -P)
 rounds=${1:-3}

@@ -5,6 +5,7 @@
 # a time (60 s), and prints how long a write took from when it was due: p50, p99, p99.9 and longest, for writes while no node was writing a
 # snapshot and for the others. Snapshots are made to happen by a small bound on the log (48mb). Further each node's memory before and at the most.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

@@ -4,6 +4,7 @@
 # Runs redis-benchmark (50 connections, 100,000 keys, 64-byte values, -P 16) with SET and GET, and prints the median of the processor time that all
 # nodes and the router together spent on one command. The first two rounds warm up and do not count.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 requests=1000000 rounds=5 bytes=64 port=0

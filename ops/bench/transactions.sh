@@ -4,6 +4,7 @@
 # Starts three nodes with six groups and a router in a temporary directory. MSET, MGET and MULTI take three keys of 64 bytes anywhere. Prints medians.
 # With --before, what needs one group is also measured on another version, built in DIR.
 set -euo pipefail
+unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon

@@ -6,6 +6,7 @@
 # Memory is read right after the start, and five seconds after the last write; the JVM holds garbage at both moments. With --at-rest each reading is
 # the lowest of an idle minute, and the same data is then written once more, to another database: "again" is without what a process pays only once.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 large=5000000

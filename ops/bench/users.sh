@@ -3,6 +3,7 @@
 #   ops/bench/users.sh [ROUNDS]
 # Starts three nodes with six groups and a router in a temporary directory. Prints medians of the processor time of all four for one command.
 set -euo pipefail
+unset CDPATH
 
 pontoon=$(cd "$(dirname "$0")/.." && pwd -P)/pontoon
 rounds=${1:-9}

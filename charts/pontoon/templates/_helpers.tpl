@@ -12,7 +12,7 @@
 {{/* What selects pods, and nothing more: neither can be changed later. Takes (dict "root" $ "component" …). */}}
 {{- define "pontoon.selector" -}}
 app.kubernetes.io/name: {{ include "pontoon.name" .root }}
-app.kubernetes.io/instance: {{ .root.Release.Name }}
+app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
@@ -29,7 +29,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{/* Name, labels and annotations of an object. Takes "name", "annotations" and "moreLabels", too. */}}
 {{- define "pontoon.metadata" -}}
 name: {{ .name }}
-namespace: {{ .root.Release.Namespace }}
+namespace: {{ .root.Release.Namespace | quote }}
 labels:
   {{- include "pontoon.labels" . | nindent 2 }}
   {{- with .moreLabels }}

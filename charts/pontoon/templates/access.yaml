@@ -25,5 +25,5 @@ metadata:
   {{- include "pontoon.metadata" $all | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ include "pontoon.account" . }}, namespace: {{ .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ include "pontoon.account" . }}, namespace: {{ .Release.Namespace | quote }}}
 {{- end }}

@@ -54,7 +54,7 @@ final class CliCommand implements Callable<Integer> {
   @Option(
       names = {"-H", "--host"},
       paramLabel = "HOST",
-      description = "With --port, the same as --server.")
+      description = "With --port, the same as --server. Also -h HOST, as in redis-cli.")
   private @Nullable String host;
 
   @Option(
@@ -108,6 +108,25 @@ final class CliCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartupException {
+    int code = execute();
+    if (out.checkError()) {
+      throw new StartupException("cannot write to standard output; the output is incomplete");
+    }
+    return code;
+  }
+
+  /** Returns the arguments with redis-cli's {@code -h HOST} as {@code -H HOST}. */
+  static String[] withHostOption(String[] args) {
+    String[] rewritten = args.clone();
+    for (int i = 1; i + 1 < args.length && !args[i].equals("--"); i++) {
+      if (args[i].equals("-h") && !args[i + 1].startsWith("-")) {
+        rewritten[i] = "-H";
+      }
+    }
+    return rewritten;
+  }
+
+  private int execute() throws StartupException {
     if (!verb.equals("cli")) {
       words.addFirst(verb);
     }

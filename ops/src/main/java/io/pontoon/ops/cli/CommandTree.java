@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -51,6 +52,9 @@ public final class CommandTree implements Runnable {
               "verify", "Inject faults into a cluster of real processes, and check every reply."));
 
   private static final String COMPLETION = "completion";
+
+  /** The verbs, besides the clients, whose only result is their output. */
+  private static final Set<String> REPORTS = Set.of("check", "version", COMPLETION);
 
   static {
     COMMANDS.put("dev", DevCommand::new);
@@ -89,17 +93,34 @@ public final class CommandTree implements Runnable {
    */
   public static void parse(String[] args) {
     CommandLine line = line(args);
-    line.parseArgs(SettingFlags.rewrite(line, args));
+    line.parseArgs(rewrite(line, args));
   }
 
   static int execute(CommandLine line, String[] args) {
-    return line.execute(SettingFlags.rewrite(line, args));
+    int code = line.execute(rewrite(line, args));
+    if (code == 0 && args.length > 0 && REPORTS.contains(args[0]) && isOutputLost(line)) {
+      line.getErr().println("pontoon: cannot write to standard output; the output is incomplete");
+      return 1;
+    }
+    return code;
+  }
+
+  private static boolean isOutputLost(CommandLine line) {
+    return line.getOut().checkError() || System.out.checkError();
+  }
+
+  private static String[] rewrite(CommandLine line, String[] args) {
+    return isClient(args) ? CliCommand.withHostOption(args) : SettingFlags.rewrite(line, args);
+  }
+
+  private static boolean isClient(String[] args) {
+    return args.length > 0 && (args[0].equals("cli") || OneShot.VERBS.containsKey(args[0]));
   }
 
   static CommandLine line(String[] args) {
     CommandLine line = new CommandLine(new CommandTree());
     addCommands(line, args.length == 0 ? "" : args[0]);
-    if (args.length > 0 && (args[0].equals("cli") || OneShot.VERBS.containsKey(args[0]))) {
+    if (isClient(args)) {
       line.setExpandAtFiles(false); // A value may begin with @.
     }
     line.registerConverter(Path.class, UserPath::of);

@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.client.Reply;
-import io.pontoon.ops.client.ServerException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +77,9 @@ public final class OneShot {
         print(ReplyJson.of(leader), leader.utf8());
       }
       default -> {
-        return shell.execute(words) == Shell.Outcome.FAILED ? 1 : 0;
+        Shell.Outcome outcome = shell.execute(words);
+        shell.requireNoTransaction();
+        return outcome == Shell.Outcome.FAILED ? 1 : 0;
       }
     }
     return 0;
@@ -181,12 +182,12 @@ public final class OneShot {
   private Reply ask(String name, List<String> arguments) throws StartupException {
     List<String> command = new ArrayList<>(arguments);
     command.addFirst(name);
-    return checked(session.call(command));
+    return checked(session.call(Shell.withExpiryOption(command)));
   }
 
   private static Reply checked(Reply reply) throws StartupException {
     if (reply.isError()) {
-      throw new StartupException(ServerException.withRemedy(reply.utf8()));
+      throw new StartupException(ReplyText.error(reply));
     }
     return reply;
   }

@@ -11,6 +11,7 @@ import io.pontoon.ops.client.Reply;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Replies as JSON. A string that is not UTF-8 becomes {@code {"base64": …}}. */
@@ -19,10 +20,15 @@ final class ReplyJson {
   private static final Gson GSON =
       new GsonBuilder().serializeNulls().disableHtmlEscaping().setPrettyPrinting().create();
 
+  /** The control characters that JSON permits in a string and that a terminal would execute. */
+  private static final Pattern CONTROL = Pattern.compile("[\\x7f-\\x9f]");
+
   private ReplyJson() {}
 
   static String print(JsonElement json) {
-    return GSON.toJson(json);
+    return CONTROL
+        .matcher(GSON.toJson(json))
+        .replaceAll(found -> "\\\\u00" + Integer.toHexString(found.group().charAt(0)));
   }
 
   static JsonElement of(Reply reply) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.ServerException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
@@ -95,6 +96,11 @@ final class ReplyText {
               + utf8(reply).map(text -> escape(text, true)).orElseGet(() -> binary(reply.text()))
               + '"';
     };
+  }
+
+  /** An error reply with its remedy. It may quote a user's text, so controls are escaped. */
+  static String error(Reply reply) {
+    return ServerException.withRemedy(escape(reply.utf8(), false));
   }
 
   /** Empty if the bytes are not UTF-8. */

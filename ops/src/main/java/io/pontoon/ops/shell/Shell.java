@@ -50,7 +50,14 @@ public final class Shell {
       }
       code = outcome == Outcome.FAILED ? 1 : code;
     }
+    requireNoTransaction();
     return code;
+  }
+
+  void requireNoTransaction() throws StartupException {
+    if (session.isInMulti()) {
+      throw new StartupException("the input ends inside MULTI, so it was not executed; add EXEC");
+    }
   }
 
   Outcome execute(String line) throws StartupException {
@@ -80,7 +87,7 @@ public final class Shell {
       return Outcome.DONE;
     }
     long start = clock.monotonicNanos();
-    Reply reply = session.call(words);
+    Reply reply = session.call(withExpiryOption(words));
     long nanos = clock.monotonicNanos() - start;
     print(words, reply);
     if (timed) {
@@ -92,7 +99,20 @@ public final class Shell {
       }
       return Outcome.QUIT;
     }
-    return reply.isError() ? Outcome.FAILED : Outcome.DONE;
+    boolean failsInside =
+        name.equals("exec")
+            && reply.parts() != null
+            && reply.parts().stream().anyMatch(Reply::isError);
+    return reply.isError() || failsInside ? Outcome.FAILED : Outcome.DONE;
+  }
+
+  /** Rewrites {@code SET key value seconds}, which Redis rejects, with {@code EX}. */
+  static List<String> withExpiryOption(List<String> words) {
+    return words.size() == 4
+            && Words.lower(words, 0).equals("set")
+            && words.get(3).matches("[0-9]+")
+        ? List.of(words.get(0), words.get(1), words.get(2), "EX", words.get(3))
+        : words;
   }
 
   private void print(List<String> command, Reply reply) {

@@ -58,6 +58,10 @@ public final class ShellSession implements AutoCloseable {
     }
   }
 
+  boolean isInMulti() {
+    return inMulti;
+  }
+
   String prompt() {
     String database = state.getOrDefault("select", List.of("", "0")).get(1);
     return server.place()
@@ -161,8 +165,7 @@ public final class ShellSession implements AutoCloseable {
         Reply reply = open.call(command.toArray(String[]::new));
         if (reply.isError()) {
           close();
-          throw new StartupException(
-              command.getFirst() + ": " + ServerException.withRemedy(reply.utf8()));
+          throw new StartupException(command.getFirst() + ": " + ReplyText.error(reply));
         }
       }
       lastUsed = clock.monotonicNanos();

@@ -26,6 +26,7 @@ class CommandTreeTest {
           get                            | get takes KEY [LEVEL]; see 'pontoon get --help'
           get k --timeout soon           | --timeout: 'soon' is not allowed
           cli --server a:1 -p 2          | give --server, or --host and --port, but not both
+          cli -h a --server a:1 PING     | give --server, or --host and --port, but not both
           dev --wal.fsnyc=os             | unknown option '--wal.fsnyc'; did you mean '--wal.fsync'?
           dev --wal.fsync=often          | --wal.fsync: 'often' is not allowed
           dev --node.id 2                | --node.id is set by this command itself

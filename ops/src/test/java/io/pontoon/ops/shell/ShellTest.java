@@ -198,6 +198,37 @@ class ShellTest {
     assertFalse(TerminalShell.holdsSecret("GET author"));
   }
 
+  @Test
+  void aTransactionThatFailsOrNeverEndsFailsTheScript() throws Exception {
+    try (ShellSession session = session(false)) {
+      Shell shell = shell(session, false);
+      assertEquals(1, shell.run(script("MULTI\nSET text x\nINCR text\nEXEC")));
+      assertEquals(0, shell.run(script("MULTI\nDEL text\nEXEC")));
+      assertThrows(StartupException.class, () -> shell.run(script("MULTI\nSET text x")));
+    }
+  }
+
+  private static BufferedReader script(String text) {
+    return new BufferedReader(new StringReader(text));
+  }
+
+  @Test
+  void aNumberAfterTheValueIsItsTimeToLive() throws Exception {
+    for (String set : List.of("set", "SET")) {
+      assertEquals("OK\n", verb(false, set, "brief", "v", "9000"));
+      assertTrue(verb(false, "TTL", "brief").matches("\\(integer\\) [89]\\d{3}\n"));
+      verb(false, "delete", "brief");
+    }
+  }
+
+  @Test
+  void controlCharactersNeverReachTheTerminal() throws Exception {
+    assertEquals("\"\\u001b\\u009b\\u007f\"\n", verb(true, "ECHO", "\u001b\u009b\u007f"));
+    String error =
+        assertThrows(StartupException.class, () -> verb(false, "leader", "\u001b[2J")).getMessage();
+    assertFalse(error.contains("\u001b"), error);
+  }
+
   private static ShellSession session(boolean json) {
     return new ShellSession(server, 0, json, TIMEOUT, Clock.system());
   }

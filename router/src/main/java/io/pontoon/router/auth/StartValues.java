@@ -108,6 +108,11 @@ public record StartValues(SortedMap<String, List<String>> rules) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
+  /** The inverse of {@link #bytewise}, for messages. */
+  private static String asText(String bytes) {
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  }
+
   private static List<String> words(String line) {
     return Arrays.stream(line.split("[ \t]+", -1)).filter(word -> !word.isEmpty()).toList();
   }
@@ -119,10 +124,10 @@ public record StartValues(SortedMap<String, List<String>> rules) {
       User.named(name, User.Defaults.TRIAL).with(own, User.Defaults.TRIAL);
     } catch (AclException wrong) {
       String why = wrong.getMessage().replaceFirst("(?s)^Error in ACL SETUSER modifier '.*': ", "");
-      throw new AclException(place + ": " + why + offendingRule(own, wrong.getMessage()));
+      throw new AclException(place + ": " + asText(why + offendingRule(own, wrong.getMessage())));
     }
     if (rules.put(name, own) != null) {
-      throw new AclException(place + ": Duplicate user '" + name + "' found.");
+      throw new AclException(place + ": Duplicate user '" + asText(name) + "' found.");
     }
   }
 

@@ -44,6 +44,7 @@ class AclFileTest {
         "on nopass ~* sometimes, 'sometimes'",
         "on >pw db=1 +@all, cannot restrict a user to databases",
         "on >pw (~x +nosuch), '(~x +nosuch)'",
+        "on >pw +größe, '+größe'",
         "on hunter2 ~*, in rule 2",
         "on >pw hunter2 ~*, in rule 3",
       })

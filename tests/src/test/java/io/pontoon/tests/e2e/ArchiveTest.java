@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,9 @@ class ArchiveTest {
     assertEquals(0, Processes.run(Await.PATIENCE, Map.of(), new byte[0], unpack).exit());
     assertTrue(Files.exists(home.resolve("config/durability.yaml")));
     assertTrue(Files.exists(home.resolve("systemd/pontoon@.service")));
+    assertTrue(Files.exists(home.resolve("prometheus/alerts.yaml")));
+    assertTrue(Files.exists(home.resolve("grafana/pontoon-overview.json")));
+    assertEquals(List.of(), brokenLinks(home));
     Path program = Files.createSymbolicLink(outside.resolve("link"), home.resolve("bin/pontoon"));
     Path dir = outside.resolve("my cluster");
     String port = Integer.toString(Places.freePort());
@@ -58,6 +62,21 @@ class ArchiveTest {
           new Installed(launcher, Path.of(System.getProperty("java.home"), "bin/java"));
       String jar = home.resolve("pontoon.jar").toString();
       assertTrue(java.run("-jar", jar, "cluster", "start", "--dir=" + dir).contains("ready: "));
+    }
+  }
+
+  private static List<String> brokenLinks(Path home) throws IOException {
+    try (Stream<Path> files = Files.walk(home)) {
+      return files
+          .filter(file -> file.toString().endsWith(".md"))
+          .flatMap(
+              page ->
+                  Pattern.compile("]\\(([^):# ]+)[)#]")
+                      .matcher(Processes.read(page))
+                      .results()
+                      .filter(link -> !Files.exists(page.resolveSibling(link.group(1))))
+                      .map(link -> home.relativize(page) + ": " + link.group(1)))
+          .toList();
     }
   }
 

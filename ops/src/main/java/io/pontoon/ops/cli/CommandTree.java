@@ -98,15 +98,11 @@ public final class CommandTree implements Runnable {
 
   static int execute(CommandLine line, String[] args) {
     int code = line.execute(rewrite(line, args));
-    if (code == 0 && args.length > 0 && REPORTS.contains(args[0]) && isOutputLost(line)) {
+    if (code == 0 && args.length > 0 && REPORTS.contains(args[0]) && line.getOut().checkError()) {
       line.getErr().println("pontoon: cannot write to standard output; the output is incomplete");
       return 1;
     }
     return code;
-  }
-
-  private static boolean isOutputLost(CommandLine line) {
-    return line.getOut().checkError() || System.out.checkError();
   }
 
   private static String[] rewrite(CommandLine line, String[] args) {
@@ -122,6 +118,9 @@ public final class CommandTree implements Runnable {
     addCommands(line, args.length == 0 ? "" : args[0]);
     if (isClient(args)) {
       line.setExpandAtFiles(false); // A value may begin with @.
+    }
+    if (args.length > 0 && REPORTS.contains(args[0])) {
+      line.setOut(writer(FileDescriptor.out)); // picocli's own writer hides failed writes
     }
     line.registerConverter(Path.class, UserPath::of);
     line.setParameterExceptionHandler(CommandTree::askedWrongly);

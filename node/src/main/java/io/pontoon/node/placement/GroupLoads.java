@@ -128,7 +128,7 @@ final class GroupLoads {
 
   /** Whether a group has more work than a lane should have, wherever it is led. */
   boolean exceedsLane(int g) {
-    return matters(work[g]) && work[g] > OVERLOADED * mean;
+    return matters((double) work[g]) && work[g] > OVERLOADED * mean;
   }
 
   /** The nodes that may lead, the least loaded first. */
@@ -161,7 +161,7 @@ final class GroupLoads {
   List<Plan.HotSlot> hotSlots() {
     List<Plan.HotSlot> hot = new ArrayList<>();
     for (int g = 0; g < work.length; g++) {
-      for (SlotRange range : matters(work[g]) ? ranges(g) : List.<SlotRange>of()) {
+      for (SlotRange range : matters((double) work[g]) ? ranges(g) : List.<SlotRange>of()) {
         double its = range.share() * work[g];
         double time = range.share() * busy[g];
         if (range.first() == range.last()

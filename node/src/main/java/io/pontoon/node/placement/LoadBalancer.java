@@ -122,6 +122,6 @@ final class LoadBalancer {
 
   private void carryOut(int node, List<Step> steps) {
     exchange.carryOut(steps, loads.overload(node));
-    steps.forEach(step -> loads.shift(step.from(), step.to(), loads.work(step.g())));
+    steps.forEach(step -> loads.shift(step.from(), step.to(), (double) loads.work(step.g())));
   }
 }

@@ -18,7 +18,7 @@ final class ReplicaLeases {
     this.replica = replica;
     this.raft = raft;
     this.leases = leases;
-    if (leases != NodeLeases.NONE) {
+    if (!leases.equals(NodeLeases.NONE)) {
       raft.useNodeLeases();
     }
   }

@@ -45,7 +45,8 @@ final class ShardQueries {
     }
     RespWriter to = new RespWriter(256);
     to.array(names.size());
-    names.forEach(name -> to.raw(name.array(), name.position(), name.remaining()));
+    names.forEach(
+        name -> to.raw(name.array(), name.arrayOffset() + name.position(), name.remaining()));
     return to;
   }
 

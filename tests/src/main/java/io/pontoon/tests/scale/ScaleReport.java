@@ -11,18 +11,6 @@ import org.jspecify.annotations.NullMarked;
 /** Prints the results of several runs side by side, and what the model leaves out. */
 @NullMarked
 public final class ScaleReport {
-  private static final String MODELLED =
-      """
-      Messages and bytes are those sent and received, without TCP's and TLS's own. Times are simulated.
-      model: real are the controller and planner, map changes and patches, their distribution, the
-        links of %d lanes a node, node heartbeats, load reports, gossip's links and one router loop.
-        Modelled are replicas and Raft (all moves that have begun end together every %d s, which is a
-        round; the meta group commits in %d ms), disks, announcements, joining, and the gossip
-        protocol (its probes and syncs at their real rates, with estimated sizes; deaths are known at once).
-        Nodes above %d receive patches, but share the resulting map.
-      full: all code of nodes and the router, with empty groups and one lane a node. Only the gossip
-        library is replaced, and its substitute's frames are not counted.
-      """;
 
   private final Map<String, ScaleRun.Result> runs = new LinkedHashMap<>();
 
@@ -44,11 +32,22 @@ public final class ScaleReport {
     convergence(out, "lost zone", ScaleRun.Result::zoneLoss);
     out.println();
     out.print(
-        MODELLED.formatted(
-            ModelNode.LANES,
-            ScaleModel.ROUND_NANOS / 1_000_000_000,
-            ScaleModel.COMMIT_NANOS / 1_000_000,
-            ModelNode.PATCHING_NODES));
+        """
+        Messages and bytes are those sent and received, without TCP's and TLS's own. Times are simulated.
+        model: real are the controller and planner, map changes and patches, their distribution, the
+          links of %d lanes a node, node heartbeats, load reports, gossip's links and one router loop.
+          Modelled are replicas and Raft (all moves that have begun end together every %d s, which is a
+          round; the meta group commits in %d ms), disks, announcements, joining, and the gossip
+          protocol (its probes and syncs at their real rates, with estimated sizes; deaths are known at once).
+          Nodes above %d receive patches, but share the resulting map.
+        full: all code of nodes and the router, with empty groups and one lane a node. Only the gossip
+          library is replaced, and its substitute's frames are not counted.
+        """
+            .formatted(
+                ModelNode.LANES,
+                ScaleModel.ROUND_NANOS / 1_000_000_000,
+                ScaleModel.COMMIT_NANOS / 1_000_000,
+                ModelNode.PATCHING_NODES));
     out.flush();
   }
 

@@ -77,13 +77,19 @@ annotations:
 {{- if has (get .Values.config "http.api" | toString | lower) (list "on" "yes" "true") }}true{{ end }}
 {{- end }}
 
+{{/* The routers' Sentinel port, if config sets one. */}}
+{{- define "pontoon.sentinelPort" -}}
+{{- $port := get .Values.config "sentinel.port" | toString | trim | atoi }}
+{{- if gt $port 0 }}{{ $port }}{{ end }}
+{{- end }}
+
 {{/* The values of config as variables, lists joined by commas. Takes root, component, options. */}}
 {{- define "pontoon.settings" -}}
 {{- $ := .root }}
 {{- $config := deepCopy $.Values.config }}
 {{- if eq .component "node" }}
 {{- /* Nodes serve no clients here, and have no certificate for them. */}}
-{{- $config = omit $config "tls.clients.auth" "tls.clients.user" "http.api" "http.hosts" }}
+{{- $config = omit $config "tls.clients.auth" "tls.clients.user" "http.api" "http.hosts" "http.idle-timeout" "sentinel.port" "sentinel.master-name" "sentinel.announce-host" "sentinel.requirepass" "sentinel.tls" }}
 {{- else if include "pontoon.httpApi" $ }}
 {{- $service := include "pontoon.fullname" $ }}
 {{- $full := printf "%s.%s" $service $.Release.Namespace }}

@@ -23,7 +23,14 @@ spec:
               {{- include "pontoon.selector" $peer | nindent 14 }}
         {{- end }}
     {{- else }}
-    - ports: [{port: redis}{{ if include "pontoon.httpApi" $ }}, {port: http}{{ end }}]
+    {{- if include "pontoon.sentinelPort" $ }}
+    - ports: [{port: sentinel}]
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "pontoon.selector" $router | nindent 14 }}
+    {{- end }}
+    - ports: [{port: redis}{{ if include "pontoon.httpApi" $ }}, {port: http}{{ end }}{{ if include "pontoon.sentinelPort" $ }}, {port: sentinel}{{ end }}]
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}

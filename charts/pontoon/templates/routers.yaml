@@ -25,6 +25,9 @@ spec:
     {{- if include "pontoon.httpApi" . }}
     - {name: http, port: {{ $o.service.httpPort | default 8080 }}, targetPort: http, protocol: TCP}
     {{- end }}
+    {{- with include "pontoon.sentinelPort" . }}
+    - {name: sentinel, port: {{ . }}, targetPort: sentinel, protocol: TCP}
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -41,6 +44,9 @@ spec:
       {{- include "pontoon.selector" $router | nindent 6 }}
   template:
     {{- $ports := list (dict "name" "redis" "containerPort" 6379 "protocol" "TCP") (dict "name" "http" "containerPort" 8080 "protocol" "TCP") }}
+    {{- with include "pontoon.sentinelPort" . }}
+    {{- $ports = append $ports (dict "name" "sentinel" "containerPort" (atoi .) "protocol" "TCP") }}
+    {{- end }}
     {{- $volumes := list (dict "name" "data" "emptyDir" dict) }}
     {{- include "pontoon.pod" (merge (dict "args" (list "router") "ports" $ports "volumes" $volumes "env" (include "pontoon.routerEnv" .)) $router) | nindent 4 }}
 {{- if and $o.pdb.enabled (or $o.autoscaling.enabled (gt $replicas 1)) }}

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
@@ -24,6 +25,7 @@ import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.client.ClientServer;
 import io.pontoon.router.http.HttpFront;
 import io.pontoon.router.request.BackupFiles;
+import io.pontoon.router.sentinel.Sentinel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -59,6 +61,9 @@ public final class Router implements AutoCloseable {
   private final Tls tls;
   private final RouterCore core;
   private final ClientServer server;
+
+  /** Null without a Sentinel port. */
+  private Sentinel sentinel;
 
   /** {@code own}: null for a router of its own. */
   private Router(
@@ -161,7 +166,7 @@ public final class Router implements AutoCloseable {
         if (config.get(RouterConfig.TEXT_PORT) != 0) {
           router.server.listenForText(host, config.get(RouterConfig.TEXT_PORT));
         }
-        router.core.join();
+        router.join();
       } else if (port != NO_PORT) { // a part of its node, which is a member itself
         router.server.listenForEach(host, port);
       }
@@ -170,6 +175,21 @@ public final class Router implements AutoCloseable {
       throw e;
     }
     return router;
+  }
+
+  private void join() throws StartupException {
+    if (config.get(SentinelConfig.PORT) == NO_PORT) {
+      core.join();
+    } else {
+      sentinel = new Sentinel(config, tls.clients(), this::members, this::isReady);
+      core.join(sentinel.address().toString());
+      sentinel.start();
+    }
+  }
+
+  /** The Sentinel port; 0 if there is none. */
+  public int sentinelPort() {
+    return sentinel == null ? 0 : sentinel.address().port();
   }
 
   /** The client port, also when 0 was asked for. */
@@ -249,6 +269,9 @@ public final class Router implements AutoCloseable {
    * way. Returns when there is none left, or after this time.
    */
   public void drain(int millis) {
+    if (sentinel != null) {
+      sentinel.handOver();
+    }
     server.close();
     core.clientGateway().drain(TimeUnit.MILLISECONDS.toNanos(millis));
     awaitNoClients(millis);

@@ -222,7 +222,13 @@ public final class RouterCore {
 
   /** Becomes a member of the cluster; once clients can reach it. */
   public void join() {
-    membership.join(port.getAsInt(), node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
+    join("");
+  }
+
+  /** As {@link #join()}, and announces the address of a Sentinel port. */
+  void join(String sentinel) {
+    membership.join(
+        port.getAsInt(), sentinel, node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
   }
 
   /** Tells the other members that it ends. */

@@ -71,15 +71,16 @@ final class RouterMembership {
    * Once it listens for clients.
    *
    * @param port where it does
+   * @param sentinel the address of its Sentinel port; empty for none
    * @param newer called, on a loop, with a node that knows a newer map
    */
-  void join(int port, Consumer<Member> newer) {
+  void join(int port, String sentinel, Consumer<Member> newer) {
     Membership joined =
         ports
             .membership()
             .join(
                 new Membership.Setup(
-                    self(port),
+                    self(port, sentinel),
                     MembershipSettings.of(config),
                     network,
                     ports.loops().getFirst(),
@@ -106,13 +107,13 @@ final class RouterMembership {
     }
   }
 
-  private Member self(int port) {
+  private Member self(int port, String sentinel) {
     int metrics = config.get(RouterConfig.METRICS_PORT);
     Member.About about =
         new Member.About(
             ports.clock().wallMillis(),
             "",
-            "",
+            sentinel,
             config.get(RouterConfig.BIND) + ":" + port,
             metrics < 0 ? "" : config.get(RouterConfig.METRICS_BIND) + ":" + metrics,
             Member.About.ownVersion());

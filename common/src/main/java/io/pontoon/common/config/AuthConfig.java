@@ -48,4 +48,9 @@ public final class AuthConfig {
       List.of(REQUIREPASS, USER, ACLFILE, PROTECTED_MODE, SIGNUP, METRICS_AUTH);
 
   private AuthConfig() {}
+
+  /** Whether a value that is empty by mistake would leave a port open. */
+  static boolean isPassword(Setting<?> setting) {
+    return REQUIREPASS.equals(setting) || SentinelConfig.PASSWORD.equals(setting);
+  }
 }

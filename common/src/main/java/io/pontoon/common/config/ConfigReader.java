@@ -52,7 +52,7 @@ final class ConfigReader {
     if (text.indexOf('\ufffd') >= 0) {
       throw StartupException.configuration(origin + ": not UTF-8 text");
     }
-    if (text.isBlank() && AuthConfig.REQUIREPASS.equals(schema.find(name))) {
+    if (text.isBlank() && AuthConfig.isPassword(schema.find(name))) {
       throw StartupException.configuration(
           origin + ": the password is empty; give one, or leave this out to run without");
     }

@@ -272,6 +272,7 @@ public final class RouterConfig {
                   HTTP_HOSTS,
                   HTTP_IDLE_TIMEOUT))
           .and(LogConfig.ALL)
+          .and(SentinelConfig.ALL)
           .and(AuthConfig.ALL)
           .and(LimitConfig.ALL)
           .and(TlsConfig.ALL)

@@ -86,7 +86,7 @@ final class YamlScalars {
   String text(Setting<?> setting, ScalarNode scalar) throws StartupException {
     Mark start = scalar.getStartMark().orElseThrow();
     String text = nulls.contains(start.getIndex()) ? "" : scalar.getValue();
-    if (setting.equals(AuthConfig.REQUIREPASS)) {
+    if (AuthConfig.isPassword(setting)) {
       boolean quoted =
           scalar.getScalarStyle() == ScalarStyle.SINGLE_QUOTED
               || scalar.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED;

@@ -35,7 +35,8 @@ public record Member(
    *
    * @param incarnation tells one run of a process from the next; its start in wall milliseconds
    * @param zone where it stands; empty when not told
-   * @param peerAddress where it takes links, as host:port; empty when it takes none
+   * @param peerAddress a node's address for links, or a router's Sentinel port, as host:port; empty
+   *     for none
    * @param clientAddress where it takes clients, likewise
    * @param adminAddress where its metrics are read, likewise
    * @param version of its program, see {@link ClusterVersion#said}

@@ -4,6 +4,7 @@ import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.tls.Tls;
@@ -21,8 +22,11 @@ import io.pontoon.ops.process.Logging;
 import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
 import io.pontoon.ops.process.Shutdown;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -148,6 +152,18 @@ final class DevCommand implements Callable<Integer> {
     return config;
   }
 
+  /** Sentinel's usual port beside Redis's usual one, if it is free; otherwise any. */
+  private int defaultSentinelPort() {
+    if (port != 6379) {
+      return 0;
+    }
+    try (ServerSocket probe = new ServerSocket(26_379, 1, InetAddress.getLoopbackAddress())) {
+      return probe.getLocalPort();
+    } catch (IOException taken) {
+      return 0;
+    }
+  }
+
   private int start(Shutdown shutdown, PrintWriter out) throws StartupException {
     Ports ports = new Ports();
     // The nodes share one heap and one set of processors, so more groups would gain nothing.
@@ -179,8 +195,16 @@ final class DevCommand implements Callable<Integer> {
     if (!ProcessText.environment().containsKey(RouterConfig.METRICS_PORT.environment())) {
       flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
     }
+    if (!ProcessText.environment().containsKey(SentinelConfig.PORT.environment())) {
+      flags.putIfAbsent(SentinelConfig.PORT.name(), Integer.toString(defaultSentinelPort()));
+    }
     RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
-    Components.Part router = shutdown.closing(Components.router(config, tls));
+    Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
+    if (router.router().sentinelPort() != 0) {
+      out.printf(
+          "sentinel: port %d, master name %s%n",
+          router.router().sentinelPort(), config.get(SentinelConfig.MASTER_NAME));
+    }
     parts.add(router);
     ClusterLogLevel.follow(router::settings);
     if (config.get(RouterConfig.METRICS_PORT) != Components.OFF) {

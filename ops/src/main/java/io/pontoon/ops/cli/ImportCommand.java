@@ -9,6 +9,8 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.process.ProcessText;
 import io.pontoon.ops.process.Shutdown;
+import io.pontoon.ops.source.SentinelLookup;
+import io.pontoon.ops.source.SourceException;
 import io.pontoon.ops.transfer.Comparison;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
@@ -73,6 +75,16 @@ final class ImportCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "Username for the source (default: its default user).")
   private String fromUser;
+
+  @Option(
+      names = "--from-master",
+      paramLabel = "NAME",
+      description =
+          "If --from is a Sentinel with several masters, the one to import. A password of the"
+              + " Sentinel's own goes into "
+              + SentinelLookup.PASSWORD_VARIABLE
+              + ".")
+  private String fromMaster;
 
   @Option(names = "--from-tls", description = "Use TLS for the source.")
   private boolean fromTls;
@@ -223,8 +235,17 @@ final class ImportCommand implements Callable<Integer> {
             "--from-", fromTls || url.tls(), fromAuthorities, fromCertificate, fromKey, fromName);
     String password =
         url.password() != null ? url.password() : ProcessText.environment().get(FROM_PASSWORD);
-    return new Endpoint(
-        url.place(), new Access(tls, fromUser != null ? fromUser : url.user(), password));
+    Endpoint named =
+        new Endpoint(
+            url.place(), new Access(tls, fromUser != null ? fromUser : url.user(), password));
+    try {
+      return SentinelLookup.resolve(
+          named, fromMaster, ProcessText.environment().get(SentinelLookup.PASSWORD_VARIABLE));
+    } catch (ServerException unreachable) {
+      return named; // the import reports this with its remedy
+    } catch (SourceException refused) {
+      throw new StartupException("import: " + refused.getMessage(), refused);
+    }
   }
 
   private void show(String line) {

@@ -5,6 +5,7 @@ import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.Switch;
 import io.pontoon.common.env.Clock;
@@ -114,7 +115,7 @@ public final class Components {
   }
 
   /** {@code router}: in a process of its own. */
-  record RunningRouter(Router router, MetricsServer.Readers readers) implements Part {
+  public record RunningRouter(Router router, MetricsServer.Readers readers) implements Part {
     @Override
     public int port() {
       return router.port();
@@ -178,6 +179,7 @@ public final class Components {
     String bind = config.get(RouterConfig.BIND);
     checkPort("router.port", bind, config.get(RouterConfig.PORT));
     checkPort("text.port", bind, config.get(RouterConfig.TEXT_PORT));
+    checkPort("sentinel.port", bind, config.get(SentinelConfig.PORT));
     checkPort(
         "metrics.port",
         config.get(RouterConfig.METRICS_BIND),

@@ -53,7 +53,7 @@ public final class SourceServer implements AutoCloseable {
   /**
    * Whether it is a node of a Redis Cluster.
    *
-   * @throws SourceException if it needs a login, or is a Sentinel
+   * @throws SourceException if it needs a login
    */
   public boolean isCluster() {
     Reply ping = call("PING");
@@ -64,14 +64,11 @@ public final class SourceServer implements AutoCloseable {
               + ping.utf8()
               + " Give the source's password in REDISCLI_AUTH, and its user with --from-user");
     }
-    String mode = mode();
-    if (mode.equals("sentinel")) {
-      throw new SourceException(
-          endpoint.place()
-              + " is a Sentinel and holds no keys; name the master, which SENTINEL"
-              + " GET-MASTER-ADDR-BY-NAME returns");
-    }
-    return mode.equals("cluster");
+    return mode().equals("cluster");
+  }
+
+  boolean isSentinel() {
+    return mode().equals("sentinel");
   }
 
   /**

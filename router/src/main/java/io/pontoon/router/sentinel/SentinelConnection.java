@@ -1,0 +1,243 @@
+package io.pontoon.router.sentinel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.pontoon.common.acl.PasswordHash;
+import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespReader;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One client of the Sentinel port. Used on its event loop. */
+@NullMarked
+final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final RespReader.Limits LIMITS = new RespReader.Limits(512, 256, 4096, 128 << 10);
+
+  /** A connection ends after so many wrong passwords, which slows a guesser down. */
+  private static final int FAILURES_MAX = 3;
+
+  private static final Set<String> BEFORE_LOGIN = Set.of("auth", "hello", "quit");
+
+  private final Channel channel;
+  private final Supplier<SentinelView> view;
+  private final byte @Nullable [] passwordDigest;
+  private final long id;
+  private final RespReader reader = new RespReader(LIMITS, _ -> true);
+  private final Args args = new Args();
+  private final Subscribed subscribed = new Subscribed();
+
+  private boolean resp3;
+  private boolean isLoggedIn;
+  private boolean isEnding;
+  private int failures;
+  private String clientName = "";
+
+  SentinelConnection(
+      Channel channel, Supplier<SentinelView> view, byte @Nullable [] passwordDigest, long id) {
+    this.channel = channel;
+    this.view = view;
+    this.passwordDigest = passwordDigest;
+    this.id = id;
+    this.isLoggedIn = passwordDigest == null;
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf input) {
+    if (isEnding) {
+      return;
+    }
+    byte[] bytes = ByteBufUtil.getBytes(input);
+    reader.feed(bytes, 0, bytes.length);
+    RespWriter to = new RespWriter(256).protocol(resp3);
+    RespReader.Outcome outcome = reader.next(args);
+    for (; outcome == RespReader.Outcome.COMMAND && !isEnding; outcome = reader.next(args)) {
+      String name =
+          new String(
+              reader.array(),
+              reader.nameOffset(),
+              reader.nameLength(),
+              StandardCharsets.ISO_8859_1);
+      execute(name, IntStream.range(0, args.count()).mapToObj(args::text).toList(), to);
+    }
+    if (outcome == RespReader.Outcome.ERROR && !isEnding) {
+      to.error("ERR " + reader.error());
+    }
+    isEnding |= outcome != RespReader.Outcome.NEED_MORE;
+    send(to);
+  }
+
+  private void send(RespWriter replies) {
+    var written = channel.writeAndFlush(Unpooled.wrappedBuffer(replies.toBytes()));
+    if (isEnding) {
+      var _ = written.addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  /** A client that does not read its replies is not read either. */
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    channel.config().setAutoRead(channel.isWritable());
+  }
+
+  void publish(String event, String message) {
+    if (subscribed.count() > 0 && !channel.isWritable()) {
+      var _ = channel.close(); // it asks for the master again when it reconnects
+    } else if (subscribed.count() > 0) {
+      RespWriter to = new RespWriter(256).protocol(resp3);
+      subscribed.deliver(event, message, to);
+      send(to);
+    }
+  }
+
+  private void execute(String typed, List<String> words, RespWriter to) {
+    String name = typed.toLowerCase(Locale.ROOT);
+    if (!isLoggedIn && !BEFORE_LOGIN.contains(name)) {
+      to.error("NOAUTH Authentication required.");
+      return;
+    }
+    if (words.isEmpty() && name.matches("auth|client|sentinel|p?subscribe")) {
+      to.error("ERR wrong number of arguments for '" + name + "' command");
+      return;
+    }
+    switch (name) {
+      case "sentinel" -> view.get().reply(words, to);
+      case "subscribe", "psubscribe", "unsubscribe", "punsubscribe" ->
+          subscribed.change(name, words, to);
+      case "ping" -> ping(words, to);
+      case "auth" -> auth(words, to);
+      case "hello" -> hello(words, to);
+      case "client" -> client(words, to);
+      case "info" -> to.bulk(view.get().info(RedisVersion.TEXT));
+      case "command" -> to.array(0);
+      case "role" -> {
+        to.array(2);
+        to.bulk("sentinel");
+        to.array(1);
+        to.bulk(view.get().name());
+      }
+      case "quit" -> {
+        to.ok();
+        isEnding = true;
+      }
+      default ->
+          to.error(
+              "ERR unknown command '"
+                  + shown(typed)
+                  + "', this is the Sentinel port; send data commands to the master");
+    }
+  }
+
+  /** A client's word, fit for an error line. */
+  static String shown(String word) {
+    return word.substring(0, Math.min(word.length(), 128)).replaceAll("[\r\n]", " ");
+  }
+
+  private void ping(List<String> words, RespWriter to) {
+    if (subscribed.count() > 0 && !resp3) {
+      to.array(2);
+      to.bulk("pong");
+      to.bulk(words.isEmpty() ? "" : words.getFirst());
+    } else if (words.isEmpty()) {
+      to.simple("PONG");
+    } else {
+      to.bulk(words.getFirst());
+    }
+  }
+
+  private void auth(List<String> words, RespWriter to) {
+    if (words.size() > 2) {
+      to.error("ERR syntax error");
+    } else if (words.size() == 1 && passwordDigest == null) {
+      to.error(
+          "ERR AUTH <password> called without any password configured for the default user. Are"
+              + " you sure your configuration is correct?");
+    } else if (logIn(words.size() == 1 ? "default" : words.getFirst(), words.getLast(), to)) {
+      to.ok();
+    }
+  }
+
+  /** Writes the error if it fails. */
+  private boolean logIn(String user, String password, RespWriter to) {
+    byte[] digest = PasswordHash.digest(password.getBytes(StandardCharsets.ISO_8859_1));
+    if (user.equals("default")
+        && (passwordDigest == null || MessageDigest.isEqual(digest, passwordDigest))) {
+      isLoggedIn = true;
+      return true;
+    }
+    to.error("WRONGPASS invalid username-password pair or user is disabled.");
+    isEnding = ++failures == FAILURES_MAX;
+    return false;
+  }
+
+  private void hello(List<String> words, RespWriter to) {
+    if (!words.isEmpty() && !words.getFirst().matches("[23]")) {
+      to.error("NOPROTO unsupported protocol version");
+      return;
+    }
+    for (int at = 1; at < words.size(); ) {
+      if (words.get(at).equalsIgnoreCase("auth") && at + 2 < words.size()) {
+        if (!logIn(words.get(at + 1), words.get(at + 2), to)) {
+          return;
+        }
+        at += 3;
+      } else if (words.get(at).equalsIgnoreCase("setname") && at + 1 < words.size()) {
+        clientName = words.get(at + 1);
+        at += 2;
+      } else {
+        to.error("ERR Syntax error in HELLO option '" + shown(words.get(at)) + "'");
+        return;
+      }
+    }
+    if (!isLoggedIn) {
+      to.error("NOAUTH HELLO must be called with the client already authenticated");
+      return;
+    }
+    resp3 = words.isEmpty() ? resp3 : words.getFirst().equals("3");
+    to.protocol(resp3).map(6);
+    List.of("server", "redis", "version", RedisVersion.TEXT, "proto").forEach(to::bulk);
+    to.integer(resp3 ? 3 : 2);
+    to.bulk("id");
+    to.integer(id);
+    List.of("mode", "sentinel", "modules").forEach(to::bulk);
+    to.array(0);
+  }
+
+  private void client(List<String> words, RespWriter to) {
+    switch (words.getFirst().toLowerCase(Locale.ROOT) + " " + words.size()) {
+      case "setname 2" -> {
+        clientName = words.getLast();
+        to.ok();
+      }
+      case "getname 1" -> {
+        if (clientName.isEmpty()) {
+          to.nil();
+        } else {
+          to.bulk(clientName);
+        }
+      }
+      case "setinfo 3" -> to.ok();
+      case "id 1" -> to.integer(id);
+      default ->
+          to.error("ERR unknown subcommand '" + shown(words.getFirst()) + "'. Try CLIENT HELP.");
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    var _ = channel.close();
+  }
+}

@@ -152,6 +152,16 @@ final class DevCommand implements Callable<Integer> {
     return config;
   }
 
+  private void addDefaultPorts(Map<String, String> flags) {
+    // One /metrics for all: on a free port, unless another was asked for.
+    if (!ProcessText.environment().containsKey(RouterConfig.METRICS_PORT.environment())) {
+      flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
+    }
+    if (!ProcessText.environment().containsKey(SentinelConfig.PORT.environment())) {
+      flags.putIfAbsent(SentinelConfig.PORT.name(), Integer.toString(defaultSentinelPort()));
+    }
+  }
+
   /** Sentinel's usual port beside Redis's usual one, if it is free; otherwise any. */
   private int defaultSentinelPort() {
     if (port != 6379) {
@@ -191,13 +201,7 @@ final class DevCommand implements Callable<Integer> {
     flags.put(
         RouterConfig.CLUSTER_NODES.name(),
         layout.nodes().stream().map(NodeAddress::toString).collect(Collectors.joining(",")));
-    // One /metrics for all: on a free port, unless another was asked for.
-    if (!ProcessText.environment().containsKey(RouterConfig.METRICS_PORT.environment())) {
-      flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
-    }
-    if (!ProcessText.environment().containsKey(SentinelConfig.PORT.environment())) {
-      flags.putIfAbsent(SentinelConfig.PORT.name(), Integer.toString(defaultSentinelPort()));
-    }
+    addDefaultPorts(flags);
     RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
     Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
     if (router.router().sentinelPort() != 0) {

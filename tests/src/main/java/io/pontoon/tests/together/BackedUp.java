@@ -54,7 +54,7 @@ final class BackedUp implements SharedTask {
   public List<Request> next(Asker client) {
     Backup backup = underWay.get(client.number());
     if (backup == null && client.percent(70)) {
-      return List.of(new Asked(null, "PING"));
+      return List.of(new Asked(null, "ECHO", "idle"));
     }
     if (backup == null) {
       backup = new Backup(client.number());

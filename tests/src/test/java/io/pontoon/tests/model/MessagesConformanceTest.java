@@ -28,7 +28,7 @@ class MessagesConformanceTest {
 
   @Test
   void messagesReachTheSubscribersOfRoutersAndOfNodes(TestCluster cluster) {
-    compare(
+    String lines =
         """
         a: UNSUBSCRIBE; PUNSUBSCRIBE; SUNSUBSCRIBE; UNSUBSCRIBE never
         a: SUBSCRIBE news sport news; PSUBSCRIBE n[ae]*; SSUBSCRIBE news
@@ -48,7 +48,13 @@ class MessagesConformanceTest {
         p: PUBLISH queued 9
         a: RESET; PUBLISH queued 10
         p: COMMAND GETKEYS SPUBLISH a b
-        """,
+        """;
+    compare(lines.substring(0, lines.indexOf("a: SELECT 3")), cluster.port());
+    // A node's port counts only its own subscribers, unlike a single Redis; see ClientPortsTest.
+    compare(
+        lines
+            .replaceAll("(?m)^p: PUBSUB (NUMSUB|SHARD).*\\n", "")
+            .replace(" PUBSUB NUMSUB news;", ""),
         cluster.port(),
         cluster.clientPort("node1"),
         cluster.clientPort(cluster.nodes().getLast()));

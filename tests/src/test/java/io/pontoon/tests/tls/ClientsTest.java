@@ -189,7 +189,7 @@ class ClientsTest {
         RespConnection stalled = RespConnection.open(both.port())) {
       stalled.send(new byte[] {22, 3, 1, 2});
       stalled.readToEnd();
-      assertEquals("PONG", silent.call("PING").text());
+      assertEquals("served", silent.call("ECHO", "served").text());
       assertEquals(1, Pki.measured(tls, MetricName.TLS_HANDSHAKES, "clients,timeout"));
     }
   }
@@ -199,7 +199,7 @@ class ClientsTest {
     Tls tls = Pki.open(Pki.settings("tls.clients.mode", "optional"));
     try (Router small = cluster.startRouter(tls, Map.of("maxclients", "1"));
         RespConnection first = RespConnection.open(small.port())) {
-      assertEquals("PONG", first.call("PING").text());
+      assertEquals("served", first.call("ECHO", "served").text());
       try (RespConnection second = RespConnection.open(small.port())) {
         assertEquals("-ERR max number of clients reached\r\n", second.readToEnd());
       }

@@ -73,7 +73,7 @@
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
     <lint.skip>false</lint.skip>
-    <variants.turns>40</variants.turns>
+    <variants.turns>150</variants.turns>
     <!-- The share of their tries that the classes named *Properties run, and the numbers of simulated clusters and Raft groups. Each build draws new ones. -->
     <properties.percent>10</properties.percent>
     <sim.cluster.worlds>14</sim.cluster.worlds>

@@ -137,6 +137,7 @@ class HostileDumpsTest {
   }
 
   @Test
+  @Tag("long")
   void eachIsImportedOrRefusedAndTheClusterGoesOn(TestCluster cluster, @TempDir Path dir)
       throws IOException {
     Endpoint router = new Endpoint(new HostPort("127.0.0.1", cluster.port()), Access.OPEN);

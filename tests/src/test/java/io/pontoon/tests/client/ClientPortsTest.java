@@ -271,6 +271,7 @@ class ClientPortsTest {
 
   /** Each thread that owns keys is a node of its own to them, at the next port. */
   @Test
+  @Tag("long")
   void everyLaneOfANodeHasItsDoor() {
     try (TestCluster wide = TestCluster.start(1, 4, "--set", "lanes=2")) {
       int first = wide.clientPort("node1");

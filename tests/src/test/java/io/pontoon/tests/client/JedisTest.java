@@ -107,6 +107,7 @@ class JedisTest {
   }
 
   @Test
+  @Tag("long")
   void aScanMeetsEveryKeyOfEveryGroup(Target target) {
     try (Jedis jedis = open(target)) {
       Set<String> expected = new TreeSet<>();
@@ -130,6 +131,7 @@ class JedisTest {
   }
 
   @Test
+  @Tag("long")
   void aPoolSharedByManyThreadsCountsEachIncrementOnce(Target target) throws Exception {
     try (JedisPool pool =
             new JedisPool(

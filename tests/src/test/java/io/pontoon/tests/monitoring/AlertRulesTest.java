@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AlertRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts-test.yaml", "alerts-days-test.yaml"})
+  @Tag("long")
   void promtoolAcceptsThemAndTheyFireAsTheyShould(String name, @TempDir Path dir)
       throws IOException {
     Path rules = Files.writeString(dir.resolve("alerts.yaml"), AlertRules.yaml(1));

@@ -99,8 +99,10 @@ public final class Sentinel {
       InetAddress bound = InetAddress.getByName(config.get(RouterConfig.BIND));
       return (bound.isAnyLocalAddress() ? InetAddress.getLocalHost() : bound).getHostAddress();
     } catch (UnknownHostException unknown) {
-      throw StartupException.configuration(
-          "this machine's address is unknown; set sentinel.announce-host", unknown);
+      log.warn(
+          "this machine's address is unknown, so Sentinel names loopback; set"
+              + " sentinel.announce-host");
+      return InetAddress.getLoopbackAddress().getHostAddress();
     }
   }
 

@@ -53,6 +53,14 @@ public final class NodeConfig {
           integer("clients", 1, 1_000_000),
           "10000",
           "maximum number of clients at client.port");
+  public static final Setting<Integer> WARM_UP_MAX =
+      Setting.of(
+          "warm-up.max",
+          duration("0", "10m"),
+          "20s",
+          "how long a started node may wait for its JIT compilers before it takes leaderships"
+              + " back");
+
   public static final Setting<String> NODE_ZONE =
       Setting.of("node.zone", word(64), "", "this node's failure zone");
 
@@ -382,6 +390,7 @@ public final class NodeConfig {
                   SESSION_MAX,
                   SESSION_EXPIRY,
                   BACKUP_DIR,
+                  WARM_UP_MAX,
                   METRICS_BIND,
                   METRICS_PORT,
                   METRICS_GROUPS_MAX,

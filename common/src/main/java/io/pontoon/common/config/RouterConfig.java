@@ -234,6 +234,14 @@ public final class RouterConfig {
           "75s",
           "how long a client of metrics.port may be silent; keep it above a load balancer's");
 
+  public static final Setting<Integer> WARM_UP_MAX =
+      Setting.of(
+          "warm-up.max",
+          duration("0", "10m"),
+          "20s",
+          "how long a router that joins a busy cluster may run a built-in workload before /ready"
+              + " succeeds");
+
   public static final Schema SCHEMA =
       new Schema(
               "Settings of a router",
@@ -250,6 +258,7 @@ public final class RouterConfig {
                   NEAR_CACHE_VALUE_MAX,
                   HEDGE,
                   ZONE,
+                  WARM_UP_MAX,
                   STOP_DELAY,
                   STOP_WAIT,
                   CONNECTION_AGE_MAX,

@@ -21,6 +21,11 @@ public interface Clock {
     return monotonicNanos();
   }
 
+  /** The time that this process's JIT compilers have taken so far; 0 if there are none. */
+  default long compilerMillis() {
+    return 0;
+  }
+
   /** The machine's own clocks. */
   static Clock system() {
     return SystemClock.INSTANCE;

@@ -20,12 +20,4 @@ public interface Scheduler extends Executor {
   default void executeLast(Runnable work) {
     execute(work);
   }
-
-  /**
-   * As {@link #executeLast}, but first lets other threads run and reads what has arrived. Only on
-   * this scheduler's thread.
-   */
-  default void executeAfterPoll(Runnable work) {
-    executeLast(work);
-  }
 }

@@ -1,11 +1,18 @@
 package io.pontoon.common.env;
 
+import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Instant;
 
 /** The machine's clocks: the one place in Pontoon that reads them. */
 enum SystemClock implements Clock {
   INSTANCE;
+
+  /** Loaded at the first use. Each lookup of a bean costs more than the reading itself. */
+  private static final class Beans {
+    static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+  }
 
   @Override
   public long monotonicNanos() {
@@ -25,7 +32,15 @@ enum SystemClock implements Clock {
 
   @Override
   public long threadNanos() {
-    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    long nanos = Beans.THREADS.getCurrentThreadCpuTime();
     return nanos < 0 ? monotonicNanos() : nanos;
+  }
+
+  @Override
+  public long compilerMillis() {
+    CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+    return compilers != null && compilers.isCompilationTimeMonitoringSupported()
+        ? compilers.getTotalCompilationTime()
+        : 0;
   }
 }

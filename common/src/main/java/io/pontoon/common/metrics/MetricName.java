@@ -13,6 +13,12 @@ public enum MetricName {
       "Time from proposal to commit, on the leader"),
   APPLY_BATCH(
       Of.NODE, "pontoon_apply_batch_entries", Kind.SIZES, "", "Log entries applied per batch"),
+  SCRIPT_EFFECTS(
+      Of.NODE,
+      "pontoon_script_effects_total",
+      Kind.COUNT,
+      "",
+      "Scripts whose effects a follower applied instead of running them"),
   SLOT_FREEZE(
       Of.NODE,
       "pontoon_slot_freeze_seconds",

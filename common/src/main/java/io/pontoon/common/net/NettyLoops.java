@@ -33,12 +33,6 @@ public final class NettyLoops {
         loop.execute(work);
       }
     }
-
-    @Override
-    public void executeAfterPoll(Runnable work) {
-      Thread.yield(); // the peer whose frame is expected may be waiting for this core
-      schedule(() -> executeLast(work), 1);
-    }
   }
 
   private final EventLoopGroup group;

@@ -121,6 +121,12 @@ public final class ClusterVersion {
   /** Scripts know {@code redis} by Valkey's name {@code server} too. */
   public static final int LUA_SERVER = 7;
 
+  /** From here on leaders send their followers the effects of scripts. */
+  public static final int SCRIPT_EFFECTS = 7;
+
+  /** From here on all leaders keep the short leases that let a lost one be replaced early. */
+  public static final int SHORT_LEASES = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -282,6 +282,11 @@ public final class Execution {
     return lookedAt;
   }
 
+  /** Sets {@link #lookedAt} for a script whose reads were not repeated here. */
+  public void lookedAt(long elements) {
+    lookedAt = elements;
+  }
+
   /** The commands of one batch follow. */
   public void beginBatch() {
     script.beginBatch();

@@ -17,6 +17,7 @@ public final class ScriptState {
 
   private ScriptClock scriptClock = new ScriptClock();
 
+  private ScriptEffects effects = new ScriptEffects();
   private OwnedSlots slots = OwnedSlots.NONE;
   private boolean reachesAllKeys;
   private boolean overMemory;
@@ -54,6 +55,15 @@ public final class ScriptState {
 
   public ScriptSources sources() {
     return sources;
+  }
+
+  /** Sets where the group's scripts record their effects, or find them. */
+  public void effects(ScriptEffects ofGroup) {
+    effects = ofGroup;
+  }
+
+  public ScriptEffects effects() {
+    return effects;
   }
 
   /** Sets the group's slots. */

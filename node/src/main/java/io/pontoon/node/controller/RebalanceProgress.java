@@ -68,8 +68,9 @@ final class RebalanceProgress {
   String text(ClusterMap map) {
     int waiting = left(map);
     long eta = slotsPerSecond > 0 ? Math.round(waiting / slotsPerSecond) : UNKNOWN;
+    String state = waiting == 0 ? "balanced" : map.ring().rebalancing() ? "running" : "paused";
     return "state:"
-        + (waiting == 0 ? "balanced" : map.ring().rebalancing() ? "running" : "paused")
+        + state
         + "\nslots_moved:"
         + moved
         + "\nslots_left:"
@@ -83,6 +84,10 @@ final class RebalanceProgress {
         + "\nbytes_per_second:"
         + Math.round(bytesPerSecond)
         + "\neta_seconds:"
-        + (waiting == 0 ? 0 : eta);
+        + (waiting == 0 ? 0 : eta)
+        + "\nmigrations_started:"
+        + (moved + map.moves().size())
+        + "\nstatus:"
+        + state;
   }
 }

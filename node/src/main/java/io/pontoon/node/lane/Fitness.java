@@ -24,6 +24,9 @@ record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   /** One of its voters is far behind its leader. */
   static final int BEHIND = 8;
 
+  /** Its JIT compilers are still busy after its start. It serves, but slowly. */
+  static final int COLD = 16;
+
   private static final int REFUSES_WRITES = DISK_FULL | MEMORY_FULL;
 
   /** A disk is very slow if every sync takes this long, and a multiple of another node's. */

@@ -18,6 +18,7 @@ import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Allowance;
+import io.pontoon.node.replica.EntryEffects;
 import io.pontoon.node.replica.Eviction;
 import io.pontoon.node.replica.NodeLeases;
 import io.pontoon.node.replica.Replica;
@@ -258,6 +259,7 @@ public final class Lane implements ReplicaHost {
     readClock();
     laneTicker.tick(now, wallMillis);
     buffers.tick(now, wallMillis);
+    peers.releaseEffects();
     cycle();
   }
 
@@ -326,6 +328,16 @@ public final class Lane implements ReplicaHost {
   @Override
   public boolean isHandingOver(Replica replica) {
     return laneTicker.handover().isImminent(replica);
+  }
+
+  @Override
+  public void expectRound() {
+    log.expectRound();
+  }
+
+  @Override
+  public boolean isWarmingUp() {
+    return parts.fitness().isCold();
   }
 
   @Override
@@ -425,6 +437,14 @@ public final class Lane implements ReplicaHost {
       replica.onMessage(message);
     } else if (node != 0) {
       peers.add(node, replica.group(), message);
+    }
+  }
+
+  @Override
+  public void send(Replica replica, EntryEffects effects) {
+    int node = replica.info().nodeOf(effects.to());
+    if (node != 0 && node != nodeId) {
+      peers.add(node, replica.group(), replica.replica(), effects);
     }
   }
 
@@ -619,6 +639,7 @@ public final class Lane implements ReplicaHost {
       replicas.at(i).close();
     }
     replies.flush();
+    peers.releaseEffects();
     peers.flush();
     parts.links().close();
     inbox.discard();

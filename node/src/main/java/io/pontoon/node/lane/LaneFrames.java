@@ -176,6 +176,8 @@ final class LaneFrames {
       Replica replica = serving(RaftWire.group(body));
       if (replica == null) {
         RaftWire.skip(body);
+      } else if (RaftWire.isEffects(body)) {
+        replica.onEffects(RaftWire.readEffects(body));
       } else {
         Message message = RaftWire.read(body);
         if (!arriving.isEmpty() && message instanceof Message.Append m && !m.entries().isEmpty()) {

@@ -29,6 +29,7 @@ public final class LaneLog {
   private final SharedSync sharedSync = new SharedSync();
   private Submission open;
   private boolean planned;
+  private boolean timerArmed;
   private int underWay;
   private long waitingSince;
   private boolean anyCompleted;
@@ -73,10 +74,8 @@ public final class LaneLog {
     // Applied entries were submitted to the WAL before, and are committed: after a restart they may
     // be applied without asking other replicas.
     batch.settled(group, replica.appliedIndex());
-    if (!persist.thenSend().isEmpty()) {
-      sharedSync.followerWrote(lane.now());
-    } else if (!entries.isEmpty()) {
-      sharedSync.leaderWrote();
+    if (askLogThread != null && !entries.isEmpty()) {
+      sharedSync.wrote(replica.leaderNode(), lane.now());
     }
     open.replicas.add(replica);
     open.persists.add(persist);
@@ -144,6 +143,11 @@ public final class LaneLog {
     }
   }
 
+  /** See {@link SharedSync#announce}. */
+  void expectRound() {
+    sharedSync.announce();
+  }
+
   /** How long submissions have waited without any of them completing. */
   long stalledNanos(long now) {
     return underWay == 0 ? 0 : now - waitingSince;
@@ -163,13 +167,29 @@ public final class LaneLog {
 
   /** Does the short writes, and asks the WAL's thread for the rest. */
   private void doBriefWork() {
-    if (sharedSync.pollsFirst(lane.monotonicNanos())) {
-      lane.loop().executeAfterPoll(briefWork);
+    planned = false;
+    long began = lane.monotonicNanos();
+    long delay = sharedSync.delay(began);
+    if (delay > 0) {
+      wakeAfter(delay);
       return;
     }
-    planned = false;
     if (!wal.doBriefWork()) {
       askLogThread.run();
+    }
+    sharedSync.synced(lane.monotonicNanos() - began);
+  }
+
+  private void wakeAfter(long nanos) {
+    if (!timerArmed) {
+      timerArmed = true;
+      lane.loop()
+          .schedule(
+              () -> {
+                timerArmed = false;
+                write();
+              },
+              nanos);
     }
   }
 

@@ -119,6 +119,7 @@ final class LaneTicker {
   private void measureFitness() {
     if (now - fitnessAt >= FITNESS_NANOS) {
       fitnessAt = now;
+      parts.fitness().measureWarmth();
       CatchUps.Summary behind = catchUps.look(now);
       long stalled = stalledNanos.applyAsLong(now);
       int millis =

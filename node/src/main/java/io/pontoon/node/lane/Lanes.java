@@ -275,6 +275,7 @@ public final class Lanes {
                 .max(
                     Comparator.comparing(
                             (Status.Follower follower) -> isFit(lane, replica, follower))
+                        .thenComparing(follower -> isWarm(lane, replica, follower))
                         .thenComparingLong(Status.Follower::match));
         if (target.isPresent()) {
           transferLeadership(lane, replica, target.get().replica());
@@ -290,6 +291,10 @@ public final class Lanes {
     return follower.answering()
         && lane.parts().heartbeat().view().isHeard(node)
         && !lane.parts().fitness().of(node).isTroubled();
+  }
+
+  private static boolean isWarm(Lane lane, Replica replica, Status.Follower follower) {
+    return !lane.parts().fitness().of(replica.info().nodeOf(follower.replica())).has(Fitness.COLD);
   }
 
   private static int countLed(Lane lane) {

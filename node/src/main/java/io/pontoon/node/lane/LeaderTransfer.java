@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Transfers the leadership of each group that is led on this lane, but should be led elsewhere, to
  * the replica that the cluster map names first. At once when the map has just changed to name it,
  * since then a user or the controller wants it; otherwise only after that replica has been healthy
- * for a while, so that an unstable one does not move the leadership to and fro. A replica whose
- * node is unfit to lead gets nothing. Owned by the lane's thread.
+ * for a while and its process is warm, so that an unstable one does not move the leadership to and
+ * fro. A replica whose node is unfit to lead gets nothing. Owned by the lane's thread.
  */
 final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
@@ -77,7 +77,8 @@ final class LeaderTransfer {
     } else if (known == null || known.replica != target) {
       known = new Candidate(target, now);
     }
-    if (now - known.since >= HEALTHY_NANOS) {
+    boolean isColder = theirs.has(Fitness.COLD) && !fitness.isCold();
+    if (now - known.since >= HEALTHY_NANOS && (wanted || !isColder)) {
       log.info("group {}: transferring leadership to replica {}", replica.group(), target);
       replica.transferLeadership(target);
       replicas.activate(replica);

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.env.WarmUp;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,13 +28,21 @@ public final class NodeFitness {
   private final Map<Object, LaneState> lanes = new ConcurrentHashMap<>();
   private final Map<Integer, Fitness> peers = new ConcurrentHashMap<>();
   private final AtomicBoolean memoryFull = new AtomicBoolean();
+  private final WarmUp warmUp;
+  private volatile boolean isCold;
 
   /**
    * {@code memoryMax} is the node's own limit. Its share of {@code maxmemory} does not make it
    * unfit, because that limit is meant to stop the writes of the whole cluster.
    */
   public NodeFitness(
-      DiskSpace disk, SyncTimes syncs, MemoryLimit memory, long memoryMax, LongSupplier nanos) {
+      DiskSpace disk,
+      SyncTimes syncs,
+      MemoryLimit memory,
+      long memoryMax,
+      LongSupplier nanos,
+      WarmUp warmUp) {
+    this.warmUp = warmUp;
     this.disk = disk;
     this.syncs = syncs;
     this.memory = memory;
@@ -46,6 +55,15 @@ public final class NodeFitness {
     lanes.put(lane, new LaneState(behind, stalledMillis));
   }
 
+  /** Called by each lane from its first tick on. */
+  synchronized void measureWarmth() {
+    isCold = !warmUp.isWarm();
+  }
+
+  boolean isCold() {
+    return isCold;
+  }
+
   void told(int node, Fitness fitness) {
     peers.put(node, fitness);
   }
@@ -56,6 +74,7 @@ public final class NodeFitness {
 
   Fitness own() {
     int troubles = (disk.takesCommands(0, 0) ? 0 : Fitness.DISK_FULL) | memoryTroubles();
+    troubles |= isCold ? Fitness.COLD : 0;
     int stalled = 0;
     for (LaneState lane : lanes.values()) {
       troubles |= lane.behind ? Fitness.BEHIND : 0;

@@ -5,7 +5,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.node.raft.Message;
+import io.pontoon.node.replica.EntryEffects;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Gathers the messages of all groups of a lane to each node in one cycle, heartbeats included, into
@@ -25,8 +27,10 @@ final class PeerOutbox {
   private final LongAppends longOnes;
   private final CommitNotices commits;
   private ByteBuf[] frames = new ByteBuf[8];
-  private int[] open = new int[8];
-  private int openCount;
+
+  /** The nodes whose frames leave with the next flush. A frame with only effects waits. */
+  private final BitSet due = new BitSet();
+
   private final SingleWriterCounter messages;
 
   /** {@code messages} counts all messages sent. */
@@ -48,43 +52,67 @@ final class PeerOutbox {
     }
     Message message = longOnes.pass(node, group, added);
     if (message == null) {
+      if (node < frames.length) {
+        due.set(node); // its commit index must not overtake waiting effects
+      }
       messages.increment();
       return;
     }
+    int size = RaftWire.sizeBound(message);
+    RaftWire.write(frame(node, size), group, message);
+    messages.increment();
+    due.set(node);
+    if (size > LARGE_BYTES || frames[node].readableBytes() > FULL_BYTES) {
+      send(node);
+    }
+  }
+
+  /** Adds effects, which cost no frame of their own: they leave with the node's next message. */
+  void add(int node, int group, int from, EntryEffects effects) {
+    if (links.isWritable(node)) {
+      RaftWire.write(frame(node, effects.bytes().length), group, from, effects);
+      if (frames[node].readableBytes() > LARGE_BYTES) {
+        due.set(node);
+      }
+    }
+  }
+
+  /** The node's open frame, for a part of this size. */
+  private ByteBuf frame(int node, int size) {
     if (node >= frames.length) {
       frames = Arrays.copyOf(frames, node * 2);
     }
-    ByteBuf frame = frames[node];
-    int size = RaftWire.sizeBound(message);
-    if (frame != null && size > LARGE_BYTES) {
-      links.send(node, Frame.finish(frame)); // short messages do not wait for long ones
-      frame = Frame.begin(allocator, Frame.RAFT, size);
-      frames[node] = frame;
-    } else if (frame == null) {
-      frame = Frame.begin(allocator, Frame.RAFT, Math.max(FRAME_BYTES, size));
-      frames[node] = frame;
-      if (openCount == open.length) {
-        open = Arrays.copyOf(open, openCount * 2);
-      }
-      open[openCount++] = node;
+    if (size > LARGE_BYTES) {
+      send(node); // short messages do not wait for long ones
     }
-    RaftWire.write(frame, group, message);
-    messages.increment();
-    if (size > LARGE_BYTES || frame.readableBytes() > FULL_BYTES) {
+    if (frames[node] == null) {
+      frames[node] = Frame.begin(allocator, Frame.RAFT, Math.max(FRAME_BYTES, size));
+    }
+    return frames[node];
+  }
+
+  private void send(int node) {
+    ByteBuf frame = frames[node];
+    if (frame != null) {
       frames[node] = null;
       links.send(node, Frame.finish(frame));
     }
   }
 
-  void flush() {
-    for (int i = 0; i < openCount; i++) {
-      ByteBuf frame = frames[open[i]];
-      if (frame != null) {
-        frames[open[i]] = null;
-        links.send(open[i], Frame.finish(frame));
+  /** Lets waiting effects leave with the next flush, ahead of the commit notices of a tick. */
+  void releaseEffects() {
+    for (int node = 0; node < frames.length; node++) {
+      if (frames[node] != null) {
+        due.set(node);
       }
     }
-    openCount = 0;
+  }
+
+  void flush() {
+    for (int node = due.nextSetBit(0); node >= 0; node = due.nextSetBit(node + 1)) {
+      send(node);
+    }
+    due.clear();
     messages.add(commits.flush());
     longOnes.flush();
   }

@@ -15,6 +15,7 @@ import io.pontoon.node.raft.Message.TimeoutNow;
 import io.pontoon.node.raft.Message.Vote;
 import io.pontoon.node.raft.Message.VoteReply;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.EntryEffects;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,6 +45,9 @@ public final class RaftWire {
   private static final byte READ_INDEX_REPLY = 8;
   private static final byte TIMEOUT_NOW = 9;
 
+  /** Not a Raft message, but it shares their frame to arrive ahead of the commit index. */
+  private static final byte EFFECTS = 10;
+
   private RaftWire() {}
 
   /** An upper bound of the message's size, so that a buffer grows at most once. */
@@ -63,6 +67,30 @@ public final class RaftWire {
     out.writeInt(0);
     write(out, message);
     out.setInt(lengthAt, out.writerIndex() - lengthAt - 4);
+  }
+
+  static void write(ByteBuf out, int group, int from, EntryEffects effects) {
+    out.writeInt(group)
+        .writeInt(ENVELOPE + Long.BYTES + effects.bytes().length)
+        .writeByte(EFFECTS)
+        .writeInt(from)
+        .writeInt(effects.to())
+        .writeLong(effects.term())
+        .writeLong(effects.index())
+        .writeBytes(effects.bytes());
+  }
+
+  /** Whether the next part of the frame is for {@link #readEffects}. */
+  public static boolean isEffects(ByteBuf in) {
+    return length(in) >= ENVELOPE + Long.BYTES && in.getByte(in.readerIndex() + PREFIX) == EFFECTS;
+  }
+
+  public static EntryEffects readEffects(ByteBuf in) {
+    byte[] bytes = new byte[length(in) - ENVELOPE - Long.BYTES];
+    in.skipBytes(PREFIX + 1 + Integer.BYTES);
+    EntryEffects effects = new EntryEffects(in.readInt(), in.readLong(), in.readLong(), bytes);
+    in.readBytes(bytes);
+    return effects;
   }
 
   private static void write(ByteBuf out, Message message) {

@@ -3,52 +3,84 @@ package io.pontoon.node.lane;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides whether a lane polls its sockets again before it syncs its leaders' entries. A pipeline
- * over several groups reaches all nodes at once, so their entries for this lane's followers are
- * about to arrive. One sync can then cover both kinds. Owned by the lane.
+ * Makes one sync cover a whole round of a pipeline over several groups. The round's entries reach a
+ * node from several leaders, itself included, a moment apart. A lane that synced the first at once
+ * would need a second sync for the others, and the client would wait for both.
+ *
+ * <p>A reservation announces such a round. The lane then waits briefly for the leaders that took
+ * part in both of the last two rounds. Writes without a reservation never wait. Owned by the lane.
  */
 @NullMarked
 final class SharedSync {
-  static final int POLLS_MAX = 3;
+  /** The wait is twice the time of a sync, within these bounds. */
+  static final long WAIT_MIN_NANOS = 500_000;
 
-  /** About the time of one sync: a longer wait cannot pay. */
-  static final long WAIT_NANOS = 300_000;
+  static final long WAIT_MAX_NANOS = 3_000_000;
 
-  /** A lane whose followers have written nothing for so long expects no entries. */
-  static final long EXPECTED_NANOS = 20_000_000;
+  /** After a wait in vain so many rounds do not wait, and twice as many after each further one. */
+  private static final int PAUSE_MIN = 1;
 
-  private boolean hasLeaderWrite;
-  private boolean hasFollowerWrite;
-  private boolean hasFollowed;
-  private long followedAt;
-  private long firstPollAt;
-  private int polls;
+  private static final int PAUSE_MAX = 256;
 
-  void leaderWrote() {
-    hasLeaderWrite = true;
+  /** The leaders' nodes in the current round and in the two before it, as bit sets. */
+  private long current;
+
+  private long previous;
+  private long older;
+  private long expected;
+  private long deadline;
+  private long syncNanos;
+  private boolean isAnnounced;
+  private boolean isWaiting;
+  private boolean hasUnsynced;
+  private int pause;
+  private int paused;
+
+  /** A leader on this lane has reserved keys for a round. */
+  void announce() {
+    isAnnounced |= expected == 0;
   }
 
-  void followerWrote(long now) {
-    hasFollowerWrite = true;
-    hasFollowed = true;
-    followedAt = now;
-  }
-
-  /** Returns true to poll once more. After false the lane must sync. */
-  boolean pollsFirst(long now) {
-    firstPollAt = polls == 0 ? now : firstPollAt;
-    if (hasLeaderWrite
-        && !hasFollowerWrite
-        && hasFollowed
-        && now - followedAt < EXPECTED_NANOS
-        && now - firstPollAt < WAIT_NANOS
-        && polls < POLLS_MAX) {
-      polls++;
-      return true;
+  /** An entry of the leader on this node has been submitted. */
+  void wrote(int node, long now) {
+    if (isAnnounced) {
+      beginRound(now);
     }
-    polls = 0;
-    hasLeaderWrite = false;
-    hasFollowerWrite = false;
-    return false;
+    current |= 1L << node;
+    hasUnsynced = true;
+  }
+
+  private void beginRound(long now) {
+    isAnnounced = false;
+    older = previous;
+    previous = current;
+    current = 0;
+    expected = paused > 0 ? 0 : previous & older;
+    paused = Math.max(0, paused - 1);
+    deadline = now + Math.clamp(2 * syncNanos, WAIT_MIN_NANOS, WAIT_MAX_NANOS);
+  }
+
+  /** How long the lane should still wait for more entries; 0 if it must sync now. */
+  long delay(long now) {
+    boolean isComplete = (expected & ~current) == 0;
+    if (!isComplete && deadline - now > 0) {
+      isWaiting = true;
+      return deadline - now;
+    }
+    if (isWaiting) {
+      pause = isComplete ? pause / 2 : Math.clamp(2L * pause, PAUSE_MIN, PAUSE_MAX);
+      paused = isComplete ? 0 : pause;
+    }
+    isWaiting = false;
+    expected = 0;
+    return 0;
+  }
+
+  /** The lane has written what was submitted, which took so long. */
+  void synced(long nanos) {
+    if (hasUnsynced) {
+      hasUnsynced = false;
+      syncNanos = (3 * syncNanos + Math.min(nanos, WAIT_MAX_NANOS)) / 4;
+    }
   }
 }

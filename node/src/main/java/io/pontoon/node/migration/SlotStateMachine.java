@@ -31,6 +31,9 @@ public final class SlotStateMachine {
   private KeyChangeListener watch;
   private EntryListener survey;
 
+  /** See {@link #refusedAllKeys}; not replicated. */
+  private boolean hasRefusedAllKeys;
+
   public SlotStateMachine(Keyspace keyspace, boolean slotsAtFirst) {
     this.keyspace = keyspace;
     this.slotsAtFirst = slotsAtFirst;
@@ -111,6 +114,18 @@ public final class SlotStateMachine {
       }
     }
     return -1;
+  }
+
+  /** A command over all keys was sent back to its router, because slots are moving. */
+  public void refusedAllKeys() {
+    hasRefusedAllKeys = true;
+  }
+
+  /** Whether {@link #refusedAllKeys} was called since the last call of this method. */
+  public boolean takeRefusedAllKeys() {
+    boolean refused = hasRefusedAllKeys;
+    hasRefusedAllKeys = false;
+    return refused;
   }
 
   /** All keys were removed at once. */

@@ -3,6 +3,7 @@ package io.pontoon.node.placement;
 import io.pontoon.common.topology.GroupInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -138,11 +139,32 @@ final class GroupLoads {
 
   /** The IDs of the groups that contribute to an overload; the controller times them. */
   List<Integer> overloadedGroups() {
+    BitSet oneSlot = busyWithOneSlot();
     return IntStream.range(0, work.length)
         .filter(g -> work[g] > 0 && layout.holders[g].length > 0)
         .filter(g -> isOverloaded(layout.holders[g][0]) || (busy[g] >= TOO_BUSY && exceedsLane(g)))
+        .filter(g -> !oneSlot.get(layout.holders[g][0]))
         .mapToObj(layout::groupId)
         .toList();
+  }
+
+  /**
+   * The nodes whose load is nearly all in one slot. No move relieves them, so their overload is not
+   * timed: it would be ripe the moment that some other traffic appears.
+   */
+  private BitSet busyWithOneSlot() {
+    BitSet nodes = new BitSet();
+    for (int g = 0; g < work.length; g++) {
+      int node = layout.holders[g].length == 0 ? -1 : layout.holders[g][0];
+      if (node >= 0 && work[g] > WORTHWHILE * led[node]) {
+        for (SlotRange range : ranges(g)) {
+          if (range.first() == range.last() && range.share() * work[g] > WORTHWHILE * led[node]) {
+            nodes.set(node);
+          }
+        }
+      }
+    }
+    return nodes;
   }
 
   /** The reason for relieving a node. */

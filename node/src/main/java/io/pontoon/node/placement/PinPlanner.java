@@ -41,6 +41,9 @@ public final class PinPlanner {
    */
   private static final int CROSS_GROUP_COST = 20;
 
+  /** Rarely used sets leave half of the table to hot ones. */
+  private static final int STEADY_SLOTS_MAX = Pins.SLOTS_MAX / 2;
+
   /** Odd, so that stepping by it visits every slot. */
   private static final int ANCHOR_STEP = 7_919;
 
@@ -59,10 +62,11 @@ public final class PinPlanner {
     this.ring = map.ring();
   }
 
-  /** Pins the hot sets that would span groups, and releases idle slots. */
+  /** Pins the hot and the steady sets that would span groups, and releases idle slots. */
   public List<MapChange> plan() {
     List<MapChange> changes = new ArrayList<>();
     List<SlotUsage> hot = history.hotSets();
+    List<SlotUsage> steady = history.isEmpty() ? List.of() : history.steadySets();
     boolean crowded = false;
     // A new pin can separate a set that was in one group by coincidence, so repeat until stable.
     for (int before = -1; before < changes.size(); ) {
@@ -72,6 +76,12 @@ public final class PinPlanner {
           Optional<MapChange.Pin> pin = pin(usage.slots());
           pin.ifPresent(changes::add);
           crowded |= pin.isEmpty();
+        }
+      }
+      for (SlotUsage usage : steady) {
+        boolean fits = ring.pins().entries().size() + usage.slots().size() <= STEADY_SLOTS_MAX;
+        if (fits && spansGroups(usage.slots()) && mergesNoBusyPins(usage)) {
+          pin(usage.slots()).ifPresent(changes::add);
         }
       }
     }
@@ -91,6 +101,14 @@ public final class PinPlanner {
   private boolean spansGroups(List<Integer> slots) {
     int first = ring.target(slots.getFirst());
     return slots.stream().anyMatch(slot -> ring.target(slot) != first);
+  }
+
+  /** A monitor's rare query must not pull busy queues into one group. */
+  private boolean mergesNoBusyPins(SlotUsage usage) {
+    return anchorsOf(usage.slots()).stream()
+            .filter(anchor -> history.countWithin(slotsOf(anchor)) >= UsageHistory.HOT_COUNT)
+            .count()
+        < 2;
   }
 
   private boolean isWorthMerging(SlotUsage usage) {

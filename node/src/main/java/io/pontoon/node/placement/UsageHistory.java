@@ -1,6 +1,7 @@
 package io.pontoon.node.placement;
 
 import io.pontoon.common.protocol.SlotUsage;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.Pins;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,26 +10,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Sums the routers' reports of slots that are used together, in windows of two seconds. A set is
- * hot when it has been used often enough in three windows in a row.
+ * Sums the routers' reports of slots that are used together. A set is hot when it is used often,
+ * and steady when it is used rarely but its slots are used with few others, as in a quiet queue.
  *
  * <p>Not replicated: a new controller starts without history and treats every pinned slot as just
  * used. Times are monotonic milliseconds.
  */
 @NullMarked
 public final class UsageHistory {
-  static final long WINDOW_MILLIS = 2_000;
+  static final long WINDOW_MILLIS = 200;
+
+  /** Uses count less by a factor of e after this time. */
+  private static final double DECAY_MILLIS = 2_000;
 
   /**
-   * Uses in one window, at all routers together. Low, because a worker that takes one job at a time
-   * is slow for as long as its keys span groups.
+   * Recent uses at all routers together: five a second. Low, because a worker that takes one job at
+   * a time is slow for as long as its keys span groups.
    */
   static final int HOT_COUNT = 10;
 
+  /** A set must be reported in so many windows, so that one burst pins nothing. */
   static final int HOT_WINDOWS = 3;
+
+  static final int STEADY_WINDOWS = 6;
+
+  /** A set is forgotten after this long without a use. */
+  static final long FORGOTTEN_MILLIS = 60_000;
+
+  /** A slot in more sets than this is combined at random, like an account in transfers. */
+  private static final int STEADY_SETS_OF_SLOT = 16;
 
   /** How long slots that an operator has unpinned are not pinned automatically. */
   static final long SUPPRESSED_MILLIS = 3_600_000;
@@ -37,8 +51,13 @@ public final class UsageHistory {
 
   private static final class Counts {
     long current;
-    long previous;
-    int hotWindows;
+    double recent;
+    int windows;
+    long usedAt;
+
+    boolean isHot() {
+      return windows >= HOT_WINDOWS && recent >= HOT_COUNT;
+    }
   }
 
   private final Map<List<Integer>, Counts> sets = new LinkedHashMap<>();
@@ -65,13 +84,20 @@ public final class UsageHistory {
     if (now - windowStart < WINDOW_MILLIS) {
       return false;
     }
+    double decay = StrictMath.exp((double) (windowStart - now) / DECAY_MILLIS);
     windowStart = now;
-    sets.values().removeIf(counts -> counts.current < HOT_COUNT);
     for (Counts counts : sets.values()) {
-      counts.hotWindows = Math.min(HOT_WINDOWS, counts.hotWindows + 1);
-      counts.previous = counts.current;
+      counts.recent = counts.recent * decay + (double) counts.current;
+      if (counts.current > 0) {
+        counts.windows = Math.min(STEADY_WINDOWS, counts.windows + 1);
+        counts.usedAt = now;
+      }
       counts.current = 0;
     }
+    boolean isFull = sets.size() >= SETS_MAX;
+    sets.values()
+        .removeIf(
+            each -> now - each.usedAt > FORGOTTEN_MILLIS || (isFull && each.recent < HOT_COUNT));
     lastUsed.keySet().removeIf(slot -> pins.anchorOf(slot) == Pins.NO_ANCHOR);
     pins.slots().forEach(slot -> lastUsed.putIfAbsent(slot, now));
     suppressedUntil.values().removeIf(until -> now >= until);
@@ -83,25 +109,44 @@ public final class UsageHistory {
     slots.forEach(slot -> suppressedUntil.put(slot, now + SUPPRESSED_MILLIS));
   }
 
-  /** The hot sets with their counts in the last window, the busiest first. */
+  /** The hot sets with their recent uses, the busiest first. */
   List<SlotUsage> hotSets() {
-    List<SlotUsage> hot = new ArrayList<>();
-    sets.forEach(
-        (slots, counts) -> {
-          if (counts.hotWindows == HOT_WINDOWS
-              && slots.stream().noneMatch(suppressedUntil::containsKey)) {
-            hot.add(new SlotUsage(slots, (int) Math.min(counts.previous, Integer.MAX_VALUE)));
-          }
-        });
-    hot.sort(Comparator.comparingInt(SlotUsage::count).reversed());
-    return hot;
+    return select((_, counts) -> counts.isHot());
   }
 
-  /** How often sets within these slots were used in the last window. */
+  /** The steady sets that are not hot, likewise. */
+  List<SlotUsage> steadySets() {
+    int[] setsOfSlot = new int[Slots.COUNT];
+    sets.keySet().forEach(slots -> slots.forEach(slot -> setsOfSlot[slot]++));
+    return select(
+        (slots, counts) ->
+            counts.windows == STEADY_WINDOWS
+                && !counts.isHot()
+                && slots.stream().allMatch(slot -> setsOfSlot[slot] <= STEADY_SETS_OF_SLOT));
+  }
+
+  boolean isEmpty() {
+    return sets.isEmpty();
+  }
+
+  private List<SlotUsage> select(BiPredicate<List<Integer>, Counts> wanted) {
+    List<SlotUsage> found = new ArrayList<>();
+    sets.forEach(
+        (slots, counts) -> {
+          if (wanted.test(slots, counts)
+              && slots.stream().noneMatch(suppressedUntil::containsKey)) {
+            found.add(new SlotUsage(slots, Math.max(1, (int) counts.recent)));
+          }
+        });
+    found.sort(Comparator.comparingInt(SlotUsage::count).reversed());
+    return found;
+  }
+
+  /** The recent uses of the sets within these slots. */
   long countWithin(Set<Integer> slots) {
     return sets.entrySet().stream()
         .filter(each -> slots.containsAll(each.getKey()))
-        .mapToLong(each -> each.getValue().previous)
+        .mapToLong(each -> (long) each.getValue().recent)
         .sum();
   }
 

@@ -41,6 +41,12 @@ final class Election {
   private boolean promised;
   private long promiseEnd;
 
+  /** The end of the leases that rest on this replica's replies, or on those before its start. */
+  private long leasesEnd;
+
+  /** Whether the leader's node is known to be lost, so that there is no reason to wait for it. */
+  private boolean isLeaderLost;
+
   /**
    * Another replica counts this one as a voter but was refused its vote, since the log here is
    * newer. Until a leader is heard from, this replica may be the only one who can win.
@@ -76,6 +82,7 @@ final class Election {
     if (!isNewborn()) {
       promise(now);
     }
+    leasesEnd = promised ? promiseEnd : now;
   }
 
   private boolean isNewborn() {
@@ -94,6 +101,7 @@ final class Election {
   /** The pledge becomes a promise from the node's last support on, and an election follows it. */
   void onWithdrawn(long now, long supportedAt) {
     pledge.end();
+    leasesLastUntil(supportedAt + Leases.ofSupport(config.promiseNanos()));
     if (!isWithinPromise(now) || supportedAt + config.promiseNanos() - promiseEnd > 0) {
       promise(supportedAt);
     }
@@ -102,6 +110,22 @@ final class Election {
     timeout =
         (int) (left * config.electionTicks() / Math.max(1, config.promiseNanos()))
             + jitter.between(1, Math.max(2, config.electionTicks() / 4));
+  }
+
+  /** The election begins at the first tick after the lost leader's lease. */
+  void onLeaderLost(long now, long supportedAt) {
+    pledge.end();
+    leasesLastUntil(supportedAt + Leases.ofSupport(config.promiseNanos()));
+    promised = true;
+    promiseEnd = leasesEnd;
+    isLeaderLost = true;
+    long left = Math.max(0, promiseEnd - now);
+    elapsed = 0;
+    timeout = (int) (left * config.electionTicks() / Math.max(1, config.promiseNanos()));
+  }
+
+  private void leasesLastUntil(long end) {
+    leasesEnd += Math.max(0, end - leasesEnd);
   }
 
   void tick(long now) {
@@ -148,6 +172,8 @@ final class Election {
     }
     elapsed = 0;
     wanted = false;
+    isLeaderLost = false;
+    leasesLastUntil(now + Leases.ofRound(config.promiseNanos()));
     promise(now);
     pledge.heardLeader(leader, raftState.term);
   }
@@ -256,6 +282,7 @@ final class Election {
     raftState.leader = config.self();
     elapsed = 0;
     wanted = false;
+    isLeaderLost = false;
     leaderRole.begin(now);
     readIndexes.leadershipGained();
   }
@@ -321,6 +348,8 @@ final class Election {
             config.self(), asked.from(), granted ? asked.term() : raftState.term, granted));
     if (granted && raftState.role == Ready.Role.PRE_CANDIDATE && yieldsTo(asked)) {
       becomeFollower(raftState.term, HardState.NOBODY);
+    } else if (isLeaderLost && !upToDate && raftState.role == Ready.Role.PRE_CANDIDATE) {
+      becomePreCandidate(); // the sender refused under a promise that has ended since
     }
   }
 

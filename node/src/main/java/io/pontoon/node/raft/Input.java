@@ -94,6 +94,12 @@ public sealed interface Input {
   record Withdrawn(long supportedAt) implements Input {}
 
   /**
+   * In place of {@link Withdrawn}, if the leader's node is unreachable and all leaders keep to
+   * {@link Leases}: the promise ends as soon as those have.
+   */
+  record LeaderLost(long supportedAt) implements Input {}
+
+  /**
    * Whether leases may rely on this replica's clock: false while it is known to run faster than
    * ours by more than leases allow for. Clocks are trusted until the host says otherwise.
    */

@@ -143,6 +143,7 @@ public final class RaftCore {
       case Input.Supported support -> supported(support);
       case Input.Vouched(boolean vouched) -> election.pledge().vouched(vouched);
       case Input.Withdrawn(long supportedAt) -> election.onWithdrawn(now, supportedAt);
+      case Input.LeaderLost(long supportedAt) -> election.onLeaderLost(now, supportedAt);
       case Input.TransferLeadership(int to) -> transferLeadership(to);
       case Input.Halt() -> halt();
     }

@@ -25,6 +25,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ReplyBuilder;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.internal.LockedKeys;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.migration.SlotStateMachine;
@@ -97,6 +98,7 @@ final class BatchExecutor {
   final NoticeSender notices;
   final LateReplies lateReplies;
   final LongReplies longReplies = new LongReplies();
+  final ScriptEffects effects = new ScriptEffects();
   final RunState runs;
 
   private final CommandTable table;
@@ -210,11 +212,12 @@ final class BatchExecutor {
     execution.script.sources(state.scripts);
     execution.script.clock(state.scriptClock);
     execution.script.slots(slots.table());
+    execution.script.effects(effects);
   }
 
   /** By how many bytes the buffers for commands and replies have grown. */
   long bufferBytes() {
-    return executionBytes() + replies.grownBytes() + notices.grownBytes();
+    return executionBytes() + replies.grownBytes() + notices.grownBytes() + effects.grownBytes();
   }
 
   private long executionBytes() {
@@ -225,6 +228,7 @@ final class BatchExecutor {
   void shrinkBuffers() {
     replies.shrink();
     notices.shrink();
+    effects.shrink();
     if (executionBytes() > 0) {
       freshReply();
     }
@@ -686,6 +690,9 @@ final class BatchExecutor {
                 : slots.firstRedirected(spec, args, flags, epoch);
     if (slot < 0) {
       return false;
+    }
+    if (slot == Slots.COUNT && awaited && !redirected) {
+      slots.refusedAllKeys();
     }
     if (compound.isPart(spec)) { // the transaction begins again, and nothing else need wait for it
       reply.raw(Refusal.MOVED.reply());

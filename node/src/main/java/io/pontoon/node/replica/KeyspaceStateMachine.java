@@ -7,6 +7,7 @@ import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.command.Uploads;
 import io.pontoon.node.migration.RuleStep;
@@ -232,6 +233,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** The replies that routers have yet to fetch from this replica. */
   public LongReplies longReplies() {
     return executor.longReplies;
+  }
+
+  /** The effects of the scripts in the entry that is applied next. */
+  ScriptEffects effects() {
+    return executor.effects;
   }
 
   /** What the leader knows about runs over several groups. */

@@ -52,6 +52,7 @@ public final class Replica {
   private final SlotMigrations slots;
   private final ReplicaRules rules;
   private final TransactionResolver transactions;
+  private final ReplicaEffects effects;
   private final ApplyBacklog backlog = new ApplyBacklog();
   private GroupInfo info;
   private SoftState softState;
@@ -83,7 +84,7 @@ public final class Replica {
     this.machine = restored.machine();
     this.proposals = new Proposals(this, config, host, raft, seeds);
     this.leases = new ReplicaLeases(this, raft, host.leases());
-    this.runs = new RunOrder(this, config, raft, proposals);
+    this.runs = new RunOrder(this, config, host, raft, proposals);
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
@@ -94,6 +95,7 @@ public final class Replica {
     this.appliedTerm = restored.appliedTerm();
     this.snapshots = new ReplicaSnapshots(this, config, host, raft, restored);
     this.tail = new LogTail(this, config, host, raft);
+    this.effects = new ReplicaEffects(this, host);
     this.heap = new ReplicaHeap(this, host, raft, proposals, reads);
     this.checksums = new ReplicaChecksums(this, config, host, machine);
   }
@@ -327,6 +329,15 @@ public final class Replica {
     } else {
       raft.step(now, new Input.Received(message));
     }
+  }
+
+  /** See {@link ReplicaEffects#receive}. */
+  public void onEffects(EntryEffects ofEntry) {
+    effects.receive(ofEntry);
+  }
+
+  ReplicaEffects effects() {
+    return effects;
   }
 
   /** A leader's snapshot has arrived, is durable, and is loaded into a state machine of its own. */
@@ -565,11 +576,13 @@ public final class Replica {
       case NO_OP, CONFIG -> {}
       case COMMANDS -> {
         long began = snapshots.applyClock();
+        effects.before(entry);
         boolean asksChecksum =
             machine.apply(
                 entry.index(),
                 entry.payload(),
                 proposals.applied(entry, now, host.meters().commit()));
+        effects.after(entry);
         checksums.applied(entry.index(), asksChecksum);
         snapshots.logged(entry.payload().length, began);
       }

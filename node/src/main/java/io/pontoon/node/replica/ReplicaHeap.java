@@ -27,6 +27,7 @@ public final class ReplicaHeap {
         + proposals.grownBytes()
         + replica.runs().parkedBytes()
         + reads.heapBytes()
+        + replica.effects().bytes()
         + replica.machine().bufferBytes();
   }
 
@@ -43,6 +44,7 @@ public final class ReplicaHeap {
   public void shrinkBuffers() {
     proposals.shrink();
     reads.shrink();
+    replica.effects().clear();
     replica.machine().shrinkBuffers();
   }
 }

@@ -21,6 +21,21 @@ public interface ReplicaHost {
   /** Sends to another replica of the group; may be lost. */
   void send(Replica replica, Message message);
 
+  /** Sends effects to a follower, ahead of the next message to its node; they may be lost. */
+  default void send(Replica replica, EntryEffects effects) {
+    // Without effects, followers run the scripts.
+  }
+
+  /** Whether this process is still cold, and should execute scripts to compile their code. */
+  default boolean isWarmingUp() {
+    return false;
+  }
+
+  /** A leader has reserved keys: entries of several groups are about to arrive together. */
+  default void expectRound() {
+    // A host without a WAL has no syncs to share.
+  }
+
   /** Makes a write durable, then calls {@link Replica#onPersisted}. */
   void persist(Replica replica, Ready.Persist persist);
 

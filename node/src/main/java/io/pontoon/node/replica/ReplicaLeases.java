@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
@@ -52,7 +53,11 @@ final class ReplicaLeases {
     int leader = raft.doubtedLeader();
     if (leader != 0) {
       long supportedAt = leases.withdraw(replica.info().nodeOf(leader), replica.now());
-      raft.step(replica.now(), new Input.Withdrawn(supportedAt));
+      boolean isLost =
+          !raft.isHeard(leader) && replica.clusterVersion() >= ClusterVersion.SHORT_LEASES;
+      raft.step(
+          replica.now(),
+          isLost ? new Input.LeaderLost(supportedAt) : new Input.Withdrawn(supportedAt));
     }
   }
 

@@ -18,6 +18,7 @@ public record ReplicaMeters(
     SingleWriterHistogram slotFreeze,
     SingleWriterCounter slotsMigrated,
     SingleWriterCounter slotBytes,
+    SingleWriterCounter scriptEffects,
     Reads reads,
     Keys keys) {
   public static ReplicaMeters of(Metrics metrics) {
@@ -31,6 +32,7 @@ public record ReplicaMeters(
         metrics.histogram(MetricName.SLOT_FREEZE),
         metrics.counter(MetricName.SLOTS_MIGRATED, MetricName.SLOTS_GIVEN),
         metrics.counter(MetricName.SLOT_BYTES),
+        metrics.counter(MetricName.SCRIPT_EFFECTS),
         Reads.of(metrics),
         new Keys(
             metrics.counter(MetricName.KEYSPACE_HITS),

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RunOrder {
   private final Replica replica;
   private final ReplicaConfig config;
+  private final ReplicaHost host;
   private final RaftCore raft;
   private final Proposals proposals;
   private final ArrayDeque<Parked> parked = new ArrayDeque<>();
@@ -41,7 +42,9 @@ final class RunOrder {
 
   private record Deferred(long serial, Runnable action) {}
 
-  RunOrder(Replica replica, ReplicaConfig config, RaftCore raft, Proposals proposals) {
+  RunOrder(
+      Replica replica, ReplicaConfig config, ReplicaHost host, RaftCore raft, Proposals proposals) {
+    this.host = host;
     this.replica = replica;
     this.config = config;
     this.raft = raft;
@@ -91,6 +94,7 @@ final class RunOrder {
           replica.now(),
           this::refuse);
       origin.reply(refused);
+      host.expectRound();
     }
   }
 

@@ -12,10 +12,11 @@ import io.pontoon.node.migration.SlotCopy;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.migration.SlotStateMachine;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -28,6 +29,9 @@ public final class SlotMigrations implements KeyChangeListener {
 
   /** How long one request of a backup delays freezes; the pause ends even if its router dies. */
   private static final long PAUSE_NANOS = 2_000_000_000;
+
+  /** The same for a refused FLUSHALL or DBSIZE, which would otherwise wait for the last slot. */
+  private static final long ALL_KEYS_PAUSE_NANOS = 500_000_000;
 
   private static final int HOPS_MAX = 3;
   private static final long NEVER = Long.MIN_VALUE;
@@ -42,10 +46,10 @@ public final class SlotMigrations implements KeyChangeListener {
   /** The nodes whose pieces were proposed but are not applied yet, by slot. */
   private final TreeMap<Integer, Integer> sources = new TreeMap<>();
 
-  private List<SlotMove> moves = List.of();
+  private Set<SlotMove> moves = Set.of();
   private ClusterMap map;
   private long attempts;
-  private long pausedAt = NEVER;
+  private long pausedUntil = NEVER;
   private long goneAt = Long.MIN_VALUE;
 
   /** A slot being given away, and the node that its pieces are sent to. */
@@ -91,7 +95,7 @@ public final class SlotMigrations implements KeyChangeListener {
   /** The map has changed. */
   public void follow(ClusterMap changed) {
     map = changed;
-    List<SlotMove> mine = new ArrayList<>();
+    Set<SlotMove> mine = new LinkedHashSet<>();
     for (SlotMove move : changed.moves()) {
       if (move.from() == replica.group()) {
         mine.add(move);
@@ -165,14 +169,14 @@ public final class SlotMigrations implements KeyChangeListener {
     if (slots == null || !replica.leads()) {
       return false;
     }
-    pausedAt = now;
+    pausedUntil = now + PAUSE_NANOS;
     return !slots.table().mustCheck(Long.MAX_VALUE) && !slots.rules().isDraining();
   }
 
   /** Ends a {@link #pause} early. */
   public void resume() {
-    if (pausedAt != NEVER) {
-      pausedAt = NEVER;
+    if (pausedUntil != NEVER) {
+      pausedUntil = NEVER;
       giving.values().forEach(each -> each.copy.look());
     }
   }
@@ -183,6 +187,11 @@ public final class SlotMigrations implements KeyChangeListener {
     if (slots == null || map == null || !replica.leads()) {
       stop();
       return;
+    }
+    if (slots.takeRefusedAllKeys()) {
+      pausedUntil = Math.max(pausedUntil, replica.now() + ALL_KEYS_PAUSE_NANOS);
+    } else if (replica.now() > pausedUntil) {
+      resume();
     }
     if (moves.isEmpty() && giving.isEmpty() && slots.table().outgoing().isEmpty()) {
       return;
@@ -254,7 +263,7 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
       case SlotCopy.Step.Freeze(SlotChange.Freeze freeze) -> {
-        if (pausedAt == NEVER || replica.now() - pausedAt > PAUSE_NANOS) {
+        if (pausedUntil == NEVER) {
           propose(freeze);
         }
       }
@@ -374,7 +383,6 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
     }
-    advance();
   }
 
   /** The log has changed this group's slots. */
@@ -403,7 +411,8 @@ public final class SlotMigrations implements KeyChangeListener {
 
   @Override
   public void changed(int slot, long entry) {
-    for (Giving each : giving.values()) {
+    Giving each = giving.get(slot);
+    if (each != null) {
       each.copy.changed(slot, entry);
     }
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.FileFailure;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -301,6 +302,10 @@ public final class NodeCore {
         controller, around, ports.controller(), ports.files(), nodeIdentity::isThere, report);
   }
 
+  private WarmUp warmUp() {
+    return new WarmUp(ports.clock(), config.get(NodeConfig.WARM_UP_MAX));
+  }
+
   private boolean laneWrites() {
     return ports.loops().size() == 1;
   }
@@ -352,7 +357,8 @@ public final class NodeCore {
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes);
     NodeFitness fitness =
-        new NodeFitness(diskSpace, syncTimes, memory, memoryMax, ports.clock()::monotonicNanos);
+        new NodeFitness(
+            diskSpace, syncTimes, memory, memoryMax, ports.clock()::monotonicNanos, warmUp());
     ProgressBoard progress = new ProgressBoard(id());
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {

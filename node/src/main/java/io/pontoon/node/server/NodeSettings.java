@@ -14,6 +14,7 @@ import io.pontoon.node.lane.DiskSpace;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.placement.PlacementLimits;
 import io.pontoon.node.placement.PlacementOptions;
+import io.pontoon.node.raft.Leases;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.replica.ReplicaConfig;
 import io.pontoon.node.wal.Fsync;
@@ -183,7 +184,7 @@ final class NodeSettings {
     return new NodeHeartbeat.Settings(
         heartbeatMillis(config) * 1_000_000L,
         3 * heartbeatMillis(config) * 1_000_000L,
-        config.get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L,
+        Leases.ofSupport(config.get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L),
         config.get(NodeConfig.RAFT_LEASE_DRIFT),
         run | 1);
   }
@@ -205,7 +206,7 @@ final class NodeSettings {
         READS_MAX,
         config.get(NodeConfig.RAFT_LEASE) == Switch.OFF
             ? 0
-            : promiseNanos / 100 * (100 - config.get(NodeConfig.RAFT_LEASE_DRIFT)),
+            : Leases.ofRound(promiseNanos) / 100 * (100 - config.get(NodeConfig.RAFT_LEASE_DRIFT)),
         promiseNanos,
         group.replicas().getFirst().node() == node,
         (config.get(NodeConfig.RAFT_HIBERNATE_AFTER) + tick - 1) / tick,

@@ -95,24 +95,47 @@ final class PinPlannerTest {
   }
 
   @Test
-  void burstsRareSetsAndSetsWithinOneGroupAreNotPinned() {
+  void burstsAndSetsWithinOneGroupAreNotPinned() {
     for (int i = 0; i < 5; i++) {
       run(2, pairs(1, 0));
+      now += UsageHistory.FORGOTTEN_MILLIS;
       run(1, List.of());
     }
-    run(
-        10,
-        List.of(
-            usage(UsageHistory.HOT_COUNT - 1, slot(1, 0), slot(2, 0)),
-            usage(HOT, slot(3, 0), slot(3, 1))));
+    run(10, List.of(usage(HOT, slot(3, 0), slot(3, 1))));
     assertEquals(Pins.NONE, pins());
+  }
+
+  /** Reports the sets once in ten seconds, as often as a steady set needs. */
+  private void runRarely(List<SlotUsage> usages) {
+    for (int i = 0; i < UsageHistory.STEADY_WINDOWS; i++) {
+      now += 10_000;
+      run(1, usages);
+    }
+  }
+
+  @Test
+  void aQuietQueueIsPinnedButRareRandomPairsAreNot() {
+    SlotUsage queue = usage(1, slot(1, 0), slot(2, 0));
+    List<SlotUsage> sets = new ArrayList<>(List.of(queue));
+    for (int i = 0; i < 400; i++) {
+      sets.add(usage(1, slot(3, i / 20), slot(4, i % 20)));
+    }
+    runRarely(sets);
+    assertEquals(queue.slots(), pins().slots());
+  }
+
+  @Test
+  void quietSetsLeaveRoomForHotOnes() {
+    runRarely(pairs(Pins.SLOTS_MAX, 0).stream().map(set -> new SlotUsage(set.slots(), 1)).toList());
+    assertEquals(Pins.SLOTS_MAX / 2, pins().entries().size());
   }
 
   @Test
   void theReportsOfSeveralRoutersAddUp() {
-    SlotUsage half = usage(UsageHistory.HOT_COUNT / 2, slot(1, 0), slot(2, 0));
-    run(3, List.of(half, half));
-    assertEquals(1, groupsOf(half));
+    SlotUsage half = usage(2, slot(1, 0), slot(2, 0));
+    SlotUsage alone = usage(2, slot(3, 0), slot(4, 0));
+    run(3, List.of(half, half, alone));
+    assertEquals(List.of(1L, 2L), List.of(groupsOf(half), groupsOf(alone)));
   }
 
   @Test

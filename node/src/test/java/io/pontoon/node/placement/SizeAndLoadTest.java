@@ -273,6 +273,7 @@ class SizeAndLoadTest {
     assertEquals(
         List.of(new Plan.HotSlot(77, cluster.map.slots().of(77), 900_000, 0.9)),
         cluster.decide().hotSlots());
+    assertEquals(List.of(), cluster.decide().overloaded(), "an overload that no move can relieve");
   }
 
   @Test

@@ -114,6 +114,24 @@ final class PledgeTest {
   }
 
   @Test
+  void aLostLeaderIsWaitedForOnlyAsLongAsItsLeasesLast() {
+    runSupported(50);
+    step(1, new Input.Propose(1, new byte[1]));
+    step(2, new Input.LeaderLost(now - 6 * TICK));
+    now += Leases.ofRound(10 * TICK) - 1;
+    assertFalse(grantsPreVote(), "the lease of the last round still holds");
+    now += 1;
+    assertTrue(grantsPreVote());
+
+    step(1, new Input.Propose(2, new byte[1]));
+    step(2, new Input.LeaderLost(now));
+    now += Leases.ofSupport(10 * TICK) - 1;
+    assertFalse(grantsPreVote(), "the lease of the last support still holds");
+    now += 1;
+    assertTrue(grantsPreVote());
+  }
+
+  @Test
   void supportThatBeganAfterTheLastRoundGivesNoLeaseUntilTheNextOne() {
     runSupported(50);
     since = now;

@@ -128,7 +128,10 @@ public final class Components {
 
     @Override
     public String unready() {
-      return router.isReady() ? null : "it has no cluster map, or reaches no node";
+      if (!router.isReady()) {
+        return "it has no cluster map, or reaches no node";
+      }
+      return router.isWarmingUp() ? "it is warming up" : null;
     }
 
     @Override

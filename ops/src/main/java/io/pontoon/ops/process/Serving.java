@@ -63,6 +63,7 @@ public enum Serving {
           config.get(LogConfig.FILE));
       Tls tls = Tls.open(config.tls()).watch();
       Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
+      router.router().warmUp();
       return new Started(
           router,
           tls,

@@ -150,7 +150,9 @@ final class GroupRouting implements Routing {
     Level level = session.consistency().level();
     boolean relaxed = session.takesReplica(spec) && level != Level.QUORUM;
     boolean keepsOrder =
-        client.hasQueued() ? !relaxed || level != Level.ANY : !relaxed && keepsOrder(client);
+        client.hasQueued()
+            ? !relaxed || level != Level.ANY
+            : !relaxed && hasRuns() && (client.keepsOrder() || spansGroups(request));
     if (!keepsOrder) {
       return session.mustWait(spec) ? Order.AFTER_EARLIER : Order.AT_ONCE;
     }
@@ -168,8 +170,12 @@ final class GroupRouting implements Routing {
     return client.replies().isNext(request.reply().whole()) ? Order.AT_ONCE : Order.AFTER_EARLIER;
   }
 
-  private boolean keepsOrder(ClientContext client) {
-    return client.keepsOrder() && hasRuns();
+  /** Outside a pipeline such a command would hold its connection, whatever order that asks for. */
+  private boolean spansGroups(Request request) {
+    CommandSpec spec = request.spec();
+    return spec.hasKeys()
+        && (spec.across() != Across.NONE || compound.isTransaction(spec))
+        && groupOf(request, loop.clusterClient().table()) == KeyGroups.SEVERAL;
   }
 
   private boolean hasRuns() {

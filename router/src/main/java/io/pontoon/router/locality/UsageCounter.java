@@ -22,13 +22,19 @@ final class UsageCounter {
     final boolean pinned;
     int count;
 
+    /** Whether the set has been seen three times, which random keys never are. */
+    boolean recurs;
+
     Counter(List<Integer> slots, boolean pinned) {
       this.slots = slots;
       this.pinned = pinned;
     }
   }
 
-  /** The upper halves of recent fingerprints, indexed by their lower bits. */
+  /**
+   * The upper halves of recent fingerprints, indexed by their lower bits. The lowest bit is set
+   * once one has repeated.
+   */
   private final int[] seen = new int[FINGERPRINTS];
 
   private final Map<Long, Counter> used = new LinkedHashMap<>();
@@ -40,16 +46,18 @@ final class UsageCounter {
   void add(SlotSet set, Pins pins) {
     long fingerprint = set.fingerprint();
     int index = (int) fingerprint & (FINGERPRINTS - 1);
-    int check = (int) (fingerprint >>> 32);
-    boolean repeats = seen[index] == check;
-    seen[index] = check;
+    int check = (int) (fingerprint >>> 32) & ~1;
+    boolean repeats = (seen[index] & ~1) == check;
+    boolean recurs = seen[index] == (check | 1);
+    seen[index] = repeats ? check | 1 : check;
     Counter counter = used.get(fingerprint);
+    if (counter == null && used.size() < SETS_MAX && (repeats || set.isPinned(pins))) {
+      counter = new Counter(set.toList(), set.isPinned(pins));
+      used.put(fingerprint, counter);
+    }
     if (counter != null) {
       counter.count++;
-    } else if (used.size() < SETS_MAX && (repeats || set.isPinned(pins))) {
-      counter = new Counter(set.toList(), set.isPinned(pins));
-      counter.count = 1;
-      used.put(fingerprint, counter);
+      counter.recurs |= recurs;
     }
   }
 
@@ -66,7 +74,7 @@ final class UsageCounter {
     };
   }
 
-  /** Ends a period; returns the sets that were used more than once or are pinned, busiest first. */
+  /** Ends a period; returns the sets that recur or are pinned, busiest first. */
   List<SlotUsage> endPeriod() {
     blocked.forEach(
         (fingerprint, waiting) ->
@@ -74,7 +82,7 @@ final class UsageCounter {
                 waiting.count);
     List<SlotUsage> usages =
         used.values().stream()
-            .filter(counter -> counter.count > (counter.pinned ? 0 : 1))
+            .filter(counter -> counter.count > (counter.pinned || counter.recurs ? 0 : 1))
             .map(counter -> new SlotUsage(counter.slots, counter.count))
             .sorted(Comparator.comparingInt(SlotUsage::count).reversed())
             .toList();

@@ -13,12 +13,15 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Observes the keys of one loop's commands, and reports the slot sets that repeat to the controller
- * once a second. Sets that lie in one group are reported too: that renews their pins, and lets the
- * controller see what a move would separate. Used on the loop's thread only.
+ * at least once a second. Sets that lie in one group are reported too: that renews their pins, and
+ * lets the controller see what a move would separate. Used on the loop's thread only.
  */
 @NullMarked
 public final class UsageObserver {
   private static final long PERIOD_NANOS = 1_000_000_000;
+
+  /** The period while commands span groups, because they are slow until their slots are pinned. */
+  private static final long SHORT_PERIOD_NANOS = 190_000_000;
 
   /** Requests to the controller in one period; the rarest sets are dropped beyond that. */
   private static final int REPORTS_MAX = 4;
@@ -32,6 +35,8 @@ public final class UsageObserver {
   private final UsageCounter counter = new UsageCounter();
   private final SlotSet slots = new SlotSet();
   private long periodStart;
+  private long reportedAt;
+  private boolean hasSpanned;
   private int unanswered;
   private int samples;
 
@@ -44,6 +49,7 @@ public final class UsageObserver {
     this.cluster = cluster;
     this.crossGroup = crossGroup;
     this.periodStart = now;
+    this.reportedAt = now;
   }
 
   /**
@@ -70,6 +76,7 @@ public final class UsageObserver {
 
   public void endPipeline() {
     if (cluster.table().groups().length > 1) {
+      hasSpanned |= slots.spansGroups(cluster.table());
       count(slots, false); // none of its commands spans groups
     }
   }
@@ -141,6 +148,7 @@ public final class UsageObserver {
   private void count(SlotSet set, boolean spansGroups) {
     if (spansGroups) {
       crossGroup.increment();
+      hasSpanned = true;
     }
     if (set.isPinnable()) {
       counter.add(set, cluster.table().map().ring().pins());
@@ -149,12 +157,16 @@ public final class UsageObserver {
 
   /** Call several times a second; {@code now}: monotonic nanoseconds. */
   public void onTimer(long now) {
-    if (now - periodStart < PERIOD_NANOS) {
+    if (now - periodStart >= PERIOD_NANOS) {
+      periodStart = now;
+      samples = 0;
+      suggestions.publish(now);
+    }
+    if (now - reportedAt < (hasSpanned ? SHORT_PERIOD_NANOS : PERIOD_NANOS)) {
       return;
     }
-    periodStart = now;
-    samples = 0;
-    suggestions.publish(now);
+    reportedAt = now;
+    hasSpanned = false;
     List<SlotUsage> usages = counter.endPeriod();
     // Without a controller reports are dropped, not queued: they would be stale.
     if (!usages.isEmpty()

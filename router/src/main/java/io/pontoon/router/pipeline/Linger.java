@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Linger {
-  private static final long NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+  /** A run waits at most as long as the last one took, within these bounds. */
+  private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(8);
 
   /** With fewer steps in a run there is little to gain, and with more queued, little to lose. */
   private static final int RUN_MIN = 8;
@@ -30,6 +33,8 @@ final class Linger {
   /** Whether commands have arrived while a run was in flight, as they do from several callers. */
   private boolean isShared;
 
+  private long sentAt;
+  private long runNanos;
   private int expected;
   private boolean isWaiting;
   private long waits;
@@ -47,6 +52,7 @@ final class Linger {
   /** A run that writes to several groups begins, with so many steps queued, its own included. */
   void sent(int queued) {
     queuedAtStart = queued;
+    sentAt = loop.now();
   }
 
   /** A run of so many steps has ended; {@code queued} still includes them. */
@@ -56,6 +62,7 @@ final class Linger {
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
     expected = isShared && pays && paused == 0 ? queued - run / 8 : 0;
     queuedAtStart = 0;
+    runNanos = loop.now() - sentAt;
   }
 
   /** Whether the next run should wait for more than so many steps. If so, a timer ends that. */
@@ -66,7 +73,7 @@ final class Linger {
     } else if (!isWaiting) {
       isWaiting = true;
       long wait = ++waits;
-      loop.later(NANOS, () -> expire(wait));
+      loop.later(Math.clamp(runNanos, NANOS_MIN, NANOS_MAX), () -> expire(wait));
     }
     return isWaiting;
   }

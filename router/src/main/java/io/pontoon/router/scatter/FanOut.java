@@ -37,7 +37,7 @@ public final class FanOut {
   /**
    * Attempts at an exact count while slots are moving; after these an approximate one is returned.
    */
-  private static final int EXACT_TRIES = 20;
+  private static final int EXACT_TRIES = 100;
 
   private static final int TRIES_MAX = 400;
 

@@ -65,6 +65,14 @@ final class UsageCounterTest {
   }
 
   @Test
+  void aSetThatIsUsedOnceAPeriodIsReportedFromItsThirdUse() {
+    for (int use = 1; use <= 4; use++) {
+      counter.add(set(1, 2), Pins.NONE);
+      assertEquals(use < 3 ? 0 : 1, counter.endPeriod().size());
+    }
+  }
+
+  @Test
   void oneUseOfAPinIsReported() {
     counter.add(set(1, 2), Pins.NONE.with(1, List.of(1, 2, 3)));
     counter.add(set(3, 4), Pins.NONE.with(1, List.of(1, 2, 3)));

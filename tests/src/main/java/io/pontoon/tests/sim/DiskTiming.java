@@ -12,6 +12,7 @@ final class DiskTiming implements DiskWatcher {
   private final SimNode node;
   private final SimRandom chance;
   private final long syncNanos;
+  private long syncs;
   private int slowness = 1;
 
   DiskTiming(SimWorld world, SimNode node, SimRandom chance, long syncNanos) {
@@ -34,6 +35,7 @@ final class DiskTiming implements DiskWatcher {
 
   @Override
   public void onSync(String path) {
+    syncs++;
     world.spend(slowness * (syncNanos / 4 + chance.around(syncNanos)));
     world.trace().mix(path.length());
     world.say(() -> node + " syncs " + path);
@@ -43,5 +45,9 @@ final class DiskTiming implements DiskWatcher {
   public void onName(String path) {
     world.spend(slowness * NAME_NANOS);
     world.say(() -> node + " names " + path);
+  }
+
+  long syncs() {
+    return syncs;
   }
 }

@@ -66,6 +66,10 @@ final class Promises {
     ByteBuf body = Unpooled.wrappedBuffer(frame).skipBytes(Frame.HEADER);
     while (body.isReadable()) {
       int group = RaftWire.group(body);
+      if (RaftWire.isEffects(body)) {
+        RaftWire.readEffects(body);
+        continue;
+      }
       switch (RaftWire.read(body)) {
         case Message.Vote asks -> votes(node, group, asks.from(), asks.term(), asks.from());
         case Message.VoteReply reply when reply.granted() ->

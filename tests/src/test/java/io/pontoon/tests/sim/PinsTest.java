@@ -104,8 +104,11 @@ final class PinsTest extends Scenario {
     startWithPins(PlacementConfig.PinMode.AUTO);
     List<String> keys = List.of(key(1), key(2), key(3), key(4));
     queue(keys.getFirst(), keys.subList(1, 4));
-    double before = entriesPerJob(3);
-    run(7);
+    check("REBALANCE PAUSE", "+OK");
+    double before = entriesPerJob(2);
+    assertEquals(keys.size(), world.watch().map().ring().pins().entries().size());
+    check("REBALANCE START", "+OK");
+    run(1);
     assertEquals(1, groupsOf(keys));
     double after = entriesPerJob(2);
     assertTrue(after < 2 && before > 2 * after, "entries per job: " + before + ", then " + after);

@@ -90,6 +90,29 @@ final class PipelinesTest extends Scenario {
   }
 
   @Test
+  void groupOrderNeedsNoMoreEntriesThanTheDefault() {
+    start(1, 6, config -> config);
+    IntFunction<String> operation = i -> "MULTI; INCR a" + i + "; INCR b" + i + "; EXEC";
+    double usual = entriesPerOperation(operation);
+    check("CONFIG SET pipeline-order group", "+OK");
+    double byGroup = entriesPerOperation(operation);
+    assertTrue(byGroup <= usual, byGroup + " entries instead of " + usual);
+  }
+
+  @Test
+  void commandsOnAllKeysDoNotWaitForTheEndOfARebalancing() {
+    start(1, 2, config -> config);
+    await("a pause", () -> !world.watch().map().ring().rebalancing());
+    pass(SECOND);
+    check("REBALANCE START", "+OK");
+    check("SHARDS ADD 4", "+OK");
+    await("moving slots", () -> !world.watch().map().moves().isEmpty());
+    check("SET k v; DBSIZE", ":1");
+    check("FLUSHALL", "+OK");
+    assertFalse(world.watch().map().moves().isEmpty(), "the slots have already arrived");
+  }
+
+  @Test
   void beforeTheUpgradeIsFinishedPipelinesStillShareEntries() {
     start(1, 1, config -> config.with(NodeConfig.CLUSTER_VERSION, ClusterVersion.RUNS - 1));
     double behindScript = entriesPerOperation(i -> i == 0 ? "EVAL " + LOCK + " 1 a" : "INCR k" + i);

@@ -10,6 +10,8 @@ final class ScriptVariants {
   private static final String PLAN =
       "router/src/main/java/io/pontoon/router/transaction/plan/Plan.java";
 
+  private static final String DIVERGED = "^states differ";
+
   static final List<Variant> ALL =
       List.of(
           Variant.of(
@@ -20,6 +22,23 @@ final class ScriptVariants {
                   20,
                   TransactionVariants.TORN)
               .under("none", 3),
+          Variant.of(
+                  "a follower applies only the first write of a script's effects",
+                  COMMANDS + "ReplayedScript.java",
+                  "commands.run(each);",
+                  "if (command == effects.from() + Long.BYTES) commands.run(each);",
+                  10,
+                  DIVERGED)
+              .under("none", 3),
+          Variant.of(
+                  "a follower applies the effects of an earlier entry",
+                  "node/src/main/java/io/pontoon/node/command/ScriptEffects.java",
+                  "&& in.getLong(in.position() + Integer.BYTES) == seed",
+                  "",
+                  10,
+                  DIVERGED)
+              .and("received = null;", "if (received != null) received.rewind();")
+              .under("loss", 3),
           Variant.of(
                   "a plan is not validated",
                   PLAN,

@@ -17,6 +17,7 @@ import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -237,12 +238,14 @@ final class AppliedScript {
     }
     int slot = ScriptScope.homeOf(spec, args, hasShardSlots);
     if (hasWholeGroup && scope.hasChannels(slot)) {
+      record(spec, args, true, 0);
       if (scope.publish(spec, args, slot) != null) {
         x.reply.integer(0);
       }
     } else if (isResultUsed) {
       return ScriptRefusal.NOT_LOCAL;
     } else {
+      record(spec, args, false, 0);
       scope.deferred().add(spec, args);
       x.reply.integer(0);
     }
@@ -341,7 +344,11 @@ final class AppliedScript {
       each.args.add(named.offset(i), named.length(i));
     }
     each.database(database);
-    each.beginCall(x, spec, sliced == null ? x.now : sliced.time(), random.nextLong());
+    long seed = random.nextLong();
+    if (!spec.has(CommandSpec.Flag.READONLY)) {
+      record(spec, named, reachesAllKeys, seed);
+    }
+    each.beginCall(x, spec, sliced == null ? x.now : sliced.time(), seed);
     if (reachesAllKeys) {
       each.script.reachAllKeys();
     }
@@ -352,6 +359,18 @@ final class AppliedScript {
     return each.result.isAlike() || hasWholeGroup && !scope.isReplicated()
         ? null
         : ScriptRefusal.NOT_LOCAL;
+  }
+
+  /** Notes a call that {@link ReplayedScript} must repeat. */
+  private void record(CommandSpec spec, Args args, boolean wholeGroup, long seed) {
+    ScriptEffects effects = scope.group().effects();
+    if (effects.isRecorded()) {
+      int flags =
+          (database << CommandCodec.DATABASE_SHIFT)
+              | (x.reply.resp3() ? CommandCodec.RESP3 : 0)
+              | (wholeGroup ? ReplayedScript.WHOLE_GROUP : 0);
+      effects.call(spec, flags, args, seed);
+    }
   }
 
   private boolean isDeclared(Args args, int i) {

@@ -15,6 +15,7 @@ import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptSources;
 import java.util.Arrays;
 
@@ -109,14 +110,23 @@ public final class ScriptCommands {
             && Arrays.equals(sources.get(sha1), source))) {
       sources.add(source, false);
     }
-    boolean readOnly = !x.spec().isWrite();
-    return new AppliedScript(
-            x,
-            scope,
-            commands,
-            Invocation.of(script, function, args, ScriptRequest.NUMKEYS, readOnly),
-            permissions)
-        .run();
+    ScriptEffects effects = scope.group().effects();
+    ScriptEffects.Script known =
+        scope.isReplicated() && scope.sliced() == null ? effects.begin(x.seed) : null;
+    if (known != null) {
+      ReplayedScript.apply(x, scope, commands, known);
+      return null;
+    }
+    Invocation invocation =
+        Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !x.spec().isWrite());
+    ScriptEffects.Totals before = scope.totals(x);
+    int replyAt = x.reply.length();
+    ScriptRefusal refusal = new AppliedScript(x, scope, commands, invocation, permissions).run();
+    if (refusal == null && effects.isRecorded()) {
+      effects.end(scope.countedSince(x, before), x.reply, replyAt);
+    }
+    effects.abandon();
+    return refusal;
   }
 
   /** Null when they are damaged. */

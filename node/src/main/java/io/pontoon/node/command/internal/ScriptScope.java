@@ -7,6 +7,7 @@ import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptState;
 import io.pontoon.node.message.SubscriptionTable;
 import java.util.Arrays;
@@ -91,6 +92,29 @@ final class ScriptScope {
   void spend(long steps) {
     budget -= steps;
     x.work().add(steps);
+  }
+
+  /** The counters of this scope and of the script in {@code script}, as they stand. */
+  ScriptEffects.Totals totals(Execution script) {
+    return new ScriptEffects.Totals(-budget, x.work().steps(), script.lookedAt(), lastTime);
+  }
+
+  /** What the script has added to the {@link #totals} since {@code before}. */
+  ScriptEffects.Totals countedSince(Execution script, ScriptEffects.Totals before) {
+    ScriptEffects.Totals now = totals(script);
+    return new ScriptEffects.Totals(
+        now.spent() - before.spent(),
+        now.work() - before.work(),
+        now.lookedAt() - before.lookedAt(),
+        lastTime);
+  }
+
+  /** Sets the counters as if the script had run here and {@link #countedSince} {@code before}. */
+  void count(Execution script, ScriptEffects.Totals before, ScriptEffects.Totals counted) {
+    budget = -(before.spent() + counted.spent());
+    x.work().add(before.work() + counted.work() - x.work().steps());
+    script.lookedAt(before.lookedAt() + counted.lookedAt());
+    lastTime = counted.lastTime();
   }
 
   /** The next value of TIME, in microseconds. */

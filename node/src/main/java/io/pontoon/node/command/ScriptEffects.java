@@ -1,0 +1,211 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The effects of the scripts in one log entry: their writes, their replies and the work that they
+ * counted. A leader records them, and a follower applies them instead of running Lua. Both ways end
+ * in the same state, so any script may be left out. Effects are never stored. Owned by the lane.
+ *
+ * <pre>
+ *   script   ordinal 4 | seed 8 | length of calls 4 | calls | totals 4 × 8 | length 4 | reply
+ *   call     seed 8 | command, see {@link CommandCodec}
+ * </pre>
+ */
+@NullMarked
+public final class ScriptEffects {
+  /** Scripts beyond this size of an entry's effects are not recorded. */
+  private static final int BYTES_MAX = 1 << 20;
+
+  private static final int HEADER = Integer.BYTES + Long.BYTES + Integer.BYTES;
+  private static final int TOTALS = 4 * Long.BYTES;
+  private static final int NONE = -1;
+
+  /**
+   * What a script has counted, which decides the fate of later commands in its entry.
+   *
+   * @param spent steps of its scope's budget
+   * @param work see {@link Work}
+   * @param lookedAt see {@link Execution#lookedAt}
+   * @param lastTime the last result of TIME in its scope; 0 for none
+   */
+  public record Totals(long spent, long work, long lookedAt, long lastTime) {}
+
+  /** One script's effects: {@code bytes[from .. to)} are its calls. */
+  @SuppressWarnings("ArrayRecordComponent") // it is a view of the received bytes
+  public record Script(byte[] bytes, int from, int to, Totals totals, int replyAt, int end) {}
+
+  private final ByteWriter recorded = new ByteWriter(0);
+  private boolean isRecording;
+
+  /** Where the record of the running script begins; {@link #NONE} if it is not recorded. */
+  private int start = NONE;
+
+  private @Nullable ByteBuffer received;
+
+  /** The replicated scripts that have begun in this entry. */
+  private int ordinal;
+
+  private int replayed;
+
+  /** Records the scripts of the next entry. */
+  public void record() {
+    isRecording = true;
+  }
+
+  /** Supplies the effects of the next entry, which have passed {@link #check}. */
+  public void replay(byte[] effects) {
+    received = ByteBuffer.wrap(effects);
+  }
+
+  /** Ends an entry; returns its recorded effects, or null if there are none. */
+  public byte @Nullable [] endEntry() {
+    byte[] effects = recorded.length() == 0 ? null : recorded.toBytes();
+    recorded.clear();
+    isRecording = false;
+    received = null;
+    ordinal = 0;
+    return effects;
+  }
+
+  /** Returns how many scripts were replaced by their effects since the last call. */
+  public int takeReplayed() {
+    int count = replayed;
+    replayed = 0;
+    return count;
+  }
+
+  public int grownBytes() {
+    return recorded.grownBytes();
+  }
+
+  /** Frees the buffer; between entries only. */
+  public void shrink() {
+    recorded.shrink();
+  }
+
+  /**
+   * Begins a script that every replica reaches. Returns its effects, or null if it must run; then
+   * {@link #end} or {@link #abandon} follows.
+   */
+  public @Nullable Script begin(long seed) {
+    ordinal++;
+    ByteBuffer in = received;
+    if (in != null
+        && in.hasRemaining()
+        && in.getInt(in.position()) == ordinal
+        && in.getLong(in.position() + Integer.BYTES) == seed) {
+      replayed++;
+      return read(in);
+    }
+    if (isRecording && recorded.length() < BYTES_MAX) {
+      start = recorded.length();
+      append(HEADER).putInt(ordinal).putLong(seed);
+    }
+    return null;
+  }
+
+  /** Whether the running script is being recorded. */
+  public boolean isRecorded() {
+    return start != NONE;
+  }
+
+  /** Adds a call of the script that {@link #isRecorded}; {@code flags}: of {@link CommandCodec}. */
+  public void call(CommandSpec spec, int flags, Args args, long seed) {
+    int bound = CommandCodec.sizeBound(args);
+    if (hasRoom(bound)) {
+      recorded.putLong(seed);
+      int at = recorded.extend(bound);
+      recorded.truncate(CommandCodec.write(recorded.array(), at, spec.id(), flags, args));
+    }
+  }
+
+  /** The script has finished, and its reply begins at {@code replyAt}. */
+  public void end(Totals totals, RespWriter reply, int replyAt) {
+    int length = reply.length() - replyAt;
+    if (isRecorded() && hasRoom(length)) {
+      int calls = recorded.length() - start - HEADER;
+      append(TOTALS + Integer.BYTES + length)
+          .putLong(totals.spent)
+          .putLong(totals.work)
+          .putLong(totals.lookedAt)
+          .putLong(totals.lastTime)
+          .putInt(length)
+          .put(reply.array(), replyAt, length)
+          .putInt(start + HEADER - Integer.BYTES, calls);
+      start = NONE;
+    }
+  }
+
+  /** Drops the record of the running script, which followers then run themselves. */
+  public void abandon() {
+    if (isRecorded()) {
+      recorded.truncate(start);
+      start = NONE;
+    }
+  }
+
+  private boolean hasRoom(int bytes) {
+    if (bytes > BYTES_MAX - recorded.length()) {
+      abandon();
+    }
+    return isRecorded();
+  }
+
+  private ByteBuffer append(int bytes) {
+    int at = recorded.extend(bytes);
+    return ByteBuffer.wrap(recorded.array()).position(at);
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // the buffer wraps a whole array
+  private static Script read(ByteBuffer in) {
+    int calls = in.position(in.position() + HEADER - Integer.BYTES).getInt();
+    int from = skip(in, calls);
+    Totals totals = new Totals(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    int replyAt = skip(in, in.getInt());
+    return new Script(in.array(), from, from + calls, totals, replyAt, in.position());
+  }
+
+  /** Returns the position of the skipped bytes. */
+  private static int skip(ByteBuffer in, int bytes) {
+    int at = in.position();
+    if (bytes < 0 || bytes > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    in.position(at + bytes);
+    return at;
+  }
+
+  /**
+   * Checks that effects from the network can be applied without an exception.
+   *
+   * @throws IllegalArgumentException if they are damaged
+   */
+  public static void check(byte[] effects) {
+    Args args = new Args();
+    try {
+      for (ByteBuffer in = ByteBuffer.wrap(effects); in.hasRemaining(); ) {
+        Script script = read(in);
+        for (int at = script.from; at < script.to; ) {
+          int command = at + Long.BYTES;
+          at = CommandCodec.readArgs(effects, command, script.to, args);
+          CommandSpec spec = CommandTable.standard().byId(CommandCodec.id(effects, command));
+          if (spec == null || spec.isInternal() || !spec.accepts(args.count())) {
+            throw new IllegalArgumentException("damaged script effects: an invalid command");
+          }
+        }
+      }
+    } catch (BufferUnderflowException cut) {
+      throw new IllegalArgumentException("damaged script effects: they are cut off", cut);
+    }
+  }
+}

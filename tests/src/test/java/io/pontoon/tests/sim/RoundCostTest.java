@@ -1,0 +1,93 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.metrics.MetricName;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What one round of a shared connection costs three nodes, and who executes its scripts. */
+@Tag("integration")
+final class RoundCostTest extends Scenario {
+  private static final int CALLERS = 40;
+  private static final int ROUNDS = 20;
+  private static final String COUNT = "return(redis.call('incr',KEYS[1]))";
+
+  private long total(MetricName name) {
+    return world.nodes().stream().mapToLong(node -> node.core().metrics().count(name, "")).sum();
+  }
+
+  private long syncs() {
+    return world.nodes().stream().mapToLong(node -> node.timing().syncs()).sum();
+  }
+
+  private void rounds(SimClient client, String command) {
+    String line =
+        IntStream.range(0, CALLERS).mapToObj(command::formatted).collect(Collectors.joining("; "));
+    for (int round = 0; round < ROUNDS; round++) {
+      Supplier<String> last = ask(client, router(2), line, null, false);
+      for (long end = world.time() + 10 * SECOND; last.get() == null; pass(MILLI / 10)) {
+        assertTrue(world.time() < end, "no reply");
+      }
+      assertFalse(last.get().startsWith("-"), last.get());
+    }
+  }
+
+  private SimClient pipelining() {
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    return client;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 5, 3.5", "6, 6, 28, 3.5"})
+  void aRoundStaysWithinItsEntriesMessagesAndSyncs(
+      int groups, double entriesMax, double messagesMax, double syncsMax) {
+    start(
+        1,
+        groups,
+        config ->
+            config
+                .with(NodeConfig.LANES, 1)
+                .with(NodeConfig.RAFT_BATCH_INTERVAL, 5)
+                .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20)
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 4L << 20)
+                .with(NodeConfig.WAL_BYTES_MAX, 64L << 20)
+                .with(NodeConfig.SNAPSHOT_AFTER_BYTES, 64L << 20)
+                .with(NodeConfig.RAFT_LOG_BYTES_MAX, 8L << 20));
+    SimClient client = pipelining();
+    rounds(client, "SET k%d v");
+    long entries = -total(MetricName.PROPOSALS);
+    long messages = -total(MetricName.MESSAGES);
+    long syncs = -syncs();
+    rounds(client, "SET k%d v");
+    entries += total(MetricName.PROPOSALS);
+    messages += total(MetricName.MESSAGES);
+    syncs += syncs();
+    String cost = "%d entries, %d messages, %d syncs".formatted(entries, messages, syncs);
+    assertTrue(entries >= ROUNDS && entries <= entriesMax * ROUNDS, cost);
+    assertTrue(messages <= messagesMax * ROUNDS, cost);
+    assertTrue(syncs <= syncsMax * ROUNDS, cost);
+  }
+
+  @Test
+  void followersApplyMostScriptsAsEffectsAndKeepThemThroughAFailover() {
+    start(1, 1, config -> config);
+    rounds(pipelining(), "EVAL " + COUNT + " 1 k%d");
+    pass(SECOND);
+    long applied = total(MetricName.SCRIPT_EFFECTS);
+    assertTrue(applied > 0.7 * 2 * CALLERS * ROUNDS, applied + " scripts were applied as effects");
+    SimNode leader = leader(1);
+    world.nodes().stream().filter(node -> node != leader).forEach(node -> separate(leader, node));
+    pass(3 * SECOND);
+    assertEquals("$" + ROUNDS, call("GET k7"));
+  }
+}

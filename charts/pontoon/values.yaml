@@ -155,6 +155,12 @@ backup:
   tolerations: []
   extraInitContainers: []
 
+# The secret that nodes and routers prove to each other. "helm install" generates one, and upgrades keep it. "helm template" generates
+# none, so name your own there.
+peerSecret:
+  generate: true
+  existingSecret: "" # with the key "secret"
+
 # Users from an existing Secret, reloaded when it changes.
 auth:
   enabled: false

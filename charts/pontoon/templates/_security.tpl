@@ -5,6 +5,17 @@
 {{- else if $o.certManager.issuerRef }}{{ include "pontoon.fullname" .root }}-tls-{{ .use }}{{ end }}
 {{- end }}
 
+{{/*
+The Secret that holds the peer secret; empty without one. An upgrade adds none, because the running pods could not prove it. Nor does
+"helm template", which cannot list Secrets: each rendering would generate another.
+*/}}
+{{- define "pontoon.peerSecret" -}}
+{{- $o := .Values.peerSecret | default dict }}
+{{- $name := printf "%s-peer-secret" (include "pontoon.fullname" .) }}
+{{- if $o.existingSecret }}{{ $o.existingSecret }}
+{{- else if and $o.generate (.Capabilities.APIVersions.Has "v1/Secret") (lookup "v1" "Secret" .Release.Namespace (.Release.IsInstall | ternary "" $name)) }}{{ $name }}{{ end }}
+{{- end }}
+
 {{/* Whether clients are asked for certificates: no, optional or yes. YAML reads the last as true. */}}
 {{- define "pontoon.clientAuth" -}}
 {{- get .Values.config "tls.clients.auth" | default "no" | toString | lower | replace "true" "yes" | replace "false" "no" }}
@@ -32,6 +43,11 @@ Whole directories are mounted: a file by subPath would never change.
 {{- $mounts = append $mounts (dict "name" (printf "tls-%s" $use) "mountPath" $path "readOnly" true) }}
 {{- $volumes = append $volumes (dict "name" (printf "tls-%s" $use) "secret" (dict "secretName" .)) }}
 {{- end }}
+{{- end }}
+{{- with include "pontoon.peerSecret" $ }}
+{{- $env = append $env (dict "name" "PONTOON_CLUSTER_SECRET_FILE" "value" "/etc/pontoon/peers/secret") }}
+{{- $mounts = append $mounts (dict "name" "peer-secret" "mountPath" "/etc/pontoon/peers" "readOnly" true) }}
+{{- $volumes = append $volumes (dict "name" "peer-secret" "secret" (dict "secretName" .)) }}
 {{- end }}
 {{- with $.Values.auth }}
 {{- if .enabled }}

@@ -65,6 +65,8 @@ public final class Router implements AutoCloseable {
   /** Null without a Sentinel port. */
   private Sentinel sentinel;
 
+  private volatile boolean warmingUp;
+
   /** {@code own}: null for a router of its own. */
   private Router(
       RouterConfig config,
@@ -82,7 +84,7 @@ public final class Router implements AutoCloseable {
         new RouterPorts(
             Clock.system(),
             Randomness.system(),
-            toOthers.apply(new NettyPeerNetwork(loops, tls.peers())),
+            toOthers.apply(new NettyPeerNetwork(loops, tls)),
             id -> id == node ? own : null,
             ByteBufAllocator.DEFAULT,
             loops.all(),
@@ -207,6 +209,29 @@ public final class Router implements AutoCloseable {
     return core.ready().isDone() && anyNodeMayBeAlive(members());
   }
 
+  /** Warms the router's code on a thread of its own, as soon as there is a cluster map. */
+  public void warmUp() {
+    warmingUp = true;
+    Thread thread =
+        Thread.ofPlatform()
+            .name("warm-up")
+            .daemon()
+            .unstarted(
+                () -> {
+                  try {
+                    RouterWarmUp.run(core, config.get(RouterConfig.WARM_UP_MAX), () -> !warmingUp);
+                  } finally {
+                    warmingUp = false;
+                  }
+                });
+    core.ready().thenRun(thread::start);
+  }
+
+  /** Whether {@link #warmUp} has been called and has not ended. Clients are served meanwhile. */
+  public boolean isWarmingUp() {
+    return warmingUp;
+  }
+
   /** Gossip takes seconds for its first verdict. Until then the node that sent the map counts. */
   static boolean anyNodeMayBeAlive(List<Member> members) {
     List<Member> nodes = members.stream().filter(one -> one.role() == Hello.Role.NODE).toList();
@@ -269,6 +294,7 @@ public final class Router implements AutoCloseable {
    * way. Returns when there is none left, or after this time.
    */
   public void drain(int millis) {
+    warmingUp = false;
     if (sentinel != null) {
       sentinel.handOver();
     }

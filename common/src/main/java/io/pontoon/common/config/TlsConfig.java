@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The settings of TLS, which nodes and routers have alike. It is on for clients, or for peers, when
- * a certificate is named for them. Durations are milliseconds. Immutable.
+ * The settings of TLS and the peer secret, which nodes and routers have alike. TLS is on for
+ * clients, or for peers, when a certificate is named for them. Durations are milliseconds.
+ * Immutable.
  */
 public final class TlsConfig {
   /** Whether connections without TLS are still taken. */
@@ -101,6 +102,19 @@ public final class TlsConfig {
           "required",
           "optional: peers without TLS are still trusted, for migrating a running cluster");
 
+  public static final Setting<Path> SECRET_FILE =
+      Setting.of(
+          "cluster.secret-file",
+          optionalPath(),
+          "",
+          "a file with the secret that nodes and routers prove to each other; reloaded when it"
+              + " changes");
+  public static final Setting<Mode> SECRET_MODE =
+      Setting.of(
+          "cluster.secret-mode",
+          choice(Mode.class, Map.of()),
+          "required",
+          "optional: peers without that secret are still trusted, for migrating a running cluster");
   public static final Setting<Integer> HANDSHAKE_TIMEOUT =
       Setting.of(
           "tls.handshake-timeout", duration("100ms", "5m"), "10s", "timeout of a TLS handshake");
@@ -126,6 +140,8 @@ public final class TlsConfig {
           PEERS_CA,
           PEERS_NAME,
           PEERS_MODE,
+          SECRET_FILE,
+          SECRET_MODE,
           HANDSHAKE_TIMEOUT,
           ENGINE);
 
@@ -137,6 +153,12 @@ public final class TlsConfig {
 
   public <T> T get(Setting<T> setting) {
     return values.get(setting);
+  }
+
+  /** Whether every peer must show a certificate or prove the secret. */
+  public boolean authenticatesPeers() {
+    return (has(PEERS_CERT) && get(PEERS_MODE) == Mode.REQUIRED)
+        || (has(SECRET_FILE) && get(SECRET_MODE) == Mode.REQUIRED);
   }
 
   /** Whether this setting names a file. */

@@ -11,6 +11,7 @@ import io.netty.util.NetUtil;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.socket.Transport;
+import io.pontoon.common.tls.PeerSecret;
 import io.pontoon.common.tls.TlsLayer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,6 +52,7 @@ final class NettyPeerLink implements PeerLink {
       PeerTarget target,
       HostLookup lookup,
       TlsLayer tls,
+      PeerSecret secret,
       Hello self,
       PeerHandler handler) {
     this.loop = loop;
@@ -88,7 +90,7 @@ final class NettyPeerLink implements PeerLink {
                     if (tls != null && !plain) {
                       tls.connect(channel, () -> foundPlain = true);
                     }
-                    PeerPipeline.install(channel, target, self, watched);
+                    PeerPipeline.install(channel, target, self, secret, watched);
                   }
                 });
     loop.execute(this::connect);

@@ -9,6 +9,8 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.socket.AcceptFailures;
 import io.pontoon.common.socket.Transport;
+import io.pontoon.common.tls.PeerSecret;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsLayer;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
@@ -19,25 +21,28 @@ public final class NettyPeerNetwork implements PeerNetwork {
   private final HostLookup lookup;
   private final TlsLayer tls;
 
+  private final PeerSecret secret;
+
   /** {@code loops}: those that connections live on. */
   public NettyPeerNetwork(NettyLoops loops) {
-    this(loops, HostLookup.SYSTEM, null);
+    this(loops, Tls.NONE);
   }
 
-  /** {@code tls}: that of peers; null for none. */
-  public NettyPeerNetwork(NettyLoops loops, TlsLayer tls) {
+  public NettyPeerNetwork(NettyLoops loops, Tls tls) {
     this(loops, HostLookup.SYSTEM, tls);
   }
 
-  NettyPeerNetwork(NettyLoops loops, HostLookup lookup, TlsLayer tls) {
-    this.tls = tls;
+  NettyPeerNetwork(NettyLoops loops, HostLookup lookup, Tls tls) {
+    this.tls = tls.peers();
+    this.secret = tls.secret();
     this.loops = loops;
     this.lookup = lookup;
   }
 
   @Override
   public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
-    return new NettyPeerLink(NettyLoops.eventLoop(loop), target, lookup, tls, self, handler);
+    return new NettyPeerLink(
+        NettyLoops.eventLoop(loop), target, lookup, tls, secret, self, handler);
   }
 
   @Override
@@ -57,7 +62,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
                     if (tls != null) {
                       tls.accept(child);
                     }
-                    PeerPipeline.install(child, null, self, handlers.apply(loop));
+                    PeerPipeline.install(child, null, self, secret, handlers.apply(loop));
                   }
                 })
             .bind(address)

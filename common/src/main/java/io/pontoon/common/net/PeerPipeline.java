@@ -1,6 +1,7 @@
 package io.pontoon.common.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,8 +10,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.TooLongFrameException;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Greeting;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.socket.Transport;
+import io.pontoon.common.tls.PeerSecret;
 import io.pontoon.common.tls.TlsLayer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +35,9 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
    */
   private static final long GREETING_MILLIS = 2_000;
 
-  /** Those of other clusters, each told of once: they try again twice a second. */
+  /**
+   * Peers of other clusters or without the secret, each logged once: they try again twice a second.
+   */
   private static final Set<Hello> STRANGERS = ConcurrentHashMap.newKeySet();
 
   private static final int STRANGERS_MAX = 1_000;
@@ -49,9 +54,15 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   private final Hello self;
   private final PeerHandler handler;
   private final FrameDecoder decoder;
+  private final SecretHandshake handshake;
   private NettyPeerChannel peer;
 
-  private PeerPipeline(FrameDecoder decoder, PeerTarget target, Hello self, PeerHandler handler) {
+  /** The greeting of the end that accepted, while its proofs are awaited. */
+  private Greeting unproven;
+
+  private PeerPipeline(
+      FrameDecoder decoder, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
+    this.handshake = new SecretHandshake(secret, self, target == null);
     this.decoder = decoder;
     this.target = target;
     this.self = self;
@@ -59,7 +70,8 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   }
 
   /** {@code target}: whom this end wants; null where connections are taken. */
-  static void install(Channel channel, PeerTarget target, Hello self, PeerHandler handler) {
+  static void install(
+      Channel channel, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     Transport.giveUpSoon(channel);
     channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
@@ -68,15 +80,20 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
         .setRecvByteBufAllocator(
             new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
                 .maxMessagesPerRead(channel.metadata().defaultMaxMessagesPerRead()));
+    addHandlers(channel, target, self, secret, handler);
+  }
+
+  static void addHandlers(
+      Channel channel, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
     FrameDecoder decoder = new FrameDecoder();
-    channel.pipeline().addLast(decoder, new PeerPipeline(decoder, target, self, handler));
+    channel.pipeline().addLast(decoder, new PeerPipeline(decoder, target, self, secret, handler));
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     peer = new NettyPeerChannel(context.channel());
     if (target == null) { // who connects greets second, once it knows whom it has found
-      peer.send(Frame.of(context.alloc(), Frame.HELLO, self));
+      peer.send(Frame.of(context.alloc(), Frame.HELLO, handshake.greeting(null)));
     }
     if (!TlsLayer.isInHandshake(context.channel())) {
       awaitGreeting(context);
@@ -113,10 +130,12 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
       }
       frame.skipBytes(4);
       byte kind = frame.readByte();
-      if (peer.hello() == null) {
-        greet(context, kind, frame);
-      } else {
+      if (peer.hello() != null) {
         handler.onFrame(peer, kind, frame);
+      } else if (unproven != null) {
+        admit(context, unproven, kind == Frame.PROOF ? ByteBufUtil.getBytes(frame) : null);
+      } else {
+        greet(context, kind, frame);
       }
     } finally {
       frame.release();
@@ -124,33 +143,52 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   }
 
   private void greet(ChannelHandlerContext context, byte kind, ByteBuf body) {
-    Hello theirs = kind == Frame.HELLO ? Frame.message(Hello.class, body) : null;
+    Greeting theirs = kind == Frame.HELLO ? Frame.message(Greeting.class, body) : null;
     if (theirs == null) {
       refuse(context, "it sent no handshake");
       return;
     }
     boolean ours = theirs.cluster().equals(self.cluster());
     if (target != null) {
-      if (ours && !target.isRight(theirs)) {
+      if (ours && !target.isRight(theirs.hello())) {
         context.close();
         return;
       }
-      peer.send(Frame.of(context.alloc(), Frame.HELLO, self));
+      peer.send(Frame.of(context.alloc(), Frame.HELLO, handshake.greeting(ours ? theirs : null)));
     }
     if (!ours) {
-      refuseStranger(context, theirs);
+      String why =
+          "it belongs to cluster '" + theirs.cluster() + "', this is '" + self.cluster() + "'";
+      refuseStranger(context, theirs.hello(), why);
+    } else if (!handshake.takesPlace(theirs)) {
+      admit(context, theirs, null);
+    } else if (target != null) {
+      unproven = theirs;
     } else {
-      peer.hello(theirs);
-      decoder.trust();
-      handler.onUp(peer);
+      // A peer that has proved nothing gets no proof to test its guesses against.
+      boolean isProven = handshake.verifies(theirs, theirs.proofs());
+      byte[] proofs = isProven ? handshake.proofs(theirs) : new byte[0];
+      peer.send(
+          Frame.finish(
+              Frame.begin(context.alloc(), Frame.PROOF, proofs.length).writeBytes(proofs)));
+      admit(context, theirs, theirs.proofs());
     }
   }
 
-  private void refuseStranger(ChannelHandlerContext context, Hello theirs) {
+  private void admit(ChannelHandlerContext context, Greeting theirs, byte[] proofs) {
+    String refusal = handshake.refusal(theirs, proofs);
+    if (refusal != null) {
+      refuseStranger(context, theirs.hello(), refusal);
+      return;
+    }
+    peer.hello(theirs.hello());
+    decoder.trust();
+    handler.onUp(peer);
+  }
+
+  private void refuseStranger(ChannelHandlerContext context, Hello theirs, String why) {
     if (STRANGERS.size() < STRANGERS_MAX && STRANGERS.add(theirs)) {
-      refuse(
-          context,
-          "it belongs to cluster '" + theirs.cluster() + "', this is '" + self.cluster() + "'");
+      refuse(context, why);
     } else {
       context.close();
     }

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * PeerLink} take finished frames only.
  */
 public final class Frame {
-  /** Who speaks, of which cluster: the first frame of a link, both ways. Body: {@link Hello}. */
+  /** Who speaks, of which cluster: the first frame of a link, both ways. Body: {@link Greeting}. */
   public static final byte HELLO = 1;
 
   /** Commands for groups. Body: {@link ClientBatch} after {@link ClientBatch}. */
@@ -162,6 +162,9 @@ public final class Frame {
 
   /** The new commit indexes of a lane's groups; only to nodes whose heartbeats carry leases. */
   public static final byte COMMITS = 92;
+
+  /** The proofs of the end that accepts a link; only if both ends have a peer secret. */
+  public static final byte PROOF = 95;
 
   /** Bytes before the body. */
   public static final int HEADER = 9;

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The TLS of one process, which its node and its routers share. Any thread.
+ * The TLS and the peer secret of one process, which its node and its routers share. Any thread.
  *
  * @param clients null when clients are served without TLS
  * @param peers null when nodes and routers talk without TLS
  */
-public record Tls(TlsLayer clients, TlsLayer peers) {
-  public static final Tls NONE = new Tls(null, null);
+public record Tls(TlsLayer clients, TlsLayer peers, PeerSecret secret) {
+  public static final Tls NONE = new Tls(null, null, PeerSecret.NONE);
 
   private static final long RELOAD_SECONDS = 1;
 
@@ -28,7 +28,7 @@ public record Tls(TlsLayer clients, TlsLayer peers) {
    * @throws StartupException naming the setting, the file and what is wrong with it
    */
   public static Tls open(TlsConfig config) throws StartupException {
-    return new Tls(layer(config, Use.CLIENTS), layer(config, Use.PEERS));
+    return new Tls(layer(config, Use.CLIENTS), layer(config, Use.PEERS), PeerSecret.open(config));
   }
 
   private static TlsLayer layer(TlsConfig config, Use use) throws StartupException {
@@ -41,7 +41,7 @@ public record Tls(TlsLayer clients, TlsLayer peers) {
 
   /** From now on the files are looked at every second, on a daemon thread; returns itself. */
   public Tls watch() {
-    if (clients != null || peers != null) {
+    if (clients != null || peers != null || secret.isSet()) {
       ScheduledExecutorService thread =
           Executors.newSingleThreadScheduledExecutor(
               Thread.ofPlatform().name("tls-reload").daemon().factory());
@@ -56,6 +56,7 @@ public record Tls(TlsLayer clients, TlsLayer peers) {
    */
   public void reload() {
     layers().forEach(layer -> layer.credentials().reload());
+    secret.reload();
   }
 
   /** Adds its series to those of a process; where there is no TLS they are 0. */

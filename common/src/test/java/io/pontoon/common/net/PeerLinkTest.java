@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,7 +93,7 @@ class PeerLinkTest {
                 default -> new InetAddress[] {here};
               };
             });
-    NettyPeerNetwork network = new NettyPeerNetwork(loops, changing, null);
+    NettyPeerNetwork network = new NettyPeerNetwork(loops, changing, Tls.NONE);
     try (PeerNetwork.Listener listener =
         network.listen(
             new InetSocketAddress(here, 0), new Hello(Hello.Role.NODE, 1, "test"), on -> handler)) {

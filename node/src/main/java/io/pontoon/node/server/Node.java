@@ -1,6 +1,7 @@
 package io.pontoon.node.server;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.NetUtil;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.Switch;
@@ -23,6 +24,7 @@ import io.pontoon.node.fault.FaultSwitch;
 import io.pontoon.node.lane.Lanes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -72,6 +74,13 @@ public final class Node implements AutoCloseable {
   /** As {@link #start(NodeConfig, Tls)}; other threads can follow it in {@code progress}. */
   public static Node start(NodeConfig config, Tls tls, StartProgress progress)
       throws StartupException {
+    if (isOpenToStrangers(config)) {
+      logger.warn(
+          "anyone who reaches {}:{} has full access, regardless of passwords; require a peer secret"
+              + " (cluster.secret-file) or TLS between peers",
+          config.get(NodeConfig.NODE_BIND),
+          config.get(NodeConfig.NODE_PORT));
+    }
     Disk disk = null;
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
@@ -81,6 +90,13 @@ public final class Node implements AutoCloseable {
       closeQuietly(disk);
       throw StartupException.storage(FileFailure.describe(refused), refused);
     }
+  }
+
+  static boolean isOpenToStrangers(NodeConfig config) {
+    String bind = config.get(NodeConfig.NODE_BIND);
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(bind);
+    boolean isLoopback = address == null ? bind.equals("localhost") : address.isLoopbackAddress();
+    return !isLoopback && !config.tls().authenticatesPeers();
   }
 
   private static void closeQuietly(Disk disk) {
@@ -115,7 +131,7 @@ public final class Node implements AutoCloseable {
                 Clock.system(),
                 Randomness.system(),
                 disk,
-                new NettyPeerNetwork(loops, tls.peers()),
+                new NettyPeerNetwork(loops, tls),
                 PooledByteBufAllocator.DEFAULT,
                 loops.all(),
                 scheduler(files),

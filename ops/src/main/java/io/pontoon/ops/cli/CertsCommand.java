@@ -2,6 +2,7 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
+import io.pontoon.ops.local.SecretFile;
 import io.pontoon.ops.local.TestAuthority;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "certs",
     description = {
-      "Create a test CA, and certificates for servers, peers and a client.",
+      "Create a test CA, certificates for servers, peers and a client, and a peer secret.",
       "If DIR already has a CA, it is kept and the other certificates are renewed."
     },
     mixinStandardHelpOptions = true,
@@ -54,6 +55,7 @@ final class CertsCommand implements Callable<Integer> {
   public Integer call() throws StartupException {
     CountRange.check("--days", days, 1, 3_650);
     TestAuthority authority = TestAuthority.in(dir);
+    SecretFile.in(dir);
     hosts.addAll(TestAuthority.LOOPBACK);
     authority.server(hosts, days);
     authority.peer(TlsConfig.PEERS_NAME.defaultText(), days);

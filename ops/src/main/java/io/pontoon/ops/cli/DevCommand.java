@@ -13,6 +13,7 @@ import io.pontoon.ops.client.Probe;
 import io.pontoon.ops.local.Layout;
 import io.pontoon.ops.local.Ports;
 import io.pontoon.ops.local.ProcessLocation;
+import io.pontoon.ops.local.SecretFile;
 import io.pontoon.ops.local.Settings;
 import io.pontoon.ops.local.TestAuthority;
 import io.pontoon.ops.process.ClusterLogLevel;
@@ -116,6 +117,9 @@ final class DevCommand implements Callable<Integer> {
     try {
       if (withTls) {
         TestAuthority.turnOn(data, settings);
+      }
+      if (!checked.tls().has(TlsConfig.SECRET_FILE)) {
+        SecretFile.turnOn(data, settings);
       }
       TlsConfig tlsConfig =
           RouterConfig.read(

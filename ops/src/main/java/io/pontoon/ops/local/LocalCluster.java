@@ -62,7 +62,7 @@ public final class LocalCluster {
 
   public static LocalCluster openOrCreate(Path dir, Wanted wanted) throws StartupException {
     if (!Files.exists(dir.resolve(Layout.FILE))) {
-      write(dir, wanted, ProcessLocation.LOOPBACK);
+      write(dir, wanted, ProcessLocation.LOOPBACK, true);
     }
     Layout.existing(dir, wanted.nodes, wanted.shards);
     LocalCluster cluster = open(dir);
@@ -84,11 +84,12 @@ public final class LocalCluster {
   /** A new cluster in {@code dir}, whose processes stand at {@code place}; nothing runs yet. */
   public static LocalCluster create(Path dir, Wanted wanted, ProcessLocation processLocation)
       throws StartupException {
-    write(dir, wanted, processLocation);
+    write(dir, wanted, processLocation, false);
     return new LocalCluster(dir, processLocation);
   }
 
-  private static void write(Path dir, Wanted wanted, ProcessLocation processLocation)
+  private static void write(
+      Path dir, Wanted wanted, ProcessLocation processLocation, boolean withSecret)
       throws StartupException {
     Settings settings = new Settings(wanted.settings);
     Map<String, String> ofNodes = settings.of(NodeConfig.SCHEMA);
@@ -98,6 +99,10 @@ public final class LocalCluster {
     if (first != 0 && !Ports.isFree(first)) {
       throw new StartupException(
           "port " + first + " is in use; choose another with --port, or --port 0");
+    }
+    if (withSecret) {
+      SecretFile.turnOn(dir, ofNodes);
+      SecretFile.turnOn(dir, ofRouters);
     }
     Ports ports = new Ports();
     ports.taken(first);

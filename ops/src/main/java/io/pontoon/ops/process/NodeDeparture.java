@@ -190,7 +190,8 @@ final class NodeDeparture {
             .with(RouterConfig.LOOPS, 1)
             .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
             .with(RouterConfig.CLUSTER_NODES, nodes);
-    try (Components.RunningRouter router = Components.router(own, new Tls(null, tls.peers()))) {
+    try (Components.RunningRouter router =
+        Components.router(own, new Tls(null, tls.peers(), tls.secret()))) {
       Access access =
           new Access(null, AccessControl.OWN_USER, router.router().access().ownPassword());
       RouterClient client =

@@ -405,14 +405,24 @@ class ChartTest {
 
   private static final Map<String, Object> SECURED =
       Map.of(
-          "auth.enabled", true,
-          "auth.existingSecret", "users",
-          "tls.clients.existingSecret", "front",
-          "tls.clients.toolsSecret", "tools",
-          "tls.peers.existingSecret", "inner",
-          "config.tls\\.clients\\.auth", "yes",
-          "backup.enabled", true,
-          "backup.existingClaim", "backups");
+          "auth.enabled",
+          true,
+          "auth.existingSecret",
+          "users",
+          "peerSecret.existingSecret",
+          "shared",
+          "tls.clients.existingSecret",
+          "front",
+          "tls.clients.toolsSecret",
+          "tools",
+          "tls.peers.existingSecret",
+          "inner",
+          "config.tls\\.clients\\.auth",
+          "yes",
+          "backup.enabled",
+          true,
+          "backup.existingClaim",
+          "backups");
 
   private static Map<String, String> variables(PodSpec pod) {
     return pod.getContainers().getFirst().getEnv().stream()
@@ -444,6 +454,8 @@ class ChartTest {
     TlsConfig ofNode = NodeConfig.read(null, variables(node), Map.of()).tls();
     TlsConfig ofRouter = RouterConfig.read(null, variables(router), Map.of()).tls();
     assertEquals("inner", secretOf(node, ofNode.get(TlsConfig.PEERS_KEY)));
+    assertEquals("shared", secretOf(node, ofNode.get(TlsConfig.SECRET_FILE)));
+    assertEquals("shared", secretOf(router, ofRouter.get(TlsConfig.SECRET_FILE)));
     assertFalse(ofNode.has(TlsConfig.CLIENTS_KEY));
     assertEquals("inner", secretOf(router, ofRouter.get(TlsConfig.PEERS_CA)));
     assertEquals("front", secretOf(router, ofRouter.get(TlsConfig.CLIENTS_CA)));

@@ -16,7 +16,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
-import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.Greeting;
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.LongReply;
@@ -28,6 +28,7 @@ import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.MapPatch;
+import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.lane.ConfigReached;
 import io.pontoon.node.lane.RaftWire;
 import io.pontoon.node.meta.MapChange;
@@ -56,7 +57,8 @@ final class FrameBodies {
 
   static Map<Byte, Consumer<ByteBuf>> decoders() {
     Map<Byte, Consumer<ByteBuf>> all = new TreeMap<>();
-    all.put(Frame.HELLO, message(Hello.class));
+    all.put(Frame.HELLO, message(Greeting.class));
+    all.put(Frame.PROOF, body -> {});
     all.put(Frame.CLIENT, FrameBodies::commands);
     all.put(Frame.REPLY, FrameBodies::replies);
     all.put(Frame.RAFT, FrameBodies::raft);
@@ -138,7 +140,11 @@ final class FrameBodies {
   private static void raft(ByteBuf body) {
     while (body.isReadable()) {
       RaftWire.group(body);
-      RaftWire.read(body);
+      if (RaftWire.isEffects(body)) {
+        ScriptEffects.check(RaftWire.readEffects(body).bytes());
+      } else {
+        RaftWire.read(body);
+      }
     }
   }
 

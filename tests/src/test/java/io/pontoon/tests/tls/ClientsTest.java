@@ -10,6 +10,7 @@ import io.lettuce.core.RedisClient;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.tls.Identity;
+import io.pontoon.common.tls.PeerSecret;
 import io.pontoon.common.tls.PemFile;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsClient;
@@ -184,7 +185,9 @@ class ClientsTest {
   void whileTlsIsOptionalOnlyABegunHandshakeTimesOut() throws Exception {
     Tls tls =
         Pki.open(Pki.settings("tls.clients.mode", "optional", "tls.handshake-timeout", "100ms"));
-    try (Router both = cluster.startRouter(new Tls(tls.clients(), cluster.tls.peers()), Map.of());
+    try (Router both =
+            cluster.startRouter(
+                new Tls(tls.clients(), cluster.tls.peers(), PeerSecret.NONE), Map.of());
         RespConnection silent = RespConnection.open(both.port());
         RespConnection stalled = RespConnection.open(both.port())) {
       stalled.send(new byte[] {22, 3, 1, 2});
@@ -209,7 +212,8 @@ class ClientsTest {
   @Test
   void aHandshakeThatStallsLosesItsPlace() throws Exception {
     Tls tls = Pki.open(Pki.settings("tls.handshake-timeout", "100ms"));
-    try (Router impatient = cluster.startRouter(new Tls(tls.clients(), null), Map.of());
+    try (Router impatient =
+            cluster.startRouter(new Tls(tls.clients(), null, PeerSecret.NONE), Map.of());
         Socket stalled = new Socket("127.0.0.1", impatient.port())) {
       stalled.getOutputStream().write(new byte[] {22, 3, 1, 2});
       Await.until(

@@ -18,6 +18,7 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.tls.Identity;
+import io.pontoon.common.tls.PeerSecret;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.tls.TlsLayer;
 import io.pontoon.node.server.Node;
@@ -139,9 +140,10 @@ class PeersTest {
 
   private static PeerNetwork.Listener link(TlsLayer from, TlsLayer to, CountDownLatch ends) {
     PeerNetwork.Listener listener =
-        new NettyPeerNetwork(loops, to).listen(ANY_PORT, ROUTER, loop -> new Greeted(ends));
+        new NettyPeerNetwork(loops, new Tls(null, to, PeerSecret.NONE))
+            .listen(ANY_PORT, ROUTER, loop -> new Greeted(ends));
     PeerTarget target = PeerTarget.anybodyAt(new InetSocketAddress("127.0.0.1", listener.port()));
-    new NettyPeerNetwork(loops, from)
+    new NettyPeerNetwork(loops, new Tls(null, from, PeerSecret.NONE))
         .connect(loops.all().getFirst(), target, ROUTER, new Greeted(ends));
     return listener;
   }

@@ -1,0 +1,32 @@
+package io.pontoon.common.protocol;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link Hello} with the fields of the peer secret's handshake. They follow Hello's fields, so a
+ * peer of an earlier release reads it as a Hello, and its Hello reads as a greeting without them.
+ *
+ * @param challenge random bytes; absent if the sender has no secret
+ * @param proofs of the end that connects: one for each of its secrets
+ * @param requiresSecret whether the sender refuses peers without a common secret
+ */
+@NullMarked
+@SuppressWarnings("ArrayRecordComponent") // A wire message, which is never compared.
+public record Greeting(
+    Hello.Role role,
+    long id,
+    String cluster,
+    long store,
+    byte @Nullable [] challenge,
+    byte @Nullable [] proofs,
+    boolean requiresSecret) {
+
+  public Hello hello() {
+    return new Hello(role, id, cluster, store);
+  }
+
+  public boolean hasChallenge() {
+    return challenge != null && challenge.length > 0;
+  }
+}

@@ -39,8 +39,13 @@ public final class StreamWriter {
 
   /** With {@code extended}, the caller writes the additional fields that Redis 8.8 expects. */
   public StreamWriter(ValueWriter to, boolean extended) {
+    this(to, extended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_2);
+  }
+
+  /** The caller writes the fields of this {@link ValueForm}. */
+  public StreamWriter(ValueWriter to, int form) {
     this.to = to;
-    to.begin(extended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_2);
+    to.begin(form);
   }
 
   /** Begins an entry of so many strings, names and values by turns, which {@link #add} adds. */

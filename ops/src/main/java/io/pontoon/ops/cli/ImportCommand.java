@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Pontoon has all of the source's data",
+      "0:a final comparison found all of the source's data in Pontoon",
       "1:something is missing, differs or was refused; the last lines say what",
       "2:invalid arguments"
     })
@@ -152,8 +152,16 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--compare",
-      description = "After the copy, compare all keys of both sides, in both directions.")
+      description =
+          "Besides the final comparison: with --from, also compare before the switch; with a FILE,"
+              + " fail if Pontoon has other keys.")
   private boolean compares;
+
+  @Option(
+      names = "--skip-compare",
+      description =
+          "Skip the final comparison. Exit code 0 then only means that no error occurred.")
+  private boolean skipsCompare;
 
   @Option(names = "--compare-only", description = "Compare both sides and write nothing.")
   private boolean onlyCompares;
@@ -208,13 +216,22 @@ final class ImportCommand implements Callable<Integer> {
   private ImportOptions options() {
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     Map.of(
-            Flag.REPLACE, replaces,
-            Flag.FLUSH, flushes,
-            Flag.MERGE, merges,
-            Flag.SKIP_UNSUPPORTED, skips,
-            Flag.SCAN, scans,
-            Flag.UNTIL_CAUGHT_UP, untilCaughtUp,
-            Flag.COMPARE, compares)
+            Flag.REPLACE,
+            replaces,
+            Flag.FLUSH,
+            flushes,
+            Flag.MERGE,
+            merges,
+            Flag.SKIP_UNSUPPORTED,
+            skips,
+            Flag.SCAN,
+            scans,
+            Flag.UNTIL_CAUGHT_UP,
+            untilCaughtUp,
+            Flag.COMPARE,
+            compares,
+            Flag.VERIFY,
+            !skipsCompare)
         .forEach(
             (flag, isSet) -> {
               if (isSet) {

@@ -8,6 +8,7 @@ import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,6 +91,26 @@ public final class KeyReader implements AutoCloseable {
           }
         });
     return numbers;
+  }
+
+  /**
+   * Tries each command that reads keys in each database, on a name that only {@code ~*} matches.
+   *
+   * @throws SourceException naming the missing right
+   */
+  public void requireReadable() {
+    List<byte[]> probe = List.of("\u0001import probe".getBytes(StandardCharsets.US_ASCII));
+    for (int database : databases()) {
+      forEachMaster(
+          place -> {
+            Reply page = call(place, database, "SCAN", "0", "COUNT", "1");
+            if (page != null && page.isError()) {
+              throw refused(place, "SCAN", page);
+            }
+          });
+      types(database, probe);
+      dump(database, probe, (i, dump, expireAt) -> {});
+    }
   }
 
   /** Also visits a master that takes over meanwhile. */

@@ -5,6 +5,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.SourceException;
 import io.pontoon.ops.source.Timer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -105,6 +106,27 @@ public final class Comparison {
       if (!changing.isEmpty()) {
         report.incomplete("the source is being written to; stop the writers and compare again");
       }
+    }
+  }
+
+  /** Fails before the first key is written if the final comparison could not read this side. */
+  static void requireRights(KeyReader side, ImportOptions options) {
+    String refusal;
+    try {
+      side.requireReadable();
+      String functions = Functions.of(side).refusal();
+      refusal =
+          functions == null || options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
+              ? null
+              : "FUNCTION LIST is answered with: " + functions + "; allow +function|list";
+    } catch (SourceException e) {
+      refusal = e.getMessage();
+    }
+    if (refusal != null) {
+      throw new TransferException(
+          "nothing was imported, because the final comparison would fail: "
+              + refusal
+              + ", or import unverified with --skip-compare");
     }
   }
 

@@ -1,6 +1,8 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.source.DataFiles;
+import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SpoolFile;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -72,6 +74,7 @@ public final class FileImport {
                   + "; use a user who may run CONFIG SET, or run BGREWRITEAOF first");
         }
       }
+      requireReadRights(target, options);
       if (survey.hasLargeStream()) {
         new SpoolFile(options.tempDirectory()).close(); // fails before the first key is written
       }
@@ -83,9 +86,25 @@ public final class FileImport {
       }
       state.reportLastEvictions(report);
       resumeExpiry();
-      if (options.has(ImportOptions.Flag.COMPARE)) {
-        new FileComparison(report, options, messages).compare(content, target);
+      verify(content, target, options);
+    }
+  }
+
+  private static void requireReadRights(Destination target, ImportOptions options) {
+    if (options.has(ImportOptions.Flag.VERIFY)) {
+      try (KeyReader reader = new KeyReader(Source.single(target.place()), options.retryMillis())) {
+        Comparison.requireRights(reader, options);
       }
+    }
+  }
+
+  /** A file may be loaded beside other keys; only {@code --compare} counts those as differences. */
+  private void verify(FileContent content, Destination target, ImportOptions options) {
+    if (options.has(ImportOptions.Flag.COMPARE)) {
+      new FileComparison(report, options, messages).compare(content, target);
+    } else if (options.has(ImportOptions.Flag.VERIFY) && report.isWhole()) {
+      new FileComparison(report, options.with(ImportOptions.Flag.MERGE), messages)
+          .compare(content, target);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,7 +20,10 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
     SKIP_UNSUPPORTED,
     SCAN,
     UNTIL_CAUGHT_UP,
-    COMPARE
+    COMPARE,
+
+    /** Success needs a final comparison; set unless {@code --skip-compare} is given. */
+    VERIFY
   }
 
   public static final int RETRY_SECONDS = 60;
@@ -32,6 +36,12 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
 
   public ImportOptions withTempDirectory(Path directory) {
     return new ImportOptions(flags, directory, retryMillis);
+  }
+
+  ImportOptions with(Flag flag) {
+    Set<Flag> more = EnumSet.of(flag);
+    more.addAll(flags);
+    return new ImportOptions(more, tempDirectory, retryMillis);
   }
 
   boolean has(Flag flag) {

@@ -45,12 +45,25 @@ final class ReplicaImport {
           return shards.refusal();
         } else if (isStopped.getAsBoolean()) {
           report.incomplete("stopped before the first key");
-        } else if (admission.decide()) {
-          follow(shards);
+        } else {
+          requireReadRights();
+          if (admission.decide()) {
+            follow(shards);
+          }
         }
       }
     }
     return null;
+  }
+
+  private void requireReadRights() {
+    if (run.has(ImportOptions.Flag.VERIFY)) {
+      try (KeyReader source = run.sourceReader();
+          KeyReader target = run.targetReader()) {
+        Comparison.requireRights(source, run.options());
+        Comparison.requireRights(target, run.options());
+      }
+    }
   }
 
   private void follow(Shards shards) {
@@ -79,7 +92,11 @@ final class ReplicaImport {
       }
       if (!finish(shards)) {
         return;
-      } else if (mustCompare(shards) || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
+      }
+      boolean isFinal = isCompared && run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
+      if (mustCompare(shards)
+          || (!isFinal && run.has(ImportOptions.Flag.VERIFY) && report.isWhole())
+          || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
         comparison.compare(source, target);
       }
       comparison.finish(source, target);

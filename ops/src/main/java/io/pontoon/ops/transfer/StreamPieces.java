@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.StreamWriter;
+import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.source.CommandReader;
@@ -202,7 +203,10 @@ final class StreamPieces implements StreamVisitor {
 
   private byte[] payload(Id lastId, Id deletedId, long entriesAdded) {
     ValueWriter value = new ValueWriter(256);
-    StreamWriter to = new StreamWriter(value, isExtended);
+    // Redis 7.2's form is the oldest that holds when a consumer was last active.
+    StreamWriter to =
+        new StreamWriter(
+            value, isExtended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_3);
     for (Entry entry : entries) {
       to.entry(entry.id.millis, entry.id.sequence, entry.content.size());
       entry.content.forEach(string -> to.add(string, 0, string.length));
@@ -236,9 +240,7 @@ final class StreamPieces implements StreamVisitor {
     for (Reader consumer : group.consumers) {
       to.name(consumer.name);
       to.time(consumer.seenAt);
-      if (isExtended) {
-        to.time(consumer.activeAt);
-      }
+      to.time(consumer.activeAt);
       write(consumer.owned, to);
     }
     if (isExtended) {

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.rdb.StreamWriter;
+import io.pontoon.common.rdb.ValueForm;
+import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
@@ -17,10 +20,12 @@ import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RedisServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -284,6 +289,49 @@ class ImportVerdictTest {
     assertEquals(0, call(pontoon, "DBSIZE").number());
     assertEnds(
         0, "cannot be copied", redis.port(), "--scan", "--until-caught-up", "--skip-unsupported");
+  }
+
+  @Tag("long")
+  @Test
+  void successNeedsTheFinalComparisonAndItsRights() throws InterruptedException {
+    call(redis, "ACL", "SETUSER", "default", "resetkeys", "~a");
+    assertEnds(1, "~*", redis.port(), "--until-caught-up");
+    assertEquals(0, call(pontoon, "DBSIZE").number());
+    assertEnds(0, "", redis.port(), "--until-caught-up", "--skip-compare");
+
+    call(redis, "ACL", "SETUSER", "default", "~*");
+    Process process = launcher.start(output, arguments(redis.port(), "--flush"));
+    awaitOutput(SAFE);
+    call(pontoon, "DEL", "b");
+    assertEquals(1, stop(process), () -> Processes.read(output));
+    awaitOutput("keys that Pontoon lacks");
+  }
+
+  @Tag("long")
+  @Test
+  void aConsumerKeepsTheTimeOfItsLastDelivery() throws IOException {
+    // As Redis 7.2 writes it: a consumer that was seen, and has never got an entry.
+    ValueWriter value = new ValueWriter(64);
+    StreamWriter stream = new StreamWriter(value, ValueForm.STREAM_LISTPACKS_3);
+    stream.endEntries(0);
+    IntStream.range(0, 7).forEach(_ -> stream.number(0));
+    stream.number(1);
+    stream.name(new byte[] {'g'});
+    IntStream.range(0, 4).forEach(_ -> stream.number(0));
+    stream.number(1);
+    stream.name(new byte[] {'c'});
+    stream.time(1_000);
+    stream.time(-1);
+    stream.number(0);
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.writeBytes("REDIS0011".getBytes(StandardCharsets.US_ASCII));
+    file.writeBytes(new byte[] {ValueForm.STREAM_LISTPACKS_3, 1, 's'});
+    file.write(value.array(), 1, value.length() - 1);
+    file.writeBytes(new byte[] {-1, 0, 0, 0, 0, 0, 0, 0, 0});
+    assertEnds(
+        0, "compared: 1", Files.write(launcher.dir().resolve("dump.rdb"), file.toByteArray()));
+    String inactive = "return redis.call('XINFO', 'CONSUMERS', KEYS[1], 'g')[1][8]";
+    assertEquals(-1, call(pontoon, "EVAL", inactive, "1", "s").number());
   }
 
   @Tag("long")

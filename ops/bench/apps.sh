@@ -5,6 +5,8 @@
 #     --shards N          groups of the cluster (6); it has three nodes and a router
 #     --set NAME=VALUE    a setting of the cluster
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
+#     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
+#     --rolling-restart   at the end, measure BullMQ while each node restarts
 #     --seconds N         length of a measurement (3)
 #     --rounds N          measurements of each workload; the one with the median ratio is printed (1)
 #     --warm-up N         seconds after which the warm-up ends even if the JIT compilers are still busy (120); 0 skips it
@@ -14,16 +16,18 @@ set -euo pipefail
 unset CDPATH
 
 apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
-shards=6 dir="" list=""
+shards=6 dir="" list="" others="" rolling=""
 settings=() arguments=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --list) list=yes; shift ;;
+    --others) others=yes; shift ;;
+    --rolling-restart) rolling=yes; shift ;;
     --shards) shards=$2; shift 2 ;;
     --set) settings+=(--set "$2"); shift 2 ;;
     --dir) dir=$2; shift 2 ;;
     --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
-    -h | --help) sed -n '2,12s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 0 ;;
     -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
@@ -47,6 +51,16 @@ else
   dir=${work:?}/cluster
   arguments+=(--cold)
   start_cluster --nodes 3 --shards "$shards" ${settings[@]+"${settings[@]}"}
+fi
+[ -z "$rolling" ] || arguments+=(--rolling-restart "${pontoon:?}")
+if [ -n "$others" ]; then
+  port=${pontoon_port:?}
+  "$pontoon" cluster start --dir "$work/single" --port 0 --nodes 1 --shards 1 >&2
+  use_cluster "$work/single"
+  arguments+=(--single "$work/single" --single-port "$pontoon_port")
+  pontoon_port=$port
+  start_replicated_redis
+  arguments+=(--replicated-port "${redis_port:?}" --replicated-pids "${redis_pids[*]:?}")
 fi
 start_redis
 bench --work "$work" --cluster "$dir" --port "${pontoon_port:?}" --redis-port "${redis_port:?}" --redis-pid "${redis_pid:?}"

@@ -5,13 +5,17 @@
 pontoon=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)/pontoon
 work=$(mktemp -d)
 redis_pid=""
+redis_pids=()
 
 stop_servers() {
-  [ ! -d "$work/cluster" ] || "$pontoon" cluster stop --dir "$work/cluster" >/dev/null 2>&1 || true
-  if [ -n "$redis_pid" ]; then
-    kill "$redis_pid" 2>/dev/null || true
-    wait "$redis_pid" 2>/dev/null || true
-  fi
+  local each
+  for each in "$work/cluster" "$work/single"; do
+    [ ! -d "$each" ] || "$pontoon" cluster stop --dir "$each" >/dev/null 2>&1 || true
+  done
+  for each in ${redis_pids[@]+"${redis_pids[@]}"}; do
+    kill "$each" 2>/dev/null || true
+    wait "$each" 2>/dev/null || true
+  done
   rm -rf "$work"
 }
 trap stop_servers EXIT
@@ -44,13 +48,29 @@ use_cluster() {
 
 # start_redis: starts a redis-server that syncs every write, and sets $redis_port and $redis_pid.
 start_redis() {
-  redis_port=$((30000 + RANDOM % 2000))
-  mkdir "$work/redis"
-  redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work/redis" --save '' --appendonly yes --appendfsync always --logfile log &
+  local home=$work/redis${#redis_pids[@]}
+  redis_port=$((30000 + RANDOM % 500 * 4 + ${#redis_pids[@]}))
+  mkdir "$home"
+  redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$home" --save '' --appendonly yes --appendfsync always \
+    --repl-diskless-sync-delay 0 --logfile log &
   redis_pid=$!
+  redis_pids+=("$redis_pid")
   # Its own log, not a PING: another server may have that port.
-  until grep -q 'Ready to accept connections' "$work/redis/log" 2>/dev/null; do
-    kill -0 "$redis_pid" || { cat "$work/redis/log" >&2; exit 1; }
+  until grep -q 'Ready to accept connections' "$home/log" 2>/dev/null; do
+    kill -0 "$redis_pid" || { cat "$home/log" >&2; exit 1; }
     sleep 0.1
   done
+}
+
+# start_replicated_redis: starts three such servers, and sets $redis_port to the master's. Its replicas are asynchronous.
+start_replicated_redis() {
+  local master _
+  start_redis
+  master=$redis_port
+  for _ in 1 2; do
+    start_redis
+    redis-cli -p "$redis_port" replicaof 127.0.0.1 "$master" >/dev/null
+    until redis-cli -p "$redis_port" info replication | grep -q master_link_status:up; do sleep 0.1; done
+  done
+  redis_port=$master
 }

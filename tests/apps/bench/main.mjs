@@ -1,6 +1,7 @@
 // The driver of ops/bench/apps.sh, which starts the servers and documents the options. Results go to stdout, progress to stderr.
+import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { Cluster, RedisServer } from "./servers.mjs";
 import { Trial } from "./trial.mjs";
 import { WORKLOADS } from "./workloads.mjs";
@@ -17,6 +18,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     ...{ list: flag, check: flag, cold: flag },
+    ...{ "rolling-restart": text(), single: text(), "single-port": text(), "replicated-port": text(), "replicated-pids": text() },
     ...{ work: text(), cluster: text(), port: text(), "redis-port": text(), "redis-pid": text() },
     ...{ seconds: text("3"), rounds: text("1"), "warm-up": text("120"), commands: text("1000000") },
   },
@@ -41,6 +43,8 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 const pontoon = new Cluster(Number(options.port), options.cluster);
 const redis = new RedisServer(Number(options["redis-port"]), Number(options["redis-pid"]));
+const single = options.single && new Cluster(Number(options["single-port"]), options.single);
+const replicated = options["replicated-port"] && new RedisServer(Number(options["replicated-port"]), ...options["replicated-pids"].split(" ").map(Number));
 if (/^db\d+:/m.test(await pontoon.control.info("keyspace"))) quit(`the cluster holds keys; empty it: redis-cli -p ${pontoon.port} FLUSHALL`);
 
 const notes = [];
@@ -61,13 +65,13 @@ async function run(name, server, overrides) {
 }
 
 /** Runs the workloads in turn, each until the compilers rest during its slice, and all until the time limit. */
-async function warmUp() {
-  const deadline = Date.now() + 1000 * warmUpSeconds;
+async function warmUp(server, limitSeconds) {
+  const deadline = Date.now() + 1000 * limitSeconds;
   const slice = { seconds: Math.min(WARM_UP_SLICE_SECONDS, warmUpSeconds), commands: Math.min(commands, 100_000), settle: async () => {} };
   const busy = [...names];
   while (busy.length > 0 && Date.now() < deadline) {
     const name = busy.shift();
-    const result = await run(name, pontoon, slice);
+    const result = await run(name, server, slice);
     if (!result) continue;
     console.error(`warm-up: ${name}, ${Math.round(result.rate)} ops/s, compilers ${percent(compilerShare(result))}`);
     if (compilerShare(result) >= RESTING_SHARE) busy.push(name);
@@ -91,23 +95,49 @@ async function compare(name) {
     const ours = await run(name, pontoon, round === 0 ? { settle: () => awaitColocation(name) } : {});
     const theirs = ours && (await run(name, redis));
     if (!theirs) return undefined;
-    pairs.push({ ours, theirs, ratio: ours.rate / theirs.rate });
+    const others = [];
+    for (const server of [single, replicated].filter(Boolean)) others.push((await run(name, server))?.rate / theirs.rate);
+    pairs.push({ ours, theirs, others, ratio: ours.rate / theirs.rate });
   }
   for (const [side, server] of [["ours", pontoon], ["theirs", redis]]) {
     const errors = pairs.flatMap((pair) => pair[side].errors);
     if (errors.length > 0) notes.push(`${name}: ${errors.length} errors on ${server.name}; the first: ${errors[0]}`);
   }
-  return pairs.sort((a, b) => a.ratio - b.ratio)[Math.floor((pairs.length - 1) / 2)];
+  const others = pairs[0].others.map((_, index) => median(pairs.map((pair) => pair.others[index]), Number));
+  return { ...median(pairs, (pair) => pair.ratio), others };
+}
+
+const median = (all, value) => all.toSorted((a, b) => value(a) - value(b))[Math.floor((all.length - 1) / 2)];
+
+/** Prints BullMQ's worst five seconds while each node restarts, against the five seconds before. */
+async function rollingRestart(launcher) {
+  const perSecond = [];
+  const trial = new Trial({ server: pontoon, seconds: 0.1 });
+  trial.measure = async () => {
+    await sleep(3000);
+    const timer = setInterval(() => perSecond.push(trial.operations), 1000);
+    await sleep(6100);
+    await promisify(execFile)(launcher, ["cluster", "rolling-restart", "--dir", options.cluster]);
+    await sleep(20_000); // The last node takes its leaderships back when it is warm.
+    clearInterval(timer);
+    await trial.measureCall(async () => ({}));
+  };
+  const { errors } = await trial.run(WORKLOADS.bullmq);
+  const windows = perSecond.slice(5).map((count, index) => count - perSecond[index]);
+  console.log(`BullMQ's worst 5 s in a rolling restart against warm: ${(Math.min(...windows) / windows[0]).toFixed(2)}; ${errors.length} errors.`);
 }
 
 const printRow = (cells) => console.log(`| ${cells.join(" | ")} |`);
 const perOperation = (result, counter) => Number((result[counter] / result.operations).toPrecision(3));
 
-function printResult(label, ours, theirs) {
+const millis = (result) => (result.p99 === undefined ? "-" : Number(result.p99.toPrecision(2)));
+
+function printResult(label, ours, theirs, others = []) {
   printRow([
     ...[label, Math.round(ours.rate), Math.round(theirs.rate), (ours.rate / theirs.rate).toFixed(2)],
     ...["entries", "messages", "syncs", "cpu", "routerCpu"].map((counter) => perOperation(ours, counter)),
     ...[perOperation(theirs, "cpu"), percent(compilerShare(ours))],
+    ...[perOperation(ours, "busiestCpu"), millis(ours), millis(theirs), ...others.map((ratio) => ratio.toFixed(2))],
   ]);
 }
 
@@ -130,20 +160,23 @@ if (options.cold && coldSeconds > 0) {
   await run(first, redis); // The client's own JIT compiler must not count against the cluster.
   if (names.has(first)) cold = await run(first, pontoon, { seconds: coldSeconds, settle: async () => {} });
 }
-await warmUp();
+await warmUp(pontoon, warmUpSeconds);
+if (single) await warmUp(single, warmUpSeconds / 3);
 
 const header = ["workload", "Pontoon ops/s", "redis ops/s", "ratio", "entries/op", "Raft messages/op", "syncs/op"];
-header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share");
+header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share", "busiest process µs/op", "Pontoon p99 ms", "redis p99 ms");
+if (single) header.push("ratio of one node", "ratio of replicated redis");
 printRow(header);
 printRow(header.map(() => "---"));
 const results = {};
 for (const name of names) {
   results[name] = await compare(name);
-  if (results[name]) printResult(name, results[name].ours, results[name].theirs);
+  if (results[name]) printResult(name, results[name].ours, results[name].theirs, results[name].others);
 }
 if (cold && results[first]) printResult(`${first}, first ${coldSeconds} s`, cold, results[first].theirs);
 console.log();
 if (cold && results[first]) console.log(`Rate of ${first} in the first ${coldSeconds} s against warm: ${(cold.rate / results[first].ours.rate).toFixed(2)}.`);
 printComparisons(results);
+if (options["rolling-restart"]) await rollingRestart(options["rolling-restart"]);
 notes.forEach((note) => console.log(note));
 process.exit();

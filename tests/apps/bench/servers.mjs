@@ -19,6 +19,7 @@ function stat(path) {
 
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 const cpu = (processes) => sum(processes.map(({ pid }) => stat(`/proc/${pid}`).micros));
+const cpuOfEach = (processes) => Object.fromEntries(processes.map((each) => [`process ${each.pid}`, cpu([each])]));
 const metric = (text, name) => sum([...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, "gm"))].map((match) => Number(match[1])));
 
 class Server {
@@ -30,15 +31,15 @@ class Server {
 }
 
 export class RedisServer extends Server {
-  name = "redis";
-
-  constructor(port, pid) {
+  /** `pids`: the master's, and those of its replicas. */
+  constructor(port, ...pids) {
     super(port);
-    this.pid = pid;
+    this.name = pids.length > 1 ? "replicated redis" : "redis";
+    this.processes = pids.map((pid) => ({ pid }));
   }
 
   async counters() {
-    return { cpu: cpu([this]) };
+    return { cpu: cpu(this.processes), ...cpuOfEach(this.processes) };
   }
 
   async colocated() {
@@ -73,6 +74,7 @@ export class Cluster extends Server {
     }
     return {
       cpu: cpu(this.processes),
+      ...cpuOfEach(this.processes),
       routerCpu: cpu(this.processes.filter((each) => each.router)),
       compilerCpu: sum([...this.#compilerMicros.values()]),
       entries: metric(text, "pontoon_raft_proposals_total"),

@@ -6,6 +6,7 @@ const CLEANUP_TIMEOUT_MS = 10_000;
 export class Trial {
   running = true;
   #operations = 0;
+  #latencies = [];
   #errors = [];
   #cleanups = [];
   #result;
@@ -32,6 +33,16 @@ export class Trial {
 
   count = () => void this.#operations++;
 
+  /** Counts an operation that took so many milliseconds. */
+  countTimed(millis) {
+    this.#operations++;
+    this.#latencies.push(millis);
+  }
+
+  get operations() {
+    return this.#operations;
+  }
+
   fail = (error) => void (this.running && this.#errors.push(error.message ?? String(error)));
 
   /** Registers a step of the shutdown. The steps run in reverse order. */
@@ -52,7 +63,11 @@ export class Trial {
   /** Measures an async function that returns its operations and seconds. */
   async measureCall(call) {
     const before = await this.server.counters();
+    this.#latencies = [];
     this.#result = await call();
+    this.#result.p99 ??= Float64Array.from(this.#latencies).sort()[Math.floor(0.99 * this.#latencies.length)];
     for (const [name, value] of Object.entries(await this.server.counters())) this.#result[name] = value - before[name];
+    const processes = Object.keys(before).filter((name) => name.startsWith("process "));
+    this.#result.busiestCpu = Math.max(...processes.map((name) => this.#result[name]));
   }
 }

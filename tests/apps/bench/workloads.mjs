@@ -30,7 +30,10 @@ function connect(trial) {
 /** Runs `count` callers, each of which repeats `operation` until the trial ends. */
 function callers(trial, count, operation) {
   const loops = times(count, async (caller) => {
-    while (trial.running) await operation(caller).then(trial.count, trial.fail);
+    while (trial.running) {
+      const start = performance.now();
+      await operation(caller).then(() => trial.countTimed(performance.now() - start), trial.fail);
+    }
   });
   trial.defer(() => Promise.all(loops));
 }
@@ -46,7 +49,7 @@ async function bullmq(trial) {
   const queue = new Queue("jobs", { connection: connect(trial), defaultJobOptions: { removeOnComplete: true } });
   const add = async () => void (trial.running && (await queue.add("job", { value: VALUE })));
   const worker = new Worker("jobs", add, { connection: connect(trial), concurrency: 100 });
-  worker.on("completed", trial.count).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
+  worker.on("completed", (job) => trial.countTimed(Date.now() - job.timestamp)).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
   trial.defer(() => worker.close());
   await Promise.all(times(100, add));
   await trial.measure();
@@ -55,7 +58,7 @@ async function bullmq(trial) {
 async function bull(trial) {
   const queue = new Bull("tasks", trial.server.url, { defaultJobOptions: { removeOnComplete: true } });
   const add = async () => void (trial.running && (await queue.add({ value: VALUE })));
-  queue.on("completed", trial.count).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
+  queue.on("completed", (job) => trial.countTimed(Date.now() - job.timestamp)).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
   queue.process(50, add).catch(trial.fail);
   trial.defer(() => queue.close());
   await Promise.all(times(50, add));
@@ -65,7 +68,7 @@ async function bull(trial) {
 async function beeQueue(trial) {
   const queue = new BeeQueue("bees", { redis: { url: trial.server.url }, removeOnSuccess: true });
   const add = async () => void (trial.running && (await queue.createJob({ value: VALUE }).save()));
-  queue.on("succeeded", trial.count).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
+  queue.on("succeeded", (job) => trial.countTimed(Date.now() - job.options.timestamp)).on("failed", (_, error) => trial.fail(error)).on("error", trial.fail);
   queue.process(50, add);
   trial.defer(() => queue.close());
   await Promise.all(times(50, add));
@@ -124,15 +127,22 @@ async function mixed(trial) {
 
 const LISTS = QUEUES.map((name) => `list:${name}`);
 
-async function multiBrpop(trial) {
-  const push = (client, list = LISTS[random(LISTS.length)]) => exec(client.multi().sadd("lists", list).lpush(list, VALUE));
+async function multiBrpop(trial, set = "lists", lists = LISTS) {
+  const push = (client, list = lists[random(lists.length)]) => exec(client.multi().sadd(set, list).lpush(list, VALUE));
   const clients = times(50, () => connect(trial));
   await Promise.all(clients.flatMap((client) => [push(client), push(client)]));
   callers(trial, clients.length, async (caller) => {
-    if (!(await clients[caller].brpop(...LISTS, 2))) throw new Error("BRPOP timed out although the lists hold jobs");
+    if (!(await clients[caller].brpop(...lists, 2))) throw new Error("BRPOP timed out although the lists hold jobs");
     await push(clients[caller]);
   });
   await trial.measure();
+}
+
+/** Measures seconds 3 to 6 on keys that the cluster has never seen. */
+function multiBrpopOnNewKeys(trial) {
+  const prefix = `new${random(1e9)}`;
+  Object.assign(trial, { seconds: 3, settle: () => sleep(3000) });
+  return multiBrpop(trial, `${prefix}:lists`, LISTS.map((list) => `${prefix}:${list}`));
 }
 
 const BACKLOGS = times(5, (index) => `backlog:${index}`);
@@ -171,7 +181,8 @@ function redisBenchmark(test, pipeline) {
   const run = async (trial, name, requests, depth) => {
     const options = ["-p", trial.server.port, "-t", name, "-n", requests, "-P", depth, "-c", 50, "-r", 100_000, "-d", VALUE.length, "--csv"];
     const { stdout } = await promisify(execFile)("redis-benchmark", options.map(String));
-    return { operations: requests, seconds: requests / Number(stdout.trim().split("\n").at(-1).split('"')[3]) };
+    const [, rate, , , , , p99] = stdout.trim().split("\n").at(-1).replaceAll('"', "").split(",").map(Number);
+    return { operations: requests, seconds: requests / rate, p99 };
   };
   return async (trial) => {
     if (test === "get") await run(trial, "set", Math.ceil(30_000 * Math.min(trial.seconds, 3)), 64);
@@ -255,6 +266,7 @@ export const WORKLOADS = {
     keys: celeryKeys,
   },
   "multi-brpop": { title: "MULTI to push, BRPOP on three lists, 50 connections", run: multiBrpop, keys: ["lists", ...LISTS] },
+  "new-lists": { title: "multi-brpop, seconds 3 to 6 on new keys", run: multiBrpopOnNewKeys },
   redlock: { title: "Redlock, lock and unlock, 50 callers on one connection", run: redlock },
   "rate-limiter": { title: "rate-limiter-flexible, 50 callers on one connection", run: rateLimiter },
   mixed: { title: "GET, MGET of ten and MULTI of two as one operation, 50 callers on one connection", run: mixed },

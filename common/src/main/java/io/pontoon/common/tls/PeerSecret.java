@@ -58,7 +58,11 @@ public final class PeerSecret {
 
   /** Reads the file; the exception names what is wrong with it, and never its content. */
   public static PeerSecret open(Path file, boolean isRequired) throws StartupException {
-    return new PeerSecret(file, isRequired, read(file));
+    PeerSecret secret = new PeerSecret(file, isRequired, read(file));
+    // Loading the cryptographic provider would otherwise delay the first handshake on an event
+    // loop.
+    secret.proofs(new byte[0]);
+    return secret;
   }
 
   private static List<String> read(Path file) throws StartupException {

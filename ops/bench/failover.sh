@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
 # How long writes fail after a leader is killed:
-#   ops/bench/failover.sh [--kills N] [--nodes N] [--shards N] [--set NAME=VALUE]…
+#   ops/bench/failover.sh [--kills N] [--pause SECONDS] [--nodes N] [--shards N] [--set NAME=VALUE]…
 # Starts a cluster of real processes in a temporary directory. N times (20): SIGKILLs a node, each in turn, while keys of all groups are being
 # written through the router; measures from the kill to the moment when every key has been written again by a command sent after it; restarts the
-# node. A node that led none of the groups makes a round of some milliseconds, so rounds are only counted when the node led: the time
+# node, and waits for --pause (0), without which that node is still cold at the next kill.
+# A node that led none of the groups makes a round of some milliseconds, so rounds are only counted when the node led: the time
 # without any success is then at least the election's. Prints all rounds, and p50, p99 and the longest of those where the node led.
 set -euo pipefail
 unset CDPATH
 
 here=$(cd "$(dirname "$0")" && pwd -P)
 pontoon=$(dirname "$here")/pontoon
-kills=20 nodes=3 shards=6
+kills=20 pause=0 nodes=3 shards=6
 settings=()
 while [ $# -gt 0 ]; do
   case "$1" in
+    --pause) pause=$2; shift 2 ;;
     --kills) kills=$2; shift 2 ;;
     --nodes) nodes=$2; shift 2 ;;
     --shards) shards=$2; shift 2 ;;
@@ -44,6 +46,7 @@ for i in $(seq $((shards * 4))); do keys+=("failover:$i"); done
 
 for i in $(seq "$kills"); do
   node=node$(((i - 1) % nodes + 1))
+  sleep "$pause"
   millis=$("$jdk/bin/java" -XX:+UseSerialGC -cp "$classes" Failover "$port" "$(cat "$work/cluster/$node/pid")" "${keys[@]}")
   echo "kill $i, $node: $millis ms"
   echo "$millis" >>"$work/millis"

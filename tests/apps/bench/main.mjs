@@ -120,7 +120,6 @@ async function rollingRestart(launcher) {
     await promisify(execFile)(launcher, ["cluster", "rolling-restart", "--dir", options.cluster]);
     await sleep(20_000); // The last node takes its leaderships back when it is warm.
     clearInterval(timer);
-    await trial.measureCall(async () => ({}));
   };
   const { errors } = await trial.run(WORKLOADS.bullmq);
   const windows = perSecond.slice(5).map((count, index) => count - perSecond[index]);

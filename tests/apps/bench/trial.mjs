@@ -9,7 +9,7 @@ export class Trial {
   #latencies = [];
   #errors = [];
   #cleanups = [];
-  #result;
+  #result = {};
 
   /**
    * Options: `server`; `work`, a temporary directory; `seconds` to measure; `commands` for a bulk load; and `settle`, an async function that runs

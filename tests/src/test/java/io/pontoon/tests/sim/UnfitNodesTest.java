@@ -198,8 +198,8 @@ final class UnfitNodesTest extends Scenario {
     node.wipe();
     writeFor(6);
     assertTrue(used(node) < used(leader(1)) / 2, () -> "it uses " + used(node));
-    String nodes = call("NODES");
-    assertTrue(nodes.contains("rebuilding:"), nodes);
+    // A power cut closes no connection, so the router needs a timeout to find the node again.
+    await("the rebuild in NODES", () -> call("NODES").contains("rebuilding:"));
     restart(node, 0);
     await(
         "the rebuild",

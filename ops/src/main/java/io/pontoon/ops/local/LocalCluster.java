@@ -95,11 +95,7 @@ public final class LocalCluster {
     Map<String, String> ofNodes = settings.of(NodeConfig.SCHEMA);
     Map<String, String> ofRouters = settings.of(RouterConfig.SCHEMA);
     int routers = wanted.routers == null ? 1 : wanted.routers;
-    int first = wanted.port == null ? 6379 : wanted.port;
-    if (first != 0 && !Ports.isFree(first)) {
-      throw new StartupException(
-          "port " + first + " is in use; choose another with --port, or --port 0");
-    }
+    int first = firstPort(wanted);
     if (withSecret) {
       SecretFile.turnOn(dir, ofNodes);
       SecretFile.turnOn(dir, ofRouters);
@@ -149,6 +145,15 @@ public final class LocalCluster {
               + "\n";
       configure(home, RouterConfig.SCHEMA, name + own, ofRouters);
     }
+  }
+
+  private static int firstPort(Wanted wanted) throws StartupException {
+    int first = wanted.port == null ? 6379 : wanted.port;
+    if (first != 0 && !Ports.isFree(first)) {
+      throw new StartupException(
+          "port " + first + " is in use; choose another with --port, or --port 0");
+    }
+    return first;
   }
 
   private static String at(ProcessLocation processLocation, Path home, String... settings) {

@@ -2,7 +2,7 @@ package io.pontoon.router;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.AclException;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;

@@ -1,7 +1,7 @@
 package io.pontoon.router;
 
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
@@ -16,15 +16,15 @@ import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.client.ClientGateway;
-import io.pontoon.router.cluster.ClientSettings;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.ReadSettings;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.ReadSettings;
 import io.pontoon.router.dispatch.Dispatcher;
 import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.NearCache;
-import io.pontoon.router.request.ClientLimits;
+import io.pontoon.router.request.state.ClientLimits;
 import io.pontoon.router.status.GossipHealth;
 import io.pontoon.router.status.IncreasingTime;
 import io.pontoon.router.status.RouterFacts;

@@ -1,6 +1,12 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.common.command.wire.Conditions;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.UploadHeader;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
 

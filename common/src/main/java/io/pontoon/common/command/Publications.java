@@ -1,6 +1,7 @@
 package io.pontoon.common.command;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.ByteBuffer;

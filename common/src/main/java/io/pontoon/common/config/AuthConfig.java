@@ -5,6 +5,7 @@ import static io.pontoon.common.config.ValueKind.lines;
 import static io.pontoon.common.config.ValueKind.optionalPath;
 import static io.pontoon.common.config.ValueKind.text;
 
+import io.pontoon.common.config.choice.Switch;
 import java.nio.file.Path;
 import java.util.List;
 

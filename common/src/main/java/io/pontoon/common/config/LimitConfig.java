@@ -4,6 +4,7 @@ import static io.pontoon.common.config.ValueKind.duration;
 import static io.pontoon.common.config.ValueKind.integer;
 import static io.pontoon.common.config.ValueKind.size;
 
+import io.pontoon.common.config.choice.Switch;
 import java.util.List;
 import java.util.stream.Stream;
 

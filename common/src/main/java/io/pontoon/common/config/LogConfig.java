@@ -1,5 +1,6 @@
 package io.pontoon.common.config;
 
+import io.pontoon.common.config.choice.LogLevel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -11,6 +11,10 @@ import static io.pontoon.common.config.ValueKind.path;
 import static io.pontoon.common.config.ValueKind.size;
 import static io.pontoon.common.config.ValueKind.word;
 
+import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.ReadLevel;
+import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClientPorts;
 import java.nio.file.Path;

@@ -10,6 +10,10 @@ import static io.pontoon.common.config.ValueKind.size;
 import static io.pontoon.common.config.ValueKind.text;
 import static io.pontoon.common.config.ValueKind.word;
 
+import io.pontoon.common.config.choice.CommandOrder;
+import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.ReadLevel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.pontoon.common.config;
 
+import io.pontoon.common.config.choice.Switch;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

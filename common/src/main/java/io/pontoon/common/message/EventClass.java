@@ -1,6 +1,6 @@
 package io.pontoon.common.message;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 
 /**
  * The letters of {@code notify-keyspace-events}; a set of them is an int with a bit for each. The

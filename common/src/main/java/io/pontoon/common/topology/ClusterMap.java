@@ -1,7 +1,7 @@
 package io.pontoon.common.topology;
 
 import io.pontoon.common.acl.Users;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.HashRing;
 import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.ReadLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

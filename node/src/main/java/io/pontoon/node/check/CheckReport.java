@@ -1,6 +1,6 @@
 package io.pontoon.node.check;
 
-import io.pontoon.node.server.NodeFiles;
+import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotFile;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.wal.WalReport;

@@ -6,7 +6,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.check.CheckReport.Finding;
 import io.pontoon.node.check.CheckReport.GroupState;
 import io.pontoon.node.check.CheckReport.Severity;
-import io.pontoon.node.server.NodeFiles;
+import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotCheck;
 import io.pontoon.node.snapshot.SnapshotFile;
 import io.pontoon.node.wal.WalCheck;

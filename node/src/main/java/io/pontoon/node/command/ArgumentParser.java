@@ -3,7 +3,7 @@ package io.pontoon.node.command;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.Outcome;
+import io.pontoon.common.command.wire.Outcome;
 
 /** What became of batches of which a router has lost track. */
 public interface BatchOutcomes {

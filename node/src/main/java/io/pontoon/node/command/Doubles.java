@@ -1,7 +1,7 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.resp.DoubleText;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;

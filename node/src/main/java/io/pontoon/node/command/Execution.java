@@ -4,9 +4,10 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.transaction.Transactions;
 
 /**

@@ -1,8 +1,8 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.pontoon.node.command;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;

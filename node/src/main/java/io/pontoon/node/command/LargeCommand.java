@@ -1,13 +1,13 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.ScriptRequest;
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Uploads.Upload;
 import io.pontoon.node.store.Keyspace;

@@ -4,6 +4,7 @@ import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Lists;

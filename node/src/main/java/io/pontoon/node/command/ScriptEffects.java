@@ -1,9 +1,9 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.BufferUnderflowException;

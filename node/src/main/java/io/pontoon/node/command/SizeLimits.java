@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.UploadHeader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 

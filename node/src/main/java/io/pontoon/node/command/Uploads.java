@@ -1,10 +1,11 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.resp.Args;
-import io.pontoon.node.store.NativeBytes;
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.store.memory.NativeBytes;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

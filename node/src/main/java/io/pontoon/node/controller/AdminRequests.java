@@ -2,7 +2,7 @@ package io.pontoon.node.controller;
 
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
-import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterRules;

@@ -1,10 +1,11 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.lane.SnapshotChunk.Reply.State;
+import io.pontoon.node.lane.wire.SnapshotChunk;
+import io.pontoon.node.lane.wire.SnapshotChunk.Reply.State;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.node.replica.StateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;

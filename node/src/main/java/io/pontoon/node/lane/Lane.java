@@ -1,6 +1,6 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.LeaderInfo;
@@ -10,6 +10,11 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.lane.replicas.FollowerBacklogs;
+import io.pontoon.node.lane.replicas.LaneBuffers;
+import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.lane.wire.ReplyOutbox;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -17,14 +22,14 @@ import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
-import io.pontoon.node.replica.Allowance;
 import io.pontoon.node.replica.EntryEffects;
-import io.pontoon.node.replica.Eviction;
 import io.pontoon.node.replica.NodeLeases;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaHost;
 import io.pontoon.node.replica.ReplicaMeters;
-import io.pontoon.node.replica.StateMachine;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.machine.Eviction;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.BitSet;
@@ -144,11 +149,11 @@ public final class Lane implements ReplicaHost {
     return loop;
   }
 
-  int nodeId() {
+  public int nodeId() {
     return nodeId;
   }
 
-  LaneContext parts() {
+  public LaneContext parts() {
     return parts;
   }
 
@@ -162,7 +167,7 @@ public final class Lane implements ReplicaHost {
   }
 
   /** Adds a message that must not be lost to the inbox. Any thread. */
-  void tell(LaneMessage message) {
+  public void tell(LaneMessage message) {
     inbox.tell(message);
   }
 
@@ -170,17 +175,17 @@ public final class Lane implements ReplicaHost {
    * Adds a frame to the inbox; false when too many wait, and the caller still owns the frame. Any
    * thread.
    */
-  boolean offer(LaneMessage.FrameArrived frame) {
+  public boolean offer(LaneMessage.FrameArrived frame) {
     return inbox.offer(frame);
   }
 
   /** Makes sure that a cycle follows. Any thread. */
-  void wake() {
+  public void wake() {
     inbox.wake();
   }
 
   /** Another lane's inbox was full and refused a frame that this lane had read. */
-  void dropped() {
+  public void dropped() {
     parts.meters().dropped().increment();
   }
 
@@ -205,17 +210,17 @@ public final class Lane implements ReplicaHost {
   }
 
   /** The reader of frames for this lane; on its thread. */
-  LaneFrames frames() {
+  public LaneFrames frames() {
     return frames;
   }
 
   /** The replies of this lane's replicas to routers. */
-  ReplyOutbox replies() {
+  public ReplyOutbox replies() {
     return replies;
   }
 
   /** Input for this replica has arrived: sets its time and activates it. On the lane's thread. */
-  void prepare(Replica replica) {
+  public void prepare(Replica replica) {
     if (replica.isAsleep()) {
       laneTicker.updatePeers(replica, now, wallMillis);
     }
@@ -229,7 +234,7 @@ public final class Lane implements ReplicaHost {
   }
 
   /** A node may be lost: checks at once, without waiting for the next tick. */
-  void listen() {
+  public void listen() {
     laneTicker.listen(now, wallMillis);
   }
 
@@ -351,7 +356,7 @@ public final class Lane implements ReplicaHost {
   }
 
   /** Reads the clocks, for all work until the next call. */
-  void readClock() {
+  public void readClock() {
     now = parts.clock().monotonicNanos();
     wallMillis = parts.heartbeat().time().millis(now);
   }

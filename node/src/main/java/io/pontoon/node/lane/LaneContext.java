@@ -2,6 +2,17 @@ package io.pontoon.node.lane;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.env.Clock;
+import io.pontoon.node.lane.capacity.BufferBudget;
+import io.pontoon.node.lane.capacity.MemoryLimit;
+import io.pontoon.node.lane.capacity.NodeFitness;
+import io.pontoon.node.lane.capacity.SnapshotMemory;
+import io.pontoon.node.lane.replicas.LaneMeters;
+import io.pontoon.node.lane.replicas.ProgressBoard;
+import io.pontoon.node.lane.wire.LeaderBroadcast;
+import io.pontoon.node.lane.wire.NodeMessageHandler;
+import io.pontoon.node.lane.wire.PeerLinks;
+import io.pontoon.node.lane.wire.SnapshotRateLimiter;
+import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.Wal;
 import java.util.concurrent.Executor;

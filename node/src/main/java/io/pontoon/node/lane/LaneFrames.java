@@ -6,10 +6,17 @@ import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.lane.replicas.Quarantine;
+import io.pontoon.node.lane.wire.ArrivingAppend;
+import io.pontoon.node.lane.wire.CommitNotices;
+import io.pontoon.node.lane.wire.RaftWire;
+import io.pontoon.node.lane.wire.ReplyOutbox;
+import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.raft.Message;
-import io.pontoon.node.replica.KeyspaceStateMachine;
-import io.pontoon.node.replica.LongReplies;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.batch.LongReplies;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,7 +24,7 @@ import java.util.Map;
  * Reads the frames that arrive for the groups of one lane, and gives each replica its part. Owned
  * by the lane's thread.
  */
-final class LaneFrames {
+public final class LaneFrames {
   private final Lane lane;
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
@@ -63,7 +70,7 @@ final class LaneFrames {
    * @param router where replies go; null for a peer that may not send commands
    * @throws IllegalArgumentException when it is damaged, or not for lanes
    */
-  void take(byte kind, ByteBuf body, ReplyOutbox.Router router) {
+  public void take(byte kind, ByteBuf body, ReplyOutbox.Router router) {
     switch (kind) {
       case Frame.CLIENT -> {
         if (router == null) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.node.lane.replicas.SharedSync;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready.Persist;

@@ -3,9 +3,13 @@ package io.pontoon.node.lane;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.replica.Eviction;
-import io.pontoon.node.replica.KeyRanks;
+import io.pontoon.node.lane.capacity.EvictionBoard;
+import io.pontoon.node.lane.capacity.EvictionDemand;
+import io.pontoon.node.lane.capacity.MemoryLimit;
+import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.Eviction;
+import io.pontoon.node.replica.machine.KeyRanks;
 
 /**
  * What a lane does while a node holds more data than it may: its leaders sample their keys for the

@@ -3,11 +3,13 @@ package io.pontoon.node.lane;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.lane.wire.ReplyOutbox;
+import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.snapshot.SnapshotId;
 
 /** Messages from other threads to a lane. Each variant says whether it may be lost. */
-sealed interface LaneMessage {
+public sealed interface LaneMessage {
   /**
    * The part for this lane of a frame that arrived on another lane's connection; {@code replies}:
    * see {@link LaneFrames#take}. May be refused when the inbox is full: the sender repeats it.

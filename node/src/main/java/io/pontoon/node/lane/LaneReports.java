@@ -2,10 +2,13 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.FollowerHealth;
+import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.lane.replicas.LaneReport;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.Status;
-import io.pontoon.node.replica.Checksum;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.Checksum;
 import io.pontoon.node.snapshot.SnapshotId;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,6 +2,12 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.PeerHealth;
+import io.pontoon.node.lane.replicas.CatchUps;
+import io.pontoon.node.lane.replicas.LaneChecksums;
+import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.lane.replicas.LeaderTransfer;
 import io.pontoon.node.replica.Replica;
 import java.util.Arrays;
 import java.util.function.LongUnaryOperator;

@@ -1,6 +1,8 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.Fitness;
+import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
 import java.util.ArrayList;

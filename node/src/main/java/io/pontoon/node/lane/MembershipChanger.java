@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.replicas.ConfigReached;
+import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.placement.ConfigSteps;
 import io.pontoon.node.placement.ConfigSteps.Step;
 import io.pontoon.node.raft.Status;

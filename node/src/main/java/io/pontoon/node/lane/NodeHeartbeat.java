@@ -17,6 +17,13 @@ import io.pontoon.node.heartbeat.ClusterClock;
 import io.pontoon.node.heartbeat.FailureDetector;
 import io.pontoon.node.heartbeat.GroupChecksum;
 import io.pontoon.node.heartbeat.Heartbeat;
+import io.pontoon.node.lane.capacity.EvictionBoard;
+import io.pontoon.node.lane.capacity.EvictionDemand;
+import io.pontoon.node.lane.capacity.Fitness;
+import io.pontoon.node.lane.capacity.NodeFitness;
+import io.pontoon.node.lane.capacity.PeerHealth;
+import io.pontoon.node.lane.replicas.Quarantine;
+import io.pontoon.node.lane.wire.PeerLinks;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -156,12 +163,12 @@ public final class NodeHeartbeat {
    * Sets what asks for an early call of {@link #tick} when a node may be lost; before the first
    * one.
    */
-  void onLoss(Runnable onLoss) {
+  public void onLoss(Runnable onLoss) {
     this.onLoss = onLoss;
   }
 
   /** Sets the state that heartbeats carry and keep current; before the first tick. */
-  void exchange(NodeFitness fitness, EvictionBoard evictions) {
+  public void exchange(NodeFitness fitness, EvictionBoard evictions) {
     this.evictions = evictions;
     this.fitness = fitness;
   }
@@ -172,7 +179,7 @@ public final class NodeHeartbeat {
   }
 
   /** The state of the other nodes, as of the last {@link #tick}. */
-  PeerHealth view() {
+  public PeerHealth view() {
     return view;
   }
 
@@ -222,12 +229,12 @@ public final class NodeHeartbeat {
   }
 
   /** Another node begins or ends a pause, on any lane's thread. */
-  void onPause(int node, ByteBuf body) {
+  public void onPause(int node, ByteBuf body) {
     pauses.onPause(node, Frame.message(PeerPauses.Pause.class, body), clock.monotonicNanos());
   }
 
   /** Only on the lane that runs the heartbeat. */
-  ChecksumComparison checksums() {
+  public ChecksumComparison checksums() {
     return checksums;
   }
 
@@ -252,7 +259,7 @@ public final class NodeHeartbeat {
   }
 
   /** A connection from another node broke, on any lane's thread. */
-  void onBroken(int node) {
+  public void onBroken(int node) {
     pauses.onBroken(node);
     arrived.offer(new Arrival(node, null, 0));
     onLoss.run();

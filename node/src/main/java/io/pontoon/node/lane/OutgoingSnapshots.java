@@ -2,6 +2,7 @@ package io.pontoon.node.lane;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;

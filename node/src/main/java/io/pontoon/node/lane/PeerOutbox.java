@@ -4,6 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.node.lane.wire.CommitNotices;
+import io.pontoon.node.lane.wire.LongAppends;
+import io.pontoon.node.lane.wire.PeerLinks;
+import io.pontoon.node.lane.wire.RaftWire;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.EntryEffects;
 import java.util.Arrays;
@@ -13,7 +17,7 @@ import java.util.BitSet;
  * Gathers the messages of all groups of a lane to each node in one cycle, heartbeats included, into
  * one frame per node.
  */
-final class PeerOutbox {
+public final class PeerOutbox {
   private static final int FRAME_BYTES = 2048;
 
   /** A frame is sent before it grows beyond this. */
@@ -34,7 +38,7 @@ final class PeerOutbox {
   private final SingleWriterCounter messages;
 
   /** {@code messages} counts all messages sent. */
-  PeerOutbox(ByteBufAllocator allocator, PeerLinks links, SingleWriterCounter messages) {
+  public PeerOutbox(ByteBufAllocator allocator, PeerLinks links, SingleWriterCounter messages) {
     this.allocator = allocator;
     this.links = links;
     this.longOnes = new LongAppends(allocator, links);
@@ -42,7 +46,7 @@ final class PeerOutbox {
     this.messages = messages;
   }
 
-  void add(int node, int group, Message added) {
+  public void add(int node, int group, Message added) {
     if (!links.isWritable(node)) {
       return; // the same as a message lost on the way, which Raft handles
     }
@@ -108,7 +112,7 @@ final class PeerOutbox {
     }
   }
 
-  void flush() {
+  public void flush() {
     for (int node = due.nextSetBit(0); node >= 0; node = due.nextSetBit(node + 1)) {
       send(node);
     }

@@ -2,6 +2,8 @@ package io.pontoon.node.lane;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.capacity.PeerDiskSpace;
 import io.pontoon.node.replica.LogSpace;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.Wal;
@@ -64,7 +66,7 @@ public final class ReplicaDiskSpace implements LogSpace {
   }
 
   /** Another node reports the state of its disk. Any thread. */
-  void told(int node, byte state) {
+  public void told(int node, byte state) {
     disk.peers().told(node, state, clock.monotonicNanos());
   }
 }

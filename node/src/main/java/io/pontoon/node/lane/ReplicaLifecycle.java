@@ -3,6 +3,7 @@ package io.pontoon.node.lane;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
+import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.replica.Replica;
 import java.io.IOException;
 import java.util.TreeSet;

@@ -1,8 +1,9 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.node.replica.StateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.snapshot.SnapshotWriter;

@@ -1,15 +1,15 @@
 package io.pontoon.node.legacy;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.node.command.BlockedCommands;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.migration.SlotStateMachine;
-import io.pontoon.node.replica.ConvertedEntry;
+import io.pontoon.node.replica.batch.ConvertedEntry;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.pontoon.node.legacy;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
-import io.pontoon.node.server.NodeFiles;
+import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.pontoon.node.legacy;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
-import io.pontoon.node.server.NodeFiles;
+import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

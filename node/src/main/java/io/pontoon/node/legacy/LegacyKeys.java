@@ -6,7 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

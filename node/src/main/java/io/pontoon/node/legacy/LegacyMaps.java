@@ -2,7 +2,7 @@ package io.pontoon.node.legacy;
 
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.codec.ByteReader;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterRules;

@@ -2,7 +2,7 @@ package io.pontoon.node.legacy;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.node.replica.ConvertedEntry;
+import io.pontoon.node.replica.batch.ConvertedEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

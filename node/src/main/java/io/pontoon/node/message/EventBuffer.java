@@ -1,6 +1,6 @@
 package io.pontoon.node.message;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.message.EventOrder;

@@ -7,7 +7,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.RuleChange;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.MovedValues;
+import io.pontoon.node.store.staging.MovedValues;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;

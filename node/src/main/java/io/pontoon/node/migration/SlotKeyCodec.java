@@ -4,7 +4,7 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 
 /**
  * Keys and what they hold, as they travel from group to group: records one after another, one for

@@ -2,7 +2,7 @@ package io.pontoon.node.migration;
 
 import io.pontoon.common.ring.OwnedSlots;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.store.SparseLongs;
+import io.pontoon.node.store.memory.SparseLongs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;

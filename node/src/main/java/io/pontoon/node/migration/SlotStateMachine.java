@@ -1,14 +1,14 @@
 package io.pontoon.node.migration;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.message.Mailboxes;
-import io.pontoon.node.store.EntryListener;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.EntryListener;
 
 /**
  * The slots of one group and the keys in them: carries out what the log says of slots, and says

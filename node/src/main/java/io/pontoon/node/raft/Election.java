@@ -2,6 +2,8 @@ package io.pontoon.node.raft;
 
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.raft.quorum.Quorum;
+import io.pontoon.node.raft.timing.Jitter;
+import io.pontoon.node.raft.timing.Leases;
 
 /**
  * Elections. Owns every change of role:

@@ -1,6 +1,8 @@
 package io.pontoon.node.raft;
 
 import io.pontoon.node.raft.config.ConfigChange;
+import io.pontoon.node.raft.timing.HeartbeatRounds;
+import io.pontoon.node.raft.timing.PeerReachability;
 import java.util.List;
 
 /**

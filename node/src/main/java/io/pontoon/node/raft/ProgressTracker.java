@@ -2,6 +2,7 @@ package io.pontoon.node.raft;
 
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.raft.quorum.Quorum;
+import io.pontoon.node.raft.timing.PeerReachability;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,8 @@ package io.pontoon.node.raft;
 
 import io.pontoon.node.raft.config.ConfigChange;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.raft.timing.Jitter;
+import io.pontoon.node.raft.timing.PeerReachability;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.pontoon.node.raft;
 
+import io.pontoon.node.raft.timing.Jitter;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.PriorityQueue;

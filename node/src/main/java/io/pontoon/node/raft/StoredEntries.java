@@ -1,5 +1,6 @@
 package io.pontoon.node.raft;
 
+import io.pontoon.node.raft.timing.HeartbeatRounds;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -5,7 +5,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.LaneLog;
 import io.pontoon.node.replica.OfflineReplica;
-import io.pontoon.node.server.NodeFiles;
+import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.ReadOnlyWal;

@@ -9,6 +9,13 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.batch.DelayedReplies;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.ReadKind;
+import io.pontoon.node.replica.batch.Replies;
+import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayDeque;
 
 /**

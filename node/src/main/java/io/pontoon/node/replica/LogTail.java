@@ -4,6 +4,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.batch.LogPayload;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,7 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -12,6 +12,13 @@ import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.ReadKind;
+import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

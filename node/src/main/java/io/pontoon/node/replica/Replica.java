@@ -1,7 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -15,6 +15,12 @@ import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.Ready.SoftState;
 import io.pontoon.node.raft.config.ConfigChange;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.machine.ApplyBacklog;
+import io.pontoon.node.replica.machine.Eviction;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.store.Keyspace;
 import java.util.Optional;

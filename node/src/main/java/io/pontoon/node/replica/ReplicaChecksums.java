@@ -1,5 +1,8 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.machine.Checksum;
+import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.List;
 

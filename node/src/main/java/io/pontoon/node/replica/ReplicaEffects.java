@@ -4,6 +4,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.raft.Entry;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;

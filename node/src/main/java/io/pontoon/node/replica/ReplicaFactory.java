@@ -6,6 +6,7 @@ import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.RestoredState;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.WalGroup;

@@ -6,6 +6,7 @@ import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.node.command.KeyCounts;
+import io.pontoon.node.replica.batch.ReadKind;
 
 /** Metrics of all replicas of one lane together; written by the lane's thread only. */
 public record ReplicaMeters(

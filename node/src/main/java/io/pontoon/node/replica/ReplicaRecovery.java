@@ -4,6 +4,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.WalEntry;

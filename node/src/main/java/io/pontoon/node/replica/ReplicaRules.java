@@ -4,6 +4,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.RuleChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

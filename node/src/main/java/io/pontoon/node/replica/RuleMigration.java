@@ -9,6 +9,7 @@ import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.RuleSurvey;
 import io.pontoon.node.migration.RuleTransfer;
 import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;

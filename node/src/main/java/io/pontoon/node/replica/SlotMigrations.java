@@ -12,6 +12,8 @@ import io.pontoon.node.migration.SlotCopy;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -2,6 +2,8 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.transaction.Inquiry;
 import io.pontoon.node.transaction.Inquiry.Says;
 import io.pontoon.node.transaction.Transactions;

@@ -5,7 +5,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
-import io.pontoon.node.lane.Lanes;
+import io.pontoon.node.lane.pool.Lanes;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;

@@ -1,6 +1,7 @@
 package io.pontoon.node.server;
 
 import io.pontoon.node.replica.ReplicaRecovery;
+import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.wal.WalReplay;
 import java.io.IOException;
 import java.util.ArrayList;

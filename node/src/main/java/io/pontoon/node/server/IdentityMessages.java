@@ -7,9 +7,9 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClientPorts;
-import io.pontoon.node.lane.ConfigReached;
+import io.pontoon.node.lane.replicas.ConfigReached;
 import io.pontoon.node.meta.MapChange;
-import io.pontoon.node.server.RunHistory.Mark;
+import io.pontoon.node.server.directory.RunHistory.Mark;
 import java.util.List;
 
 /**

@@ -4,8 +4,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.Limits;
-import io.pontoon.node.replica.Commands;
-import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 
 /** Makes the empty states of data groups by a node's settings. Any thread. */

@@ -2,7 +2,7 @@ package io.pontoon.node.server;
 
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.node.lane.Lane;
-import io.pontoon.node.lane.Lanes;
+import io.pontoon.node.lane.pool.Lanes;
 import org.jspecify.annotations.NullMarked;
 
 /**

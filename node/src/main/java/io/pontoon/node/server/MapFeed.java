@@ -16,6 +16,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.MapPatch;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.server.directory.CurrentMap;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;

@@ -16,6 +16,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.server.directory.CurrentMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

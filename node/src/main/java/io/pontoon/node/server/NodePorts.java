@@ -7,6 +7,8 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.node.server.thread.StartupWorkers;
+import io.pontoon.node.server.thread.WalDriver;
 import java.util.List;
 
 /**

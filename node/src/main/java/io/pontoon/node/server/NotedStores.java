@@ -2,6 +2,7 @@ package io.pontoon.node.server;
 
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
 import java.util.TreeMap;
 import org.slf4j.Logger;

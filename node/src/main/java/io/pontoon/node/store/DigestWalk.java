@@ -1,5 +1,10 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.CellArena;
+
 /**
  * The digest of a keyspace as it was at the call of {@link Keyspace#digestWalk}, taken piece by
  * piece while writes go on. It walks the entries in their order, as {@link SnapshotCursor} does,

@@ -2,6 +2,15 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.DatabaseSizes;
+import io.pontoon.node.store.index.EntryListener;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.Traffic;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.memory.SizeClasses;
 import java.util.function.Supplier;
 
 /**
@@ -9,7 +18,7 @@ import java.util.function.Supplier;
  * what a snapshot under way still wants of the state before. Owned by one {@link Keyspace}, which
  * has seen to it that handles and places are right.
  */
-final class EntryWriter {
+public final class EntryWriter {
   private static final int SCRATCH_BYTES = 64;
 
   /** In place of a number of bytes that change. */
@@ -93,7 +102,7 @@ final class EntryWriter {
     journal = undo;
   }
 
-  Pages pages() {
+  public Pages pages() {
     return pages;
   }
 
@@ -320,7 +329,7 @@ final class EntryWriter {
   }
 
   /** The slot of an entry's key, for a page too. */
-  int slotOf(long entry) {
+  public int slotOf(long entry) {
     locate(entry);
     return placedSlot % Slots.COUNT;
   }

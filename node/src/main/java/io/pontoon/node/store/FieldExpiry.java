@@ -1,5 +1,8 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 
 /**
@@ -19,7 +22,7 @@ import java.util.Arrays;
  *
  * <p>Owned by one {@link Hashes}.
  */
-final class FieldExpiry {
+public final class FieldExpiry {
   /** Beside the form of a hash that lies in a cell. */
   static final int FIELDS_EXPIRE = 4;
 
@@ -127,7 +130,7 @@ final class FieldExpiry {
   }
 
   /** The entry of a large hash's times, {@link Keyspace#ABSENT} when it has none. */
-  long times(long hash) {
+  public long times(long hash) {
     if (!isPaged(hash) || !isKept(hash)) {
       return Keyspace.ABSENT;
     }
@@ -140,7 +143,7 @@ final class FieldExpiry {
   }
 
   /** All pages of times have lower numbers. */
-  int pageBound(long times) {
+  public int pageBound(long times) {
     return tree.bound(keyspace.valueAddress(times));
   }
 
@@ -159,7 +162,7 @@ final class FieldExpiry {
   }
 
   /** Gives a large hash whose entry was made just now the times that lie under this id. */
-  void takeTimes(long hash, long id) {
+  public void takeTimes(long hash, long id) {
     EntryWriter writer = keyspace.writer();
     long root = writer.writable(writer.pages().find(writer.slotOf(hash), id, 0));
     NativeMemory.putLong(keyspace.valueAddress(root) + Pages.ID, id);

@@ -1,5 +1,10 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.EncodingLimits;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
@@ -95,7 +100,7 @@ public final class Hashes {
     now = time;
   }
 
-  FieldExpiry expiry() {
+  public FieldExpiry expiry() {
     return expiry;
   }
 

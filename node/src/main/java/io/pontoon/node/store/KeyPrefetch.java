@@ -1,5 +1,9 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.BucketTable;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.NativeMemory;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -1,6 +1,8 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.memory.KeyHash;
 
 /**
  * What the 24 bits of an entry say that tell of its use: the second in which it was last used; or,
@@ -9,7 +11,7 @@ import io.pontoon.common.command.ClusterSettings;
  * loses one for each minute without any: Redis's scale, so OBJECT FREQ says the same here and
  * there. Of one replica only.
  */
-final class KeyUse {
+public final class KeyUse {
   static final int COUNT_MAX = 255;
 
   /** A new key's: at 0 it would be the first to go. */
@@ -29,7 +31,7 @@ final class KeyUse {
     this.counts = counts;
   }
 
-  boolean counts() {
+  public boolean counts() {
     return counts;
   }
 
@@ -44,7 +46,7 @@ final class KeyUse {
   }
 
   /** Whether uses go unnoticed from now on. */
-  void ignores(boolean on) {
+  public void ignores(boolean on) {
     ignores = on;
   }
 

@@ -1,7 +1,11 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.HiddenSlots;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.KeyHash;
+
 /** Entries chosen otherwise than by key: in the order of scans, by chance, or all of a slot. */
-final class KeyWalk {
+public final class KeyWalk {
   private static final int PICKS_BY_CHANCE = 256;
 
   /** A client's scan does not stop within a slot that has at most so many keys. */
@@ -14,7 +18,7 @@ final class KeyWalk {
   }
 
   /** See {@link Keyspace#scan}. */
-  long scan(
+  public long scan(
       KeyIndex index, HiddenSlots hidden, long cursor, int count, Keyspace.EntryVisitor visitor) {
     if (cursor < 0 || cursor >= KeyIndex.KEYS_END) {
       return 0;
@@ -71,7 +75,7 @@ final class KeyWalk {
   }
 
   /** See {@link Keyspace#scanEntries}. */
-  long scanEntries(
+  public long scanEntries(
       KeyIndex index, int slot, long cursor, int count, Keyspace.EntryVisitor visitor) {
     if (cursor < KeyIndex.KEYS_END) {
       long next = scanSlot(index, slot, cursor, count, visitor);
@@ -83,7 +87,7 @@ final class KeyWalk {
   }
 
   /** See {@link Keyspace#clearSlot}. */
-  int clearSlot(int slot, int max) {
+  public int clearSlot(int slot, int max) {
     long[] batch = new long[Math.clamp(max, 1, 256)];
     int removed = 0;
     while (removed < max && keyspace.slotEntries(slot) > 0) {

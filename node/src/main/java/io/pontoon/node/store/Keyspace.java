@@ -1,9 +1,26 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.encoding.EncodingLimits;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.DatabaseMap;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.EntryListener;
+import io.pontoon.node.store.index.ExpiryPause;
+import io.pontoon.node.store.index.ExpiryScan;
+import io.pontoon.node.store.index.HiddenSlots;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.Traffic;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeBytes;
+import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.memory.ReusedBuffers;
+import io.pontoon.node.store.memory.SizeClasses;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
@@ -1092,11 +1109,11 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /** For the values of collections, in this package: where a value lies until the next change. */
-  long valueAddress(long entry) {
+  public long valueAddress(long entry) {
     return Cell.valueAt(cell(entry));
   }
 
-  EntryWriter writer() {
+  public EntryWriter writer() {
     return writer;
   }
 

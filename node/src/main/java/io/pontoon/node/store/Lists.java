@@ -1,5 +1,9 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 
 /**

@@ -3,6 +3,12 @@ package io.pontoon.node.store;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -15,7 +21,7 @@ import java.util.function.LongPredicate;
  * stands in the index behind all keys, in a part of its slot's own ({@link #part}). When a key goes
  * its pages stay until {@link #free}: Redis calls that lazy freeing.
  */
-final class Pages {
+public final class Pages {
   /** The length of a page's name. */
   static final int NAME = 2 + 8 + 4;
 
@@ -25,7 +31,7 @@ final class Pages {
    */
   static final int PAGED = 2;
 
-  static final int ID = 1;
+  public static final int ID = 1;
 
   /** In place of a page's number: the entry of type {@link ValueType#LAZY_FREE}. */
   private static final int DETACHED = -1;
@@ -89,7 +95,7 @@ final class Pages {
   }
 
   /** The entry of a page, or {@link Keyspace#ABSENT}. */
-  long find(int slot, long id, int page) {
+  public long find(int slot, long id, int page) {
     name(slot, id, page);
     long hash = index.hash(name, 0, NAME);
     long entry = index.find(part(slot), hash, name, 0, NAME);
@@ -101,7 +107,7 @@ final class Pages {
   }
 
   /** Makes or replaces a page. */
-  void put(int slot, long id, int page, byte[] bytes, int length) {
+  public void put(int slot, long id, int page, byte[] bytes, int length) {
     name(slot, id, page);
     writer.put(ValueType.PAGE, part(slot), name, 0, NAME, bytes, 0, length, Keyspace.NO_EXPIRY);
   }
@@ -185,7 +191,7 @@ final class Pages {
   }
 
   /** An id that no value of the slot has. */
-  long freeId(int slot, long chance) {
+  public long freeId(int slot, long chance) {
     long id = chance;
     while (find(slot, id, 0) != Keyspace.ABSENT || find(slot, id, DETACHED) != Keyspace.ABSENT) {
       id = KeyHash.mix(id + 1);
@@ -193,13 +199,13 @@ final class Pages {
     return id;
   }
 
-  static boolean isPaged(Keyspace keyspace, long entry) {
+  public static boolean isPaged(Keyspace keyspace, long entry) {
     return keyspace.type(entry) != ValueType.STRING
         && NativeMemory.getByte(keyspace.valueAddress(entry)) == PAGED;
   }
 
   /** All pages of this value have numbers below this. */
-  static int bound(Keyspace keyspace, long entry) {
+  public static int bound(Keyspace keyspace, long entry) {
     return bound(keyspace, keyspace.type(entry), entry);
   }
 
@@ -252,7 +258,7 @@ final class Pages {
   }
 
   /** Detached pages, of which none was freed yet, belong to a key from now on. */
-  void attach(int slot, long id) {
+  public void attach(int slot, long id) {
     long mark = find(slot, id, DETACHED);
     if (mark != Keyspace.ABSENT) {
       writer.remove(mark);
@@ -260,7 +266,7 @@ final class Pages {
   }
 
   /** Marks the pages below {@code bound} to be freed. */
-  void detach(int slot, long id, int bound) {
+  public void detach(int slot, long id, int bound) {
     name(slot, id, DETACHED);
     putInt(number, 0, bound);
     writer.put(ValueType.LAZY_FREE, part(slot), name, 0, NAME, number, 0, 4, Keyspace.NO_EXPIRY);

@@ -1,6 +1,11 @@
 package io.pontoon.node.store;
 
 import io.pontoon.node.store.Hashes.FieldVisitor;
+import io.pontoon.node.store.encoding.EncodingLimits;
+import io.pontoon.node.store.encoding.Numbers;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 
 /**
  * Sets: what can be done with the members of a key of type {@link ValueType#SET}. Whole numbers

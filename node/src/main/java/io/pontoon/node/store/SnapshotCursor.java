@@ -1,6 +1,10 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.CellArena;
 import java.util.Arrays;
 
 /**

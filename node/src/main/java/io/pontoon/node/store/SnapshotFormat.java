@@ -3,6 +3,9 @@ package io.pontoon.node.store;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 
 /**

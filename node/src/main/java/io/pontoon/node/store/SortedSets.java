@@ -1,6 +1,13 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.MemberScores.Member;
+import io.pontoon.node.store.encoding.MemberScores;
+import io.pontoon.node.store.encoding.MemberScores.Member;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.encoding.Scores;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -1,5 +1,10 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.OrderedBytes;
+import io.pontoon.node.store.encoding.StreamConsumer;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.encoding.StreamPending;
 import java.util.function.Predicate;
 
 /**

@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.OrderedBytes;
+import io.pontoon.node.store.encoding.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

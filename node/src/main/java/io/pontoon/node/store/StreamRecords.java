@@ -1,5 +1,11 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.OrderedBytes;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.memory.ReusedBuffers;
 import java.util.function.BooleanSupplier;
 
 /**

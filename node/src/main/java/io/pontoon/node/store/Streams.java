@@ -1,5 +1,11 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.OrderedBytes;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.encoding.StreamEntries;
+import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 
 /**

@@ -1,5 +1,9 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.DatabaseMap;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 import org.jspecify.annotations.NullMarked;
 
 /** Copies and renames values within a keyspace. */
@@ -55,7 +57,8 @@ public final class ValueCopies {
   }
 
   /** Gives the bytes of an entry to another key. A long string does not pass through the heap. */
-  long putCopy(long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
+  public long putCopy(
+      long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
     int size = keyspace.valueLength(entry);
     byte[] value =
         type == ValueType.STRING && size > Keyspace.HEAP_COPY_MAX ? null : new byte[size];

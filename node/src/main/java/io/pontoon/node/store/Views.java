@@ -1,10 +1,14 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.CellArena;
+
 /**
  * What looks at a keyspace as it was at one moment while it is written: a snapshot, and the taking
  * of a digest, one of each at the most.
  */
-final class Views {
+public final class Views {
   private static final int EPOCHS = 255;
   private static final int UNFINISHED_MAX = 250;
 
@@ -43,7 +47,7 @@ final class Views {
   /**
    * @throws IllegalStateException when the one before has not come to its end
    */
-  DigestWalk digestWalk() {
+  public DigestWalk digestWalk() {
     if (digestWalk != null) {
       throw new IllegalStateException("a digest is being taken");
     }
@@ -62,7 +66,7 @@ final class Views {
   /**
    * @throws IllegalStateException when the one before is not closed
    */
-  SnapshotCursor snapshot() {
+  public SnapshotCursor snapshot() {
     if (snapshot != null) {
       throw new IllegalStateException("a snapshot is under way");
     }

@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.node.store.Digest;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.SnapshotCursor;
+import io.pontoon.node.store.index.Digest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

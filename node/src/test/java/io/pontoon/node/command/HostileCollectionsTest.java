@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.node.store.Digest;
+import io.pontoon.node.store.index.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.pontoon.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.node.store.Keyspace;
 import java.util.ArrayList;
 import java.util.List;

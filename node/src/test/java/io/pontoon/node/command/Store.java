@@ -6,8 +6,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
-import io.pontoon.node.replica.Commands;
+import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.io.ByteArrayOutputStream;
@@ -19,28 +20,28 @@ import java.util.TreeMap;
 /**
  * One keyspace with its commands, called as a client would call it; the test says what time it is.
  */
-final class Store implements AutoCloseable {
-  static final CommandTable TABLE = CommandTable.standard();
+public final class Store implements AutoCloseable {
+  public static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
   private static final CommandReplies ABOUT_COMMANDS = new CommandReplies(TABLE);
 
   final Keyspace keyspace;
-  long now = 1_700_000_000_000L;
+  public long now = 1_700_000_000_000L;
   long seed = 42;
   boolean resp3;
 
   private final RespWriter reply = new RespWriter(64);
   private final Execution execution;
 
-  Store() {
+  public Store() {
     this(new Limits(1 << 20, 1 << 20, 4 << 20));
   }
 
-  Store(Limits limits) {
+  public Store(Limits limits) {
     this(limits, new Keyspace());
   }
 
-  Store(Limits limits, Keyspace keyspace) {
+  public Store(Limits limits, Keyspace keyspace) {
     this.keyspace = keyspace;
     execution =
         new Execution(
@@ -65,12 +66,12 @@ final class Store implements AutoCloseable {
         key.getBytes(StandardCharsets.ISO_8859_1), 0, key.length(), 100);
   }
 
-  BlockedCommands blocked() {
+  public BlockedCommands blocked() {
     return execution.blocked;
   }
 
   /** Carries out what has waited for the keys that the last command has changed. */
-  void wake() {
+  public void wake() {
     COMMANDS.wake(execution);
   }
 
@@ -82,7 +83,7 @@ final class Store implements AutoCloseable {
   }
 
   /** The reply as text, line ends shown as spaces. */
-  String run(String... words) {
+  public String run(String... words) {
     byte[][] bytes =
         Arrays.stream(words)
             .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
@@ -113,7 +114,7 @@ final class Store implements AutoCloseable {
   }
 
   /** Runs a row as it comes out of the log: nobody has looked at the arguments. */
-  byte[] runUnchecked(CommandSpec spec, byte[]... args) {
+  public byte[] runUnchecked(CommandSpec spec, byte[]... args) {
     byte[][] words = new byte[args.length + 1][];
     words[0] = new byte[0];
     System.arraycopy(args, 0, words, 1, args.length);

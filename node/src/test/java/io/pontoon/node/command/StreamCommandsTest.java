@@ -3,7 +3,7 @@ package io.pontoon.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.node.store.Digest;
+import io.pontoon.node.store.index.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

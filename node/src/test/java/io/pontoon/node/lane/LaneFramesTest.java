@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.node.lane.wire.RaftWire;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.server.HandTurnedNode;

@@ -3,13 +3,15 @@ package io.pontoon.node.lane;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.lane.capacity.MemoryLimit;
+import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.meta.MapChange;
 import java.util.List;
 import java.util.Map;

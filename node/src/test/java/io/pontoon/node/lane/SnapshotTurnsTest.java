@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import org.junit.jupiter.api.Test;
 
 final class SnapshotTurnsTest {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.raft.timing.Leases;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

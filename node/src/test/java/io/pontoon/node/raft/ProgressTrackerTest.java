@@ -7,6 +7,7 @@ import io.pontoon.node.raft.config.ConfigChange.Change;
 import io.pontoon.node.raft.config.ConfigChange.Kind;
 import io.pontoon.node.raft.config.ConfigChanger;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.raft.timing.PeerReachability;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

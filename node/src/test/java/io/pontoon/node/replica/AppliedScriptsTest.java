@@ -4,10 +4,10 @@ import static io.pontoon.node.replica.PartCommand.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.script.Script;
-import io.pontoon.node.store.Digest;
+import io.pontoon.node.store.index.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

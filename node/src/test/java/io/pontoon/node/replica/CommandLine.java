@@ -1,19 +1,19 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A command as people write it, for tests. */
-final class CommandLine {
+public final class CommandLine {
   private static final CommandTable TABLE = CommandTable.standard();
 
   private CommandLine() {}
 
   /** As it stands in frames and log; words are parted by one blank. */
-  static byte[] encode(String line) {
+  public static byte[] encode(String line) {
     String[] words = line.split(" ");
     byte[] bytes = line.getBytes(StandardCharsets.ISO_8859_1);
     Args args = new Args();

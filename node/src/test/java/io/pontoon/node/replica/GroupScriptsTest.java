@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;

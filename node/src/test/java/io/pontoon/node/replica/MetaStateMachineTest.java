@@ -8,6 +8,7 @@ import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.replica.batch.LogPayload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.ring.Database;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.CommandTrace;
+import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.node.replica.machine.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

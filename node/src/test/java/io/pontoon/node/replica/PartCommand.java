@@ -1,12 +1,12 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

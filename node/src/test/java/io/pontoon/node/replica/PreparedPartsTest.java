@@ -14,9 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.replica.machine.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;

@@ -8,6 +8,7 @@ import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 
 /**

@@ -17,6 +17,8 @@ import io.pontoon.node.raft.HardState;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.wal.WalEntry;
@@ -34,7 +36,7 @@ import java.util.TreeSet;
  * them in the test's hand. Replicas above {@link #FOUNDERS} know of no group before they hear of
  * it.
  */
-final class ReadWorld implements AutoCloseable {
+public final class ReadWorld implements AutoCloseable {
   static final int FOUNDERS = 3;
   static final long MILLI = 1_000_000;
   static final long LEASE = 80 * MILLI;
@@ -54,13 +56,14 @@ final class ReadWorld implements AutoCloseable {
           true);
 
   /** What came back; {@code text} is null without a reply. */
-  record Answer(Status status, int hint, long index, int lagMillis, boolean leads, String text) {}
+  public record Answer(
+      Status status, int hint, long index, int lagMillis, boolean leads, String text) {}
 
   /** One replica and its disk, which is always done at once. */
-  final class TestReplica extends QuietHost {
+  public final class TestReplica extends QuietHost {
     final int id;
     final Metrics metrics = new Metrics(MetricName.Of.NODE, "1");
-    Replica replica;
+    public Replica replica;
     long wall = 100_000;
     private final ReplicaMeters meters = ReplicaMeters.of(metrics);
     private final List<Entry> log = new ArrayList<>();
@@ -179,9 +182,9 @@ final class ReadWorld implements AutoCloseable {
   long epoch = 5;
 
   /** Whether followers keep their backlog after a cycle, as while their lane's disk is busy. */
-  boolean defersApply;
+  public boolean defersApply;
 
-  ReadWorld() {
+  public ReadWorld() {
     this(LEASE);
   }
 
@@ -200,7 +203,7 @@ final class ReadWorld implements AutoCloseable {
     run(4);
   }
 
-  TestReplica replica(int id) {
+  public TestReplica replica(int id) {
     return replicas.get(id - 1);
   }
 
@@ -237,7 +240,7 @@ final class ReadWorld implements AutoCloseable {
   }
 
   /** One cycle of every replica; what they say is delivered with the next. */
-  void cycle() {
+  public void cycle() {
     List<Message> current = new ArrayList<>(wire);
     wire.clear();
     for (Message message : current) {
@@ -256,14 +259,14 @@ final class ReadWorld implements AutoCloseable {
     }
   }
 
-  void settle() {
+  public void settle() {
     do {
       cycle();
     } while (!wire.isEmpty());
   }
 
   /** A write by the leader, which is not waited for. */
-  List<Answer> write(int id, String line) {
+  public List<Answer> write(int id, String line) {
     return send(id, 7, ++sequence, 0, line);
   }
 
@@ -272,7 +275,7 @@ final class ReadWorld implements AutoCloseable {
   }
 
   /** A read, and all that comes of it without time passing. */
-  Answer ask(int id, ReadTerms terms, String line) {
+  public Answer ask(int id, ReadTerms terms, String line) {
     List<Answer> answers = read(id, terms, line);
     settle();
     return answers.size() == 1 ? answers.getFirst() : null;

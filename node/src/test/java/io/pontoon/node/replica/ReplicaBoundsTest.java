@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -16,6 +16,8 @@ import io.pontoon.node.command.Limits;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.store.Keyspace;
 import java.io.IOException;

@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.machine.Checksum;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.store.Keyspace;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.snapshot.SnapshotWriter;

@@ -18,6 +18,7 @@ import io.pontoon.node.migration.RuleSurvey;
 import io.pontoon.node.migration.RuleTransfer;
 import io.pontoon.node.recover.RecoveryPlan;
 import io.pontoon.node.recover.SurvivingGroup;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

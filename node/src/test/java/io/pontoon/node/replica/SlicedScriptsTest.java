@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
 import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.replica.machine.TransactionEnd;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -10,6 +10,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.message.SubscriptionTable;
 import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -6,11 +6,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.ByteReader;
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.LockWait;
-import io.pontoon.common.command.Refusal;
-import io.pontoon.common.command.RunReply;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.RunReply;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
@@ -18,8 +18,16 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
-import io.pontoon.node.store.Digest;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +37,7 @@ import java.util.List;
  * One group's state on two replicas that apply the same log, and must be alike after each entry.
  * The second may begin anew by a snapshot of the first.
  */
-final class TwoReplicas implements AutoCloseable {
+public final class TwoReplicas implements AutoCloseable {
   static final String WAITS = "waits";
   static final String ORDER = "order";
   static final String MOVED = "moved";
@@ -40,7 +48,7 @@ final class TwoReplicas implements AutoCloseable {
   private static final Commands COMMANDS = new Commands(TABLE);
 
   private final Limits limits;
-  final KeyspaceStateMachine machine;
+  public final KeyspaceStateMachine machine;
   private KeyspaceStateMachine follower;
   private byte[] lastReply;
   private final LogPayload.Builder builder = new LogPayload.Builder();
@@ -48,7 +56,7 @@ final class TwoReplicas implements AutoCloseable {
   private final List<String> late = new ArrayList<>();
   private long sessions;
   private long index;
-  long now = 1_000_000;
+  public long now = 1_000_000;
   long seed = 42;
 
   /** Of the map by which commands are routed. */
@@ -60,7 +68,7 @@ final class TwoReplicas implements AutoCloseable {
   /** The id of the last command that had to wait for a transaction. */
   long waiting;
 
-  TwoReplicas() {
+  public TwoReplicas() {
     this(Limits.STANDARD);
   }
 
@@ -121,11 +129,11 @@ final class TwoReplicas implements AutoCloseable {
   }
 
   /** Whether the entries that follow are proposed at cluster version 6. */
-  void extendedCommands(boolean allowed) {
+  public void extendedCommands(boolean allowed) {
     builder.extendedCommands(allowed);
   }
 
-  String write(String line) {
+  public String write(String line) {
     return write(CommandLine.encode(line));
   }
 
@@ -144,7 +152,7 @@ final class TwoReplicas implements AutoCloseable {
   }
 
   /** One entry with a step of the prefix rules. */
-  void rules(RuleStep step) {
+  public void rules(RuleStep step) {
     builder.addRules(step);
     apply();
   }
@@ -201,7 +209,7 @@ final class TwoReplicas implements AutoCloseable {
     return came;
   }
 
-  void restore() {
+  public void restore() {
     follower.close();
     follower = machine(++seed);
     follower.reset();

@@ -14,6 +14,8 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.node.server.directory.CurrentMap;
+import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

@@ -16,6 +16,8 @@ import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.server.thread.StartupWorkers;
+import io.pontoon.node.server.thread.WalDriver;
 import io.pontoon.node.wal.Wal;
 import java.io.IOException;
 import java.util.ArrayList;

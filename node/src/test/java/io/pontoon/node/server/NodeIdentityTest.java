@@ -20,6 +20,8 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.server.directory.CurrentMap;
+import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

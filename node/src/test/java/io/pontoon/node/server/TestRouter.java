@@ -2,8 +2,8 @@ package io.pontoon.node.server;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerChannel;

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.memory.NativeMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.index.ValueType;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.index.BucketTable;
+import io.pontoon.node.store.index.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.memory.KeyHash;
 import java.util.Arrays;
 
 /**

@@ -3,6 +3,8 @@ package io.pontoon.node.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.store.encoding.MemberScores;
+import io.pontoon.node.store.index.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package io.pontoon.node.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.node.store.index.Digest;
 import org.junit.jupiter.api.Test;
 
 class UndoJournalTest {

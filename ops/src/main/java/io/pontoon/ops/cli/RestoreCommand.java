@@ -2,14 +2,14 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
-import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
-import io.pontoon.ops.transfer.TransferReport;
+import io.pontoon.ops.transfer.key.TransferReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.pontoon.ops.process;
 
-import io.pontoon.common.command.ClusterSettings;
-import io.pontoon.common.config.LogLevel;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.choice.LogLevel;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;

@@ -1,13 +1,13 @@
 package io.pontoon.ops.process;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.config.Switch;
+import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.http.HttpEndpoint;

@@ -70,7 +70,7 @@ public final class ShellSession implements AutoCloseable {
   }
 
   /** Returns the reply, also if it is an error. Throws if there is none. */
-  Reply call(List<String> command) throws StartupException {
+  public Reply call(List<String> command) throws StartupException {
     interrupted = false;
     Reply reply = exchange(command);
     if (reply.isError() && reply.text().startsWith("MOVED ") && !inMulti && !watches) {

@@ -1,6 +1,8 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.transfer.key.KeySet;
+import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.transfer.key.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,6 +6,8 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TransferException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;

@@ -3,6 +3,13 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.Messages;
+import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TargetFailure;
+import io.pontoon.ops.transfer.key.TransferException;
+import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.ops.transfer.key.Words;
 import org.jspecify.annotations.NullMarked;
 
 /** What the threads of one live import share. */

@@ -2,6 +2,7 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.common.ring.Database;
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.MovedSlots;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,7 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ReplicaFeed;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.TransferReport;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

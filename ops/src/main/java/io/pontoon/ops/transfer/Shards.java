@@ -4,6 +4,7 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.MovedSlots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,9 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.ops.transfer.key.IgnoredValue;
+import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.Snapshots;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

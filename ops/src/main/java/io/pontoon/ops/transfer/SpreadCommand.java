@@ -5,6 +5,8 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TransferException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.pontoon.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.pontoon.common.command.ClusterSettings;
-import io.pontoon.common.config.LogLevel;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.choice.LogLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.pontoon.ops.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.Words;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -2,7 +2,7 @@ package io.pontoon.router.auth;
 
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.env.Scheduler;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.function.Consumer;
 
 /** One {@code AUTH}, from its arrival to its verdict. Begins and ends on the client's loop. */

@@ -8,7 +8,7 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

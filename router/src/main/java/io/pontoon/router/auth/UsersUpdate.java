@@ -7,7 +7,7 @@ import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.AdminResult;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
-import io.pontoon.router.cluster.LargeLimits;
+import io.pontoon.router.cluster.group.LargeLimits;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 

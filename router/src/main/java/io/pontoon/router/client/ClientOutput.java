@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.router.cluster.LargeLimits;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Pushes;
 import io.pontoon.router.request.ReplyQueue;

@@ -2,7 +2,7 @@ package io.pontoon.router.client;
 
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.socket.KeepAlive;

@@ -3,6 +3,8 @@ package io.pontoon.router.cluster;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminRequest;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.LeaderCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

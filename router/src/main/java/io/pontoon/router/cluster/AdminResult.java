@@ -1,5 +1,7 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.router.cluster.reply.Failure;
+
 /**
  * Result of a request to the leader of the meta group.
  *

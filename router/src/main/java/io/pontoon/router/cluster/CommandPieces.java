@@ -1,7 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import org.jspecify.annotations.NullMarked;
 

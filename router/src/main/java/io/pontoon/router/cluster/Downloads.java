@@ -2,6 +2,10 @@ package io.pontoon.router.cluster;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

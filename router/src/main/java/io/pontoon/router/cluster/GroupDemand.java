@@ -3,6 +3,8 @@ package io.pontoon.router.cluster;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.GroupLinks;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

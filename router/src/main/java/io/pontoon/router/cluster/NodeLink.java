@@ -27,6 +27,9 @@ import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.router.cluster.group.Batch;
+import io.pontoon.router.cluster.group.NodeSender;
+import io.pontoon.router.cluster.group.RouteTable;
 
 /** One loop's connection to one node. All requests of a tick are sent in one frame. */
 final class NodeLink implements PeerHandler {

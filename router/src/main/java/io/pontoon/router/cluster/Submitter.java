@@ -2,6 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.ReplySink;
 
 /**
  * Sends the parts of a command to groups on behalf of a client, in its protocol version and in

@@ -1,9 +1,14 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

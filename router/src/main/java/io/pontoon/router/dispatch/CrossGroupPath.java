@@ -1,11 +1,11 @@
 package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.command.multi.Transactions;
 import io.pontoon.router.scatter.FanOut;
 import org.jspecify.annotations.NullMarked;

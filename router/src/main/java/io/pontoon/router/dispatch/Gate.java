@@ -5,7 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.command.multi.Transactions;
 import io.pontoon.router.command.server.ConsistencyCommand;
 import io.pontoon.router.request.Request;

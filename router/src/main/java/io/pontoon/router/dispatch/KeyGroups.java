@@ -5,8 +5,8 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.router.cluster.RouteTable;
-import io.pontoon.router.cluster.SlotBarrier;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.group.SlotBarrier;
 
 /** Finds the group of a command's keys. Allocates nothing; owned by one loop's thread. */
 final class KeyGroups {

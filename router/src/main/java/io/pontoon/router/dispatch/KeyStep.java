@@ -1,7 +1,7 @@
 package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.Request;

@@ -8,7 +8,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,18 +1,18 @@
 package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.MovedCommand;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.Rerouter;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.Rerouter;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.transaction.TransactionCoordinator;
 

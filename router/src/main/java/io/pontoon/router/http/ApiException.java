@@ -1,7 +1,7 @@
 package io.pontoon.router.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

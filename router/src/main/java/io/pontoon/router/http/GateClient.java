@@ -11,7 +11,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.UserDirectory;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientTransport;

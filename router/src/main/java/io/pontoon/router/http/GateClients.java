@@ -1,6 +1,6 @@
 package io.pontoon.router.http;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package io.pontoon.router.limit;
 
 import io.pontoon.common.config.LimitConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.config.Switch;
+import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.metrics.Metrics;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.Pins;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,7 @@ import io.pontoon.common.protocol.SlotUsage;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

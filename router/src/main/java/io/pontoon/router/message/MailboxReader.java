@@ -2,8 +2,8 @@ package io.pontoon.router.message;
 
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayDeque;
 
 /**

@@ -1,14 +1,14 @@
 package io.pontoon.router.message;
 
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.pontoon.router.message;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -1,9 +1,9 @@
 package io.pontoon.router.pipeline;
 
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.GroupLink;
+import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.CommandQueue;
+import io.pontoon.router.request.state.CommandQueue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.message.TrackingOptions;
 import io.pontoon.router.request.ClientContext;

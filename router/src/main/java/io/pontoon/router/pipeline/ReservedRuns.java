@@ -1,12 +1,12 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReserveRound;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;

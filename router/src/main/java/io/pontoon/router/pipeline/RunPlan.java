@@ -1,6 +1,6 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

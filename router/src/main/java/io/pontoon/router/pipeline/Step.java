@@ -1,12 +1,12 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandCost;
-import io.pontoon.common.command.RunReply;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientTracking;
 import io.pontoon.router.request.Request;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package io.pontoon.router.read;
 
-import io.pontoon.common.config.ReadLevel;
+import io.pontoon.common.config.choice.ReadLevel;
 import io.pontoon.common.protocol.ReadTerms;
 
 /**

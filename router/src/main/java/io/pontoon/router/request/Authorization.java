@@ -12,7 +12,9 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.message.Subscriber;
-import io.pontoon.router.request.ClientState.Standing;
+import io.pontoon.router.request.state.ClientState;
+import io.pontoon.router.request.state.ClientState.Standing;
+import io.pontoon.router.request.state.Transaction;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 

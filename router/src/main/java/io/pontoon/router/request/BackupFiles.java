@@ -1,6 +1,6 @@
 package io.pontoon.router.request;
 
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.function.Consumer;
 
 /** Saves backups in files of this machine. */

@@ -4,9 +4,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.ReplySource;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.LastRead;
 import io.pontoon.router.read.Level;
@@ -14,6 +14,7 @@ import io.pontoon.router.read.NearCache;
 import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.read.ReadTrace;
 import io.pontoon.router.read.ServedBy;
+import io.pontoon.router.request.state.ClientState;
 
 /** One loop's near cache of replies, and the counters and origin of its reads. */
 public final class CachedReads {

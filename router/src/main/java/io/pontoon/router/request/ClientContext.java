@@ -1,12 +1,17 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.config.CommandOrder;
+import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.state.ClientState;
+import io.pontoon.router.request.state.CommandQueue;
+import io.pontoon.router.request.state.PipelineLimit;
+import io.pontoon.router.request.state.Transaction;
+import io.pontoon.router.request.state.WriteSession;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;

@@ -1,20 +1,22 @@
 package io.pontoon.router.request;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.ClientReads;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
+import io.pontoon.router.request.state.ClientState;
+import io.pontoon.router.request.state.PipelineLimit;
 import java.util.Arrays;
 
 /**

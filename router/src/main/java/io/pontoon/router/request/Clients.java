@@ -1,8 +1,9 @@
 package io.pontoon.router.request;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.message.MessageMeters;
+import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.script.RunningScripts;
 import java.util.List;
 import java.util.Map;

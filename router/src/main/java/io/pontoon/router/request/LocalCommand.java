@@ -4,7 +4,7 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
 /** Executes one of the router's own commands, with the right number of arguments. */

@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.request.state.ClientState;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;

@@ -9,8 +9,9 @@ import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.Login;
 import io.pontoon.router.auth.UserDirectory;
 import io.pontoon.router.auth.UsersUpdate;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.request.ClientState.Standing;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.request.state.ClientState;
+import io.pontoon.router.request.state.ClientState.Standing;
 import java.util.function.Consumer;
 import java.util.function.Function;
 

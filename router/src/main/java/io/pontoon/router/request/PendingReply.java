@@ -1,8 +1,8 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.status.CommandExcerpt;
 import io.pontoon.router.status.HotKeys;

@@ -6,6 +6,7 @@ import io.pontoon.router.message.OutputLimit;
 import io.pontoon.router.message.Recipient;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.TrackingOptions;
+import io.pontoon.router.request.state.ClientState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.function.Consumer;

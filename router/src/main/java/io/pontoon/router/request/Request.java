@@ -2,7 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
 /**

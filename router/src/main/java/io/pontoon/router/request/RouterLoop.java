@@ -1,8 +1,8 @@
 package io.pontoon.router.request;
 
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.config.CommandOrder;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
@@ -14,6 +14,9 @@ import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageLoop;
+import io.pontoon.router.request.state.ClientLimits;
+import io.pontoon.router.request.state.ClientState;
+import io.pontoon.router.request.state.SlowCommands;
 import io.pontoon.router.status.CommandCounters;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.transaction.TransactionLoop;

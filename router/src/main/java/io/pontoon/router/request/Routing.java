@@ -2,8 +2,8 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
 /** What handlers call to have a command executed, by groups or by another handler. */

@@ -2,7 +2,7 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 
 /** Makes one reply of those that several groups gave to their parts of a command. */
 public final class CombinedReply {

@@ -1,11 +1,11 @@
 package io.pontoon.router.scatter;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;

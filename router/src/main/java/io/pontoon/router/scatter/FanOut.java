@@ -1,11 +1,11 @@
 package io.pontoon.router.scatter;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -13,11 +13,11 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;

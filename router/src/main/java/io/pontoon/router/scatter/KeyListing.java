@@ -1,14 +1,14 @@
 package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

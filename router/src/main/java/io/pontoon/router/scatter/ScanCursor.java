@@ -1,6 +1,6 @@
 package io.pontoon.router.scatter;
 
-import io.pontoon.common.command.GroupCursor;
+import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;

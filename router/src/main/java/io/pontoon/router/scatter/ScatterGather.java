@@ -2,10 +2,10 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

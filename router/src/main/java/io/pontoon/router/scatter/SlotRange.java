@@ -1,8 +1,8 @@
 package io.pontoon.router.scatter;
 
-import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package io.pontoon.router.scatter;
 
-import io.pontoon.common.command.GroupCursor;
-import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.command.wire.GroupCursor;
+import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

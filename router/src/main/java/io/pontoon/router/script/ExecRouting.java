@@ -2,7 +2,6 @@ package io.pontoon.router.script;
 
 import static io.pontoon.router.script.ScriptRouting.ROUTER;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -10,12 +9,13 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
-import io.pontoon.common.command.UploadHeader;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

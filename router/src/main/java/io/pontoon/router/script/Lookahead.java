@@ -4,7 +4,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.ScriptRun;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Prefetch;
 import java.nio.charset.StandardCharsets;

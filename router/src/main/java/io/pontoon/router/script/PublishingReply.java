@@ -2,7 +2,7 @@ package io.pontoon.router.script;
 
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import org.jspecify.annotations.NullMarked;
 
 /**

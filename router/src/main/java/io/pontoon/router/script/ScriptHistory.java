@@ -1,6 +1,6 @@
 package io.pontoon.router.script;
 
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,10 +1,10 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;

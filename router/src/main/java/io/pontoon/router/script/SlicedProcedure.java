@@ -1,7 +1,7 @@
 package io.pontoon.router.script;
 
-import io.pontoon.common.command.CommandCodec;
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;

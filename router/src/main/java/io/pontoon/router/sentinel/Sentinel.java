@@ -11,7 +11,7 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.config.Switch;
+import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.socket.AcceptFailures;

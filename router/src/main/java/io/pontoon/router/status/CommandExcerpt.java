@@ -1,8 +1,8 @@
 package io.pontoon.router.status;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.resp.Args;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

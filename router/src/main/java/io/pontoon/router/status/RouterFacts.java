@@ -1,11 +1,11 @@
 package io.pontoon.router.status;
 
-import io.pontoon.common.command.ClusterSettings;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
-import io.pontoon.common.config.CommandOrder;
-import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.choice.CommandOrder;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.router.auth.AccessControl;

@@ -1,6 +1,6 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.scatter.TransactionParts;
 import org.jspecify.annotations.NullMarked;
 

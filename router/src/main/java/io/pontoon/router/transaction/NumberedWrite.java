@@ -1,9 +1,9 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.scatter.CommandList;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.OutcomeToken;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

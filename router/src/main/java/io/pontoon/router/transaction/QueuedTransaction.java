@@ -1,8 +1,8 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
 /** One client's transaction, through all its attempts. Owned by one loop. */

@@ -1,6 +1,6 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

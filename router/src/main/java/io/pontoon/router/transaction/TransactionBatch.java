@@ -1,6 +1,6 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,18 +1,18 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ClientReads;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.transfer.TransferRows;
 
 /** What the transactions of one loop share: the way to the groups, rows, and scratch buffers. */

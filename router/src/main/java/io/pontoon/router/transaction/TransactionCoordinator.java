@@ -4,8 +4,8 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.pontoon.router.transaction;
 
-import io.pontoon.common.command.Refusal;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.pontoon.router.warmup;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.ClientBatch;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.LockWait;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.protocol.BackupReply;

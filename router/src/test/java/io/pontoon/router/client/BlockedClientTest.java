@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.config.Switch;
+import io.pontoon.common.config.choice.Switch;
 import io.pontoon.router.auth.StartValues;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package io.pontoon.router.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.config.LimitConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.Args;

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.ClusterSettings;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.ClientTransport;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.request.state.ClientState;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.pontoon.router.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
+import io.pontoon.router.cluster.group.ClientSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,12 +1,22 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.group.Batch;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.NodeSender;
+import io.pontoon.router.cluster.group.RouteMeters;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.GroupReply;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,12 +31,12 @@ import java.util.TreeMap;
  * proposals until they are committed or lost, and the leader moves when told to. The state applies
  * each sequence number of a session once, as the real one does.
  */
-final class GroupWorld implements NodeSender {
+public final class GroupWorld implements NodeSender {
   static final int GROUP = 3;
   static final int NODES = 3;
 
   /** A batch on its way to a node, or proposed there. */
-  record Request(
+  public record Request(
       int node,
       int generation,
       long requestId,
@@ -58,37 +68,37 @@ final class GroupWorld implements NodeSender {
     }
   }
 
-  final Random random;
-  final GroupLink link;
-  final Map<String, Integer> applied = new HashMap<>();
-  final Map<String, List<String>> answers = new HashMap<>();
+  public final Random random;
+  public final GroupLink link;
+  public final Map<String, Integer> applied = new HashMap<>();
+  public final Map<String, List<String>> answers = new HashMap<>();
   final Map<Long, Session> sessions = new HashMap<>();
-  final ArrayDeque<Request> requests = new ArrayDeque<>();
+  public final ArrayDeque<Request> requests = new ArrayDeque<>();
   final ArrayDeque<Answer> replies = new ArrayDeque<>();
   final List<Request> proposals = new ArrayList<>();
   private final Map<Integer, ClientReads> clients = new HashMap<>();
 
   /** Whether the router expects short replies. */
-  boolean shortReplies = true;
+  public boolean shortReplies = true;
 
   /** The last write that each client has sent. */
   private final Map<Integer, String> writes = new HashMap<>();
 
   final boolean[] up = {false, true, true, true};
   final int[] generation = new int[NODES + 1];
-  long forgotten;
-  long index;
-  int leader = 1;
+  public long forgotten;
+  public long index;
+  public int leader = 1;
   long term = 1;
 
   /** Monotonic time has no zero of its own, and may be negative. */
-  long now = -1_000_000_000_000L;
+  public long now = -1_000_000_000_000L;
 
-  int sent;
-  long sentEpoch;
-  Status refuseAll;
+  public int sent;
+  public long sentEpoch;
+  public Status refuseAll;
 
-  GroupWorld(long seed, ClientSettings settings) {
+  public GroupWorld(long seed, ClientSettings settings) {
     random = new Random(seed);
     link =
         new GroupLink(
@@ -151,7 +161,7 @@ final class GroupWorld implements NodeSender {
    * A command that carries its own name, so that it can be told whether it was applied, and how it
    * was answered.
    */
-  boolean add(String name, boolean write, boolean ordered) {
+  public boolean add(String name, boolean write, boolean ordered) {
     return add(name, write, ordered, new ClientReads());
   }
 
@@ -194,7 +204,7 @@ final class GroupWorld implements NodeSender {
    * A command of a client, whose name ends with the client's and the command's number. Its answer
    * names the client's last write that was applied before it.
    */
-  void addOf(int client, int number, boolean write) {
+  public void addOf(int client, int number, boolean write) {
     String name = "c" + client + "." + number;
     ClientReads reads = clients.computeIfAbsent(client, any -> new ClientReads());
     reads.areShort(shortReplies);
@@ -207,23 +217,23 @@ final class GroupWorld implements NodeSender {
   }
 
   /** Whether only the first reads of a batch are answered, as when the replies are large. */
-  boolean inPart;
+  public boolean inPart;
 
-  String answer(String name) {
+  public String answer(String name) {
     List<String> got = answers.get(name);
     return got.size() == 1 ? got.getFirst() : got.toString();
   }
 
-  void flush() {
+  public void flush() {
     link.flush(now);
   }
 
-  void pass(long millis) {
+  public void pass(long millis) {
     now += millis * 1_000_000L;
     link.onTimer(now);
   }
 
-  void deliverRequest() {
+  public void deliverRequest() {
     Request request = requests.poll();
     if (request == null || request.generation != generation[request.node]) {
       return;
@@ -241,7 +251,7 @@ final class GroupWorld implements NodeSender {
   }
 
   /** The first {@code count} proposals become part of the state. */
-  void commit(int count) {
+  public void commit(int count) {
     for (int i = 0; i < count && !proposals.isEmpty(); i++) {
       Request request = proposals.removeFirst();
       Status status = check(request);
@@ -328,7 +338,7 @@ final class GroupWorld implements NodeSender {
             bytes));
   }
 
-  void deliverAnswer() {
+  public void deliverAnswer() {
     Answer answer = replies.poll();
     if (answer != null && answer.generation == generation[answer.node]) {
       GroupReply reply =
@@ -347,7 +357,7 @@ final class GroupWorld implements NodeSender {
   }
 
   /** The last answer comes once more, as after a resend that crossed it. */
-  void repeatAnswer() {
+  public void repeatAnswer() {
     if (!replies.isEmpty()) {
       replies.add(replies.peekLast());
     }
@@ -357,7 +367,7 @@ final class GroupWorld implements NodeSender {
    * Leadership moves: the first {@code kept} proposals live on in the new leader's log, the rest is
    * lost; the old leader knows of none.
    */
-  void moveLeader(int to, int kept, boolean announced) {
+  public void moveLeader(int to, int kept, boolean announced) {
     List<Request> open = List.copyOf(proposals);
     for (int i = 0; i < kept && i < open.size(); i++) {
       if (check(open.get(i)) == Status.OK) {
@@ -382,24 +392,24 @@ final class GroupWorld implements NodeSender {
   }
 
   /** The group has not heard of any session for too long. */
-  void forgetSessions() {
+  public void forgetSessions() {
     sessions.values().forEach(session -> forgotten = Math.max(forgotten, session.openedAt));
     sessions.clear();
   }
 
-  void cut(int node) {
+  public void cut(int node) {
     up[node] = false;
     generation[node]++;
     link.onNodeDown(node, now);
   }
 
-  void mend(int node) {
+  public void mend(int node) {
     up[node] = true;
     link.onNodeUp(node, now);
   }
 
   /** Everything works again; returns whether all is quiet at the end. */
-  void settle() {
+  public void settle() {
     refuseAll = null;
     for (int node = 1; node <= NODES; node++) {
       if (!up[node]) {
@@ -414,7 +424,7 @@ final class GroupWorld implements NodeSender {
   }
 
   /** Delivers and commits until nothing is on its way. */
-  void run() {
+  public void run() {
     flush();
     for (int i = 0;
         i < 10_000 && !(requests.isEmpty() && replies.isEmpty() && proposals.isEmpty());

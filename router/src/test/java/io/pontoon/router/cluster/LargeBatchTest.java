@@ -3,6 +3,7 @@ package io.pontoon.router.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.router.cluster.group.ClientSettings;
 import org.junit.jupiter.api.Test;
 
 /** Commands and replies of megabytes, on one link to a group. */

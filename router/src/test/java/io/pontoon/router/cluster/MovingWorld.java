@@ -1,12 +1,23 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.group.Batch;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.NodeSender;
+import io.pontoon.router.cluster.group.RouteMeters;
+import io.pontoon.router.cluster.group.SlotBarrier;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.GroupReply;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

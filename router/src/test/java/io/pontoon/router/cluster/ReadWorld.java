@@ -13,33 +13,44 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.router.cluster.group.Batch;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.FollowerReads;
+import io.pontoon.router.cluster.group.NodeSender;
+import io.pontoon.router.cluster.group.ReadSettings;
+import io.pontoon.router.cluster.group.RouteMeters;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.GroupReply;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.read.ReadMeters;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Three replicas of one group as the reads of one loop see them; the test answers for them. */
-final class ReadWorld implements NodeSender {
-  static final int GROUP = 1;
+public final class ReadWorld implements NodeSender {
+  public static final int GROUP = 1;
   private static final long MILLI = 1_000_000;
 
   /** A batch on its way to a node. */
-  record Request(int node, long requestId, ReadTerms terms, int count) {}
+  public record Request(int node, long requestId, ReadTerms terms, int count) {}
 
   private final Metrics metrics = new Metrics(MetricName.Of.ROUTER, "test");
   private final ReadMeters readMeters = new ReadMeters(metrics);
-  final ReplySource replySource = new ReplySource();
+  public final ReplySource replySource = new ReplySource();
   final List<Request> requests = new ArrayList<>();
-  final List<String> heard = new ArrayList<>();
-  final List<MovedCommand> sentOn = new ArrayList<>();
-  final boolean[] up = {false, true, true, true};
+  public final List<String> heard = new ArrayList<>();
+  public final List<MovedCommand> sentOn = new ArrayList<>();
+  public final boolean[] up = {false, true, true, true};
   ClusterMap map;
-  final FollowerReads reads;
-  long epoch = 1;
-  int leader = 1;
-  long now = -1_000_000_000_000L;
+  public final FollowerReads reads;
+  public long epoch = 1;
+  public int leader = 1;
+  public long now = -1_000_000_000_000L;
 
-  ReadWorld(ReadSettings settings) {
+  public ReadWorld(ReadSettings settings) {
     List<NodeInfo> nodes =
         List.of(
             new NodeInfo(1, "127.0.0.1", 7001, "a"),
@@ -93,19 +104,19 @@ final class ReadWorld implements NodeSender {
     return leader;
   }
 
-  long hedges() {
+  public long hedges() {
     return metrics.count(MetricName.READ_EVENTS, "hedge");
   }
 
-  long hedgesWon() {
+  public long hedgesWon() {
     return metrics.count(MetricName.READ_EVENTS, "hedge-won");
   }
 
-  void add(ReadTerms.Mode mode, String name) {
+  public void add(ReadTerms.Mode mode, String name) {
     add(mode, 0, ReadTerms.NO_BOUND, name);
   }
 
-  void add(ReadTerms.Mode mode, long atLeast, int lag, String name) {
+  public void add(ReadTerms.Mode mode, long atLeast, int lag, String name) {
     Args args = new Args();
     args.reset(name.getBytes(StandardCharsets.US_ASCII));
     args.add(0, name.length());
@@ -127,13 +138,13 @@ final class ReadWorld implements NodeSender {
   }
 
   /** Sends what waits; returns what has left. */
-  List<Request> flush() {
+  public List<Request> flush() {
     int before = requests.size();
     reads.flush(now);
     return List.copyOf(requests.subList(before, requests.size()));
   }
 
-  Request only() {
+  public Request only() {
     List<Request> sent = flush();
     if (sent.size() != 1) {
       throw new AssertionError("not one request but " + sent);
@@ -142,7 +153,7 @@ final class ReadWorld implements NodeSender {
   }
 
   /** Time passes in steps of the loop's timer; returns what has left meanwhile. */
-  List<Request> pass(long millis) {
+  public List<Request> pass(long millis) {
     int before = requests.size();
     for (long i = 0; i < millis; i++) {
       now += MILLI;
@@ -151,7 +162,7 @@ final class ReadWorld implements NodeSender {
     return List.copyOf(requests.subList(before, requests.size()));
   }
 
-  void answer(Request request, String... texts) {
+  public void answer(Request request, String... texts) {
     byte[][] replies = new byte[texts.length][];
     for (int i = 0; i < texts.length; i++) {
       replies[i] =
@@ -162,11 +173,12 @@ final class ReadWorld implements NodeSender {
     answer(request, Status.OK, 0, 100, 0, replies);
   }
 
-  void refuse(Request request, Status status, int hint) {
+  public void refuse(Request request, Status status, int hint) {
     answer(request, status, hint, 0, 0);
   }
 
-  void answer(Request request, Status status, int hint, long index, int load, byte[]... replies) {
+  public void answer(
+      Request request, Status status, int hint, long index, int load, byte[]... replies) {
     byte[] bytes = new byte[4096];
     int length = 0;
     for (byte[] reply : replies) {

@@ -7,7 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.NodeInfo;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.scatter.FanOut;
 import java.util.Arrays;
 import java.util.List;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.Script;
@@ -16,7 +16,7 @@ import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.pontoon.router.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.router.cluster.LargeLimits;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.request.Clients;
 import java.util.List;
 import java.util.function.IntPredicate;

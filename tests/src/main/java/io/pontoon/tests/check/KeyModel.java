@@ -65,7 +65,7 @@ public final class KeyModel {
   }
 
   /** As Redis reads numbers: no sign but a minus, no zero in front, 64 bits. */
-  static boolean isInteger(String text) {
+  public static boolean isInteger(String text) {
     int start = text.startsWith("-") ? 1 : 0;
     int digits = text.length() - start;
     if (digits == 0 || digits > 19) {

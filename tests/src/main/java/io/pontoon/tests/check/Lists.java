@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * Judges elements appended, and reads, in the time that reading takes: the longest answer says the
  * order, and whatever was appended later says where it stands by its answer.
  */
-final class Lists {
+public final class Lists {
   private final Map<String, Operation> appended = new HashMap<>();
   private final TreeMap<Integer, Operation> ends = new TreeMap<>();
   private final Map<Integer, List<Operation>> reads = new HashMap<>();
@@ -54,12 +54,12 @@ final class Lists {
     return lists.finding != null ? lists.finding : lists.order();
   }
 
-  static String content(Operation read) {
+  public static String content(Operation read) {
     return read.answer() == null ? "" : read.answer();
   }
 
   /** The elements of what a read answered, each with the character that it ends in. */
-  static List<String> elements(String content, char end) {
+  public static List<String> elements(String content, char end) {
     List<String> elements = new ArrayList<>();
     for (int at = 0; at < content.length(); ) {
       int next = content.indexOf(end, at) + 1;
@@ -146,7 +146,7 @@ final class Lists {
     return Integer.parseInt(append.answer());
   }
 
-  static char endOf(String element) {
+  public static char endOf(String element) {
     return element.charAt(element.length() - 1);
   }
 }

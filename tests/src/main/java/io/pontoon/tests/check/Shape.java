@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /** What a key was used for; the common uses can be judged without a search. */
-enum Shape {
+public enum Shape {
   /** Plain writes of values that differ, and reads. */
   REGISTER,
   /** Increments by one, and reads. */
@@ -18,7 +18,7 @@ enum Shape {
   LIST,
   MIXED;
 
-  static Shape of(List<Operation> history) {
+  public static Shape of(List<Operation> history) {
     if (onlyReadsAnd(Action.SET, history)) {
       return differ(history) ? REGISTER : MIXED;
     }

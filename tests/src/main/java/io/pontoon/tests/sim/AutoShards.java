@@ -2,6 +2,10 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

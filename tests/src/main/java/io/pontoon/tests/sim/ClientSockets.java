@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The sockets of one process's clients. */
-final class ClientSockets {
+public final class ClientSockets {
   private final SimProcess process;
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -44,7 +44,7 @@ final class ClientSockets {
   }
 
   /** Receives what a router wrote to a connection that its client has closed. */
-  interface Unread {
+  public interface Unread {
     /**
      * {@code waitedBeforeEnd} is the time from the router's last read until it saw the end of the
      * input, if it wrote the bytes after that; otherwise 0.
@@ -53,7 +53,7 @@ final class ClientSockets {
   }
 
   /** One client's connection, both its ends. */
-  final class Socket {
+  public final class Socket {
     private final SimClient client;
     private final ClientGateway clientGateway;
     private final ProcessRun processRun;
@@ -77,11 +77,11 @@ final class ClientSockets {
       loop.execute(this::accept);
     }
 
-    SimProcess at() {
+    public SimProcess at() {
       return process;
     }
 
-    ProcessRun processRun() {
+    public ProcessRun processRun() {
       return processRun;
     }
 
@@ -142,7 +142,7 @@ final class ClientSockets {
      * The client closes the connection, but what it has sent still arrives. After a FIN the router
      * sees the end of the input, and a reset only once it writes; otherwise it sees a reset.
      */
-    void abandon(boolean fin, Unread listener) {
+    public void abandon(boolean fin, Unread listener) {
       abandoned = listener;
       long arrival = Math.max(lastArrival + 1, process.world.now() + process.world.clientDelay());
       process.world.at(arrival, () -> whenIdle(fin ? this::endInput : this::reset));

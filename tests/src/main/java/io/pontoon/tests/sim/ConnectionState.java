@@ -2,9 +2,10 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.tests.check.Demand;
 import io.pontoon.tests.check.ReadLevel;
+import io.pontoon.tests.sim.work.LevelWork;
 
 /** What a client has told its router of this connection, and what it may take to the next one. */
-final class ConnectionState {
+public final class ConnectionState {
   private Demand demand = Demand.STRONG;
   private LevelWork.Token token;
 
@@ -14,30 +15,30 @@ final class ConnectionState {
   }
 
   /** Of a command that says nothing itself. */
-  Demand demand() {
+  public Demand demand() {
     return demand;
   }
 
-  int session() {
+  public int session() {
     return demand.session();
   }
 
   /** From the next command on. */
-  void set(ReadLevel level, long maxLag) {
+  public void set(ReadLevel level, long maxLag) {
     demand = with(level, maxLag);
   }
 
   /** Of a command that says so itself. */
-  Demand with(ReadLevel level, long maxLag) {
+  public Demand with(ReadLevel level, long maxLag) {
     return new Demand(level, maxLag, demand.session());
   }
 
   /** The last one that this client got; null when it has none. */
-  LevelWork.Token token() {
+  public LevelWork.Token token() {
     return token;
   }
 
-  void token(LevelWork.Token got) {
+  public void token(LevelWork.Token got) {
     token = got;
   }
 }

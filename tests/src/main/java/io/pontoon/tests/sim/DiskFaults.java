@@ -1,6 +1,8 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.List;
 
 /** What goes wrong with disks. A node whose disk fails has to stop; that is no fault of its own. */

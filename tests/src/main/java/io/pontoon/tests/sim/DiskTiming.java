@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.sim.DiskWatcher;
+import io.pontoon.tests.sim.base.SimRandom;
 
 /** What a disk takes for what it is asked. */
 final class DiskTiming implements DiskWatcher {

@@ -2,6 +2,8 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

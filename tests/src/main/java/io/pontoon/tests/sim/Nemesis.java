@@ -4,12 +4,16 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.check.ExpiringKey;
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.NetworkQuality;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Brings the faults about, and at the end sees to it that all is well again. */
-final class Nemesis {
+public final class Nemesis {
   private static final long MILLI = 1_000_000;
 
   /** The slowest rates of clocks that drift, and that drift beyond what leases allow for. */
@@ -41,7 +45,7 @@ final class Nemesis {
   }
 
   /** The lowest rate that any clock may have while these faults may happen; 1 is true. */
-  static double slowestClock(List<Fault> faults) {
+  public static double slowestClock(List<Fault> faults) {
     double slowest = 1;
     for (Fault fault : faults) {
       slowest =
@@ -55,28 +59,28 @@ final class Nemesis {
   }
 
   /** The highest rate that any clock may have while these faults may happen. */
-  static double fastestClock(List<Fault> faults) {
+  public static double fastestClock(List<Fault> faults) {
     double slowest = slowestClock(faults);
     return slowest < DRIFT_SLOW ? BEYOND_FAST : 2 - slowest;
   }
 
   /** The node that a fault of clocks with this seed makes slow; -1: one is fast, or a router. */
-  static int slowed(long seed, int nodes, int routers) {
+  public static int slowed(long seed, int nodes, int routers) {
     SimRandom chance = new SimRandom(seed);
     int process = chance.below(nodes + routers);
     return process < nodes && chance.chance(0.5) ? process : -1;
   }
 
   /** On which of two sides each process is in a partition with this seed: nodes, then routers. */
-  static long sides(long seed) {
+  public static long sides(long seed) {
     return new SimRandom(seed).nextLong();
   }
 
-  int struck() {
+  public int struck() {
     return struck;
   }
 
-  void begin(List<Fault> faults) {
+  public void begin(List<Fault> faults) {
     for (Fault fault : faults) {
       world.at(fault.at(), () -> strike(fault));
     }
@@ -315,12 +319,12 @@ final class Nemesis {
   }
 
   /** When most wall clocks are wrong nobody knows the time but who has gone on counting. */
-  boolean keepsTime() {
+  public boolean keepsTime() {
     return !mostWallsWrong || !struckDown;
   }
 
   /** How long keys may live that were to live so long, by value; null when that cannot be told. */
-  ExpiringKey.Lives lives(Map<String, Long> nanos) {
+  public ExpiringKey.Lives lives(Map<String, Long> nanos) {
     double slowest = slowestClock(world.plan().faults());
     if (slowest < DRIFT_SLOW || !keepsTime()) {
       return null;
@@ -361,7 +365,7 @@ final class Nemesis {
   }
 
   /** Whoever leads the meta group hears it. */
-  void request(MapChange change) {
+  public void request(MapChange change) {
     for (SimNode node : world.nodes()) {
       if (node.core() != null) {
         node.core().lanes().request(change);
@@ -369,12 +373,12 @@ final class Nemesis {
     }
   }
 
-  boolean isHealed() {
+  public boolean isHealed() {
     return healed;
   }
 
   /** All slots to come where they are to be would take long: they stay where they are. */
-  void calm() {
+  public void calm() {
     request(new MapChange.Rebalance(false));
   }
 
@@ -388,7 +392,7 @@ final class Nemesis {
   }
 
   /** Nothing goes wrong from now on, and what was broken is repaired as far as it can be. */
-  void heal() {
+  public void heal() {
     healed = true;
     world.say(() -> "all is healed");
     network.heal();

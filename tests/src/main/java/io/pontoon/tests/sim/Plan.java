@@ -4,7 +4,13 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.tests.check.serial.ConnectionOrder;
+import io.pontoon.tests.sim.base.Disruptions;
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.work.LevelWork;
 import io.pontoon.tests.together.Spread;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +35,7 @@ import java.util.Set;
  * @param workers the number of queue workers
  * @param pipelines the order that clients with pipelines must see; {@code NONE}: there are none
  */
-record Plan(
+public record Plan(
     long seed,
     int nodes,
     int routers,
@@ -55,7 +61,7 @@ record Plan(
     int workers,
     ConnectionOrder pipelines) {
   /** Machines that stand by, for nodes that join. */
-  static final int SPARES = 3;
+  public static final int SPARES = 3;
 
   static final int FIRST_PORT = 7001;
   private static final long MILLI = 1_000_000;
@@ -93,7 +99,7 @@ record Plan(
   }
 
   /** Whether no command may fail: there are no faults, and routers have the default deadline. */
-  boolean isFaultless() {
+  public boolean isFaultless() {
     int standard = RouterConfig.defaults().get(RouterConfig.DEADLINE);
     return faults.isEmpty() && routerConfig.get(RouterConfig.DEADLINE) >= standard;
   }
@@ -163,7 +169,7 @@ record Plan(
         .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
   }
 
-  static Plan draw(long seed, Settings settings) {
+  public static Plan draw(long seed, Settings settings) {
     SimRandom chance = new SimRandom(seed).stream("plan");
     int nodes = settings.nodes();
     SimRandom places = chance.stream("places");
@@ -229,12 +235,12 @@ record Plan(
     return address(id, zones);
   }
 
-  static NodeAddress address(int id, List<String> zones) {
+  public static NodeAddress address(int id, List<String> zones) {
     return new NodeAddress(id, "127.0.0.1", FIRST_PORT + id - 1, zones.get(id - 1));
   }
 
   /** The same world with such a network, such clients, and such routers. */
-  Plan inAHurry(
+  public Plan inAHurry(
       long otherLatency,
       long otherThinkNanos,
       LevelWork.Lookers otherLookers,
@@ -267,7 +273,7 @@ record Plan(
   }
 
   /** The same world with nodes that are set otherwise. */
-  Plan with(NodeConfig others) {
+  public Plan with(NodeConfig others) {
     return new Plan(
         seed,
         nodes,
@@ -296,7 +302,7 @@ record Plan(
   }
 
   /** The same world with other faults. */
-  Plan with(List<Fault> others) {
+  public Plan with(List<Fault> others) {
     return new Plan(
         seed,
         nodes,

@@ -1,10 +1,11 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.HeapBuffers;
 import java.util.ArrayList;
 import java.util.List;
 
 /** One run of a process, from its start to its end. Nothing of it happens after that. */
-final class ProcessRun {
+public final class ProcessRun {
   private final SimWorld world;
   private final SimProcess process;
   private final int number;
@@ -28,7 +29,7 @@ final class ProcessRun {
     this.gossip = thread("gossip");
   }
 
-  SimProcess process() {
+  public SimProcess process() {
     return process;
   }
 
@@ -56,7 +57,7 @@ final class ProcessRun {
     return threads.stream().allMatch(SimThread::isIdle);
   }
 
-  boolean isOver() {
+  public boolean isOver() {
     return over;
   }
 
@@ -68,7 +69,7 @@ final class ProcessRun {
   }
 
   /** When it ended, if it {@linkplain #isOver has}. */
-  long endedAt() {
+  public long endedAt() {
     return endedAt;
   }
 
@@ -102,7 +103,7 @@ final class ProcessRun {
     slowness = factor;
   }
 
-  List<SimConnection.End> ends() {
+  public List<SimConnection.End> ends() {
     return ends;
   }
 

@@ -3,10 +3,11 @@ package io.pontoon.tests.sim;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.protocol.Frame;
-import io.pontoon.node.lane.RaftWire;
+import io.pontoon.node.lane.wire.RaftWire;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.tests.sim.base.FaultKind;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,9 +2,10 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
-import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.tests.check.serial.ConnectionOrder;
+import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.together.Spread;
 import java.util.Arrays;
 

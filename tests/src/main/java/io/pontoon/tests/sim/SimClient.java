@@ -1,11 +1,16 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.ReplyReader;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A client: asks, waits for the answers, thinks, asks again. Reconnects when it must. */
-final class SimClient {
+public final class SimClient {
   private static final long MILLI = 1_000_000;
 
   private final SimWorld world;
@@ -28,7 +33,7 @@ final class SimClient {
   private int connections;
   private final TransactionWork.Part transactions = new TransactionWork.Part();
 
-  SimClient(SimWorld world, int number, Work workload, double pipelined, long thinks) {
+  public SimClient(SimWorld world, int number, Work workload, double pipelined, long thinks) {
     this.world = world;
     this.number = number;
     this.chance = world.chance().stream("client" + number);
@@ -38,47 +43,47 @@ final class SimClient {
     this.connectionState = workload.standing(number);
   }
 
-  SimRandom chance() {
+  public SimRandom chance() {
     return chance;
   }
 
-  int number() {
+  public int number() {
     return number;
   }
 
   /** Changes with each connection that begins or ends. */
-  int connections() {
+  public int connections() {
     return connections;
   }
 
   /** Null while it is not connected. */
-  ClientSockets.Socket socket() {
+  public ClientSockets.Socket socket() {
     return socket;
   }
 
-  TransactionWork.Part transactions() {
+  public TransactionWork.Part transactions() {
     return transactions;
   }
 
-  ConnectionState connectionState() {
+  public ConnectionState connectionState() {
     return connectionState;
   }
 
-  void begin() {
+  public void begin() {
     world.after(chance.around(100 * MILLI), this::work);
   }
 
   /** No new commands of its own from now on. */
-  void rest() {
+  public void rest() {
     resting = true;
   }
 
-  boolean isIdle() {
+  public boolean isIdle() {
     return open.isEmpty() && next.isEmpty();
   }
 
   /** Asks these, one after the other's answer, then says so. */
-  void ask(List<PendingCommand> commands, Runnable then) {
+  public void ask(List<PendingCommand> commands, Runnable then) {
     next.addAll(commands);
     whenDone = then;
     if (open.isEmpty()) {
@@ -87,7 +92,7 @@ final class SimClient {
   }
 
   /** The same at this router or node. */
-  void askAt(SimProcess router, List<PendingCommand> commands, Runnable then) {
+  public void askAt(SimProcess router, List<PendingCommand> commands, Runnable then) {
     if (socket == null || socket.at() != router) {
       hangUp();
       connect(router);
@@ -125,7 +130,7 @@ final class SimClient {
   }
 
   /** Sends these in one piece, whether or not earlier commands are in flight. */
-  void send(List<PendingCommand> commands) {
+  public void send(List<PendingCommand> commands) {
     if (socket == null && !connect()) {
       commands.reversed().forEach(next::addFirst);
       world.after(chance.between(5, 100) * MILLI, this::retry);
@@ -156,7 +161,7 @@ final class SimClient {
   }
 
   /** Returns whether the router took the connection. */
-  boolean connect(SimProcess router) {
+  public boolean connect(SimProcess router) {
     socket = router.connect(this);
     connections++;
     reader = new ReplyReader();
@@ -166,7 +171,7 @@ final class SimClient {
     return socket != null;
   }
 
-  void hangUp() {
+  public void hangUp() {
     if (socket != null) {
       hangUp(socket);
     }

@@ -11,7 +11,7 @@ import io.pontoon.common.protocol.Hello;
 import java.util.ArrayDeque;
 
 /** A connection between two lives: two ends, each on a thread of its own process. */
-final class SimConnection {
+public final class SimConnection {
   private static final int KIND_AT = 8;
   private static final int CRC_AT = 4;
   private static final long STALLED_BYTES_MAX = 8 << 20;
@@ -32,21 +32,21 @@ final class SimConnection {
   }
 
   /** What travels: a frame, a greeting (no bytes), or the end of the stream. */
-  record Packet(byte kind, byte[] bytes, Hello hello, long sum) {
+  public record Packet(byte kind, byte[] bytes, Hello hello, long sum) {
     static final byte END = -1;
 
     static Packet end() {
       return new Packet(END, null, null, 0);
     }
 
-    int length() {
+    public int length() {
       return bytes == null ? 0 : bytes.length;
     }
   }
 
   /** One end. */
-  final class End implements PeerChannel {
-    final ProcessRun processRun;
+  public final class End implements PeerChannel {
+    public final ProcessRun processRun;
     private SimThread thread;
     private PeerTarget target;
     private PeerHandler handler;
@@ -76,7 +76,7 @@ final class SimConnection {
       return this == server;
     }
 
-    End other() {
+    public End other() {
       return this == client ? server : client;
     }
 

@@ -7,6 +7,8 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.tests.sim.base.NetworkQuality;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -21,7 +23,7 @@ import java.util.function.Function;
  * said until it is said again or given up, and, when the weather is bad, losses, repetitions and
  * disorder that TCP would hide.
  */
-final class SimNetwork {
+public final class SimNetwork {
   private static final long MILLI = 1_000_000;
   private static final long CONNECT_TIMEOUT = 1_000 * MILLI;
   private static final long SAID_AGAIN_FIRST = 200 * MILLI;
@@ -66,7 +68,7 @@ final class SimNetwork {
   }
 
   /** The same, with the end that it leaves. */
-  void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
+  public void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
     tap = shown;
   }
 

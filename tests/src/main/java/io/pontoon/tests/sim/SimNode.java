@@ -12,9 +12,10 @@ import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.server.NodeCore;
 import io.pontoon.node.server.NodePorts;
-import io.pontoon.node.server.StartupWorkers;
-import io.pontoon.node.server.WalDriver;
+import io.pontoon.node.server.thread.StartupWorkers;
+import io.pontoon.node.server.thread.WalDriver;
 import io.pontoon.node.wal.Wal;
+import io.pontoon.tests.sim.base.SimFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A machine with a disk that runs a node. */
-final class SimNode extends SimProcess {
+public final class SimNode extends SimProcess {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
   private static final long HAND_OVER = SECOND;
@@ -77,7 +78,7 @@ final class SimNode extends SimProcess {
     disk.watch(timing);
   }
 
-  int id() {
+  public int id() {
     return id;
   }
 
@@ -98,7 +99,7 @@ final class SimNode extends SimProcess {
     moves++;
   }
 
-  int port() {
+  public int port() {
     return config.get(NodeConfig.NODE_PORT) + moves * ADDRESSES_APART;
   }
 
@@ -163,7 +164,7 @@ final class SimNode extends SimProcess {
   }
 
   /** Null while it is down. */
-  NodeCore core() {
+  public NodeCore core() {
     return core;
   }
 
@@ -196,7 +197,7 @@ final class SimNode extends SimProcess {
     stop();
   }
 
-  void downFor(long nanos) {
+  public void downFor(long nanos) {
     downFor = nanos;
   }
 
@@ -258,12 +259,12 @@ final class SimNode extends SimProcess {
   }
 
   /** It has refused to start on its damaged data and will not come back. */
-  boolean isLost() {
+  public boolean isLost() {
     return lost;
   }
 
   @Override
-  void start() {
+  public void start() {
     if (isUp() || lost || retired || world.isOver()) {
       return;
     }

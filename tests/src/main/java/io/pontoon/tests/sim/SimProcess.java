@@ -3,12 +3,13 @@ package io.pontoon.tests.sim;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.List;
 
 /** A node or a router: a machine that may be down, and the one life that it may have now. */
-abstract class SimProcess {
+public abstract class SimProcess {
   /** How a life ends. */
-  enum End {
+  public enum End {
     /** The process is killed; its machine says so to whoever is connected. */
     KILLED,
     /** The machine is gone; nobody hears of it before it is back. */
@@ -43,7 +44,7 @@ abstract class SimProcess {
     return index;
   }
 
-  final String name() {
+  public final String name() {
     return name;
   }
 
@@ -57,7 +58,7 @@ abstract class SimProcess {
   }
 
   /** Null while it is down. */
-  final ProcessRun processRun() {
+  public final ProcessRun processRun() {
     return processRun;
   }
 
@@ -125,7 +126,7 @@ abstract class SimProcess {
   }
 
   /** The life ends now, without a word to anybody inside. */
-  final void die(End how) {
+  public final void die(End how) {
     if (processRun == null) {
       return;
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A machine that runs a router. */
-final class SimRouter extends SimProcess {
+public final class SimRouter extends SimProcess {
   static final int PORT = 6379;
 
   private final RouterConfig config;
@@ -22,7 +22,7 @@ final class SimRouter extends SimProcess {
   }
 
   @Override
-  void start() {
+  public void start() {
     if (isUp()) {
       return;
     }
@@ -54,7 +54,7 @@ final class SimRouter extends SimProcess {
   }
 
   @Override
-  List<SimThread> loops() {
+  public List<SimThread> loops() {
     return loops;
   }
 
@@ -65,7 +65,7 @@ final class SimRouter extends SimProcess {
   }
 
   /** Null while it is down. */
-  RouterCore core() {
+  public RouterCore core() {
     return core;
   }
 

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * taken (the disk above all) is added to the thread's time, which all that it sends and plans
  * counts from, and nothing else runs on it before that has passed.
  */
-final class SimThread implements Scheduler {
+public final class SimThread implements Scheduler {
   /** What any piece of work costs at least, so that time moves on whatever happens. */
   private static final long COST_NANOS = 2_000;
 

@@ -4,7 +4,25 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.tests.check.ConnectionOrder;
+import io.pontoon.tests.check.serial.ConnectionOrder;
+import io.pontoon.tests.sim.base.Disruptions;
+import io.pontoon.tests.sim.base.EventQueue;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.Aftermath;
+import io.pontoon.tests.sim.work.ElementWork;
+import io.pontoon.tests.sim.work.ExpiringWork;
+import io.pontoon.tests.sim.work.Journal;
+import io.pontoon.tests.sim.work.LevelWork;
+import io.pontoon.tests.sim.work.MessageWork;
+import io.pontoon.tests.sim.work.PipelineWork;
+import io.pontoon.tests.sim.work.QueueAudit;
+import io.pontoon.tests.sim.work.QueueClients;
+import io.pontoon.tests.sim.work.QueueKeys;
+import io.pontoon.tests.sim.work.ScanWork;
+import io.pontoon.tests.sim.work.SeveralKeysWork;
+import io.pontoon.tests.sim.work.Workload;
 import io.pontoon.tests.together.Pipelines;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The cluster, its clients and all that happens to them, on one thread, from one seed. */
-final class SimWorld {
+public final class SimWorld {
   /** The host in addresses whose port is a machine's name: its first port. */
   static final String NAMED = "named";
 
@@ -68,7 +86,7 @@ final class SimWorld {
 
   private boolean over;
 
-  SimWorld(Plan plan, Trace trace) {
+  public SimWorld(Plan plan, Trace trace) {
     this.plan = plan;
     this.trace = trace;
     this.chance = new SimRandom(plan.seed()).stream("world");
@@ -111,16 +129,16 @@ final class SimWorld {
   }
 
   /** Adds clients that publish, subscribe and cache; before it runs. */
-  void addMessages() {
+  public void addMessages() {
     messages = new MessageWork(this);
     clients.addAll(messages.clients());
   }
 
-  Plan plan() {
+  public Plan plan() {
     return plan;
   }
 
-  SimRandom chance() {
+  public SimRandom chance() {
     return chance;
   }
 
@@ -128,15 +146,15 @@ final class SimWorld {
     return trace;
   }
 
-  void say(Supplier<String> line) {
+  public void say(Supplier<String> line) {
     trace.say(now(), line);
   }
 
-  SimNetwork network() {
+  public SimNetwork network() {
     return network;
   }
 
-  Watch watch() {
+  public Watch watch() {
     return watch;
   }
 
@@ -144,17 +162,17 @@ final class SimWorld {
     return promises;
   }
 
-  Journal journal() {
+  public Journal journal() {
     return journal;
   }
 
   /** Those that belong to the cluster now. */
-  List<SimNode> nodes() {
+  public List<SimNode> nodes() {
     return nodes;
   }
 
   /** All there are. */
-  List<SimNode> machines() {
+  public List<SimNode> machines() {
     return machines;
   }
 
@@ -181,7 +199,7 @@ final class SimWorld {
   }
 
   /** A machine that stands by starts, and joins; null when there is none. */
-  SimNode joins() {
+  public SimNode joins() {
     for (SimNode machine : machines) {
       if (!nodes.contains(machine) && !machine.isRetired()) {
         machine.joinsBy(addresses());
@@ -201,7 +219,7 @@ final class SimWorld {
     }
   }
 
-  List<SimRouter> routers() {
+  public List<SimRouter> routers() {
     return routers;
   }
 
@@ -210,11 +228,11 @@ final class SimWorld {
     return processes;
   }
 
-  Nemesis nemesis() {
+  public Nemesis nemesis() {
     return nemesis;
   }
 
-  Disruptions disruptions() {
+  public Disruptions disruptions() {
     return disruptions;
   }
 
@@ -233,41 +251,41 @@ final class SimWorld {
   }
 
   /** Where a client goes. */
-  SimProcess server(SimRandom by) {
+  public SimProcess server(SimRandom by) {
     return plan.nodesServe() && by.chance(0.5) ? nodes.get(by.below(nodes.size())) : router(by);
   }
 
-  SimRouter router(SimRandom by) {
+  public SimRouter router(SimRandom by) {
     return routers.get(by.below(routers.size()));
   }
 
-  void undecided(String what) {
+  public void undecided(String what) {
     undecided.add(what);
   }
 
-  List<String> undecided() {
+  public List<String> undecided() {
     return undecided;
   }
 
   /** When the event in hand happens. */
-  long time() {
+  public long time() {
     return time;
   }
 
   /** That, and what the work in hand has taken so far. */
-  long now() {
+  public long now() {
     return current == null ? time : time + current.spent;
   }
 
-  long turned() {
+  public long turned() {
     return turned;
   }
 
-  void at(long when, Runnable what) {
+  public void at(long when, Runnable what) {
     events.add(Math.max(when, time), what);
   }
 
-  void after(long nanos, Runnable what) {
+  public void after(long nanos, Runnable what) {
     at(now() + nanos, what);
   }
 
@@ -296,7 +314,7 @@ final class SimWorld {
   }
 
   /** Does a piece of work; false when its process did not outlive it. */
-  boolean run(SimThread thread, Runnable work) {
+  public boolean run(SimThread thread, Runnable work) {
     current = thread;
     try {
       boolean powered = run(work);
@@ -373,7 +391,7 @@ final class SimWorld {
   }
 
   /** Goes on until then. */
-  void until(long when) {
+  public void until(long when) {
     horizon = when;
     while (!events.isEmpty() && events.firstTime() <= when) {
       time = events.firstTime();
@@ -395,7 +413,7 @@ final class SimWorld {
         });
   }
 
-  void fail(String kind, String form, Object... seen) {
+  public void fail(String kind, String form, Object... seen) {
     fail(new SimFailure(kind, String.format(Locale.ROOT, form, seen)));
   }
 
@@ -407,7 +425,7 @@ final class SimWorld {
     }
   }
 
-  void run() {
+  public void run() {
     for (SimNode node : nodes) {
       after(chance.between(0, 200) * MILLI, node::start);
     }
@@ -467,13 +485,13 @@ final class SimWorld {
   }
 
   /** Frees what is outside of the heap, however the world ended. */
-  void close() {
+  public void close() {
     over = true;
     processes.forEach(process -> process.die(SimProcess.End.KILLED));
   }
 
   /** Some key that this group holds; null when it has no slot. */
-  String keyOf(int group) {
+  public String keyOf(int group) {
     ClusterMap map = watch.map();
     if (map.slots().count(group) == 0) {
       return null;
@@ -491,7 +509,7 @@ final class SimWorld {
     return scans;
   }
 
-  Workload workload() {
+  public Workload workload() {
     return workload;
   }
 
@@ -509,7 +527,7 @@ final class SimWorld {
         : Stream.concat(keys.stream(), QueueKeys.ALL.stream()).toList();
   }
 
-  long commands() {
+  public long commands() {
     long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
     asked += pipelines == null ? 0 : pipelines.history().answered();
     return messages == null ? asked : messages.judged();

@@ -1,5 +1,9 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.TreeSet;
@@ -9,7 +13,7 @@ import java.util.TreeSet;
  * together are always alike, and a counter that is read, watched and set by hand never takes the
  * same step twice.
  */
-final class TransactionWork {
+public final class TransactionWork {
   private static final String PAIR = "{transactions}pair";
   private static final String COUNTER = "{transactions}counter";
   private static final int PAIRS = 2;
@@ -21,23 +25,23 @@ final class TransactionWork {
   private long values;
 
   /** One client's part in it: what it sends next, in one write with what follows. */
-  static final class Part {
+  public static final class Part {
     private final ArrayDeque<PendingCommand> next = new ArrayDeque<>();
     private String counter;
     private long seen = -1;
     private int connection;
 
-    boolean hasNext() {
+    public boolean hasNext() {
       return !next.isEmpty();
     }
 
-    PendingCommand next() {
+    public PendingCommand next() {
       return next.poll();
     }
   }
 
   /** Fills the client's part with the commands of one transaction, or of a watch before one. */
-  void begin(SimClient client, Part part) {
+  public void begin(SimClient client, Part part) {
     SimRandom chance = client.chance();
     String pair = PAIR + chance.below(PAIRS);
     boolean watches = part.connection == client.connections();
@@ -127,18 +131,18 @@ final class TransactionWork {
     }
 
     @Override
-    void sent() {
+    public void sent() {
       // nothing is remembered
     }
 
     @Override
-    void replied(Reply reply) {
+    public void replied(Reply reply) {
       hearing.hear(reply);
       wasAnswered();
     }
 
     @Override
-    void lost() {
+    public void lost() {
       // whatever became of it, the pair is alike and the step was taken once
     }
   }

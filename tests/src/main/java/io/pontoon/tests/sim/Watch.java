@@ -2,9 +2,10 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.Lane;
-import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.check.Operation;
+import io.pontoon.tests.sim.base.SimFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Looks at every replica after each piece of work, and says so when a promise is broken. */
-final class Watch {
+public final class Watch {
   private final SimWorld world;
   private final Map<Integer, GroupTruth> groups = new TreeMap<>();
 
@@ -34,7 +35,7 @@ final class Watch {
   }
 
   /** Whether such a replica may have served a read of this time. */
-  boolean mayBeOfRemoved(Operation read) {
+  public boolean mayBeOfRemoved(Operation read) {
     Long since = removedWorked.ceiling(read.invoked());
     return since != null && since <= read.returned();
   }
@@ -112,12 +113,12 @@ final class Watch {
   }
 
   /** The map as some node has it. */
-  ClusterMap map() {
+  public ClusterMap map() {
     return replicas.keySet().iterator().next().core().map();
   }
 
   /** A node that leads a group, by its own belief; null when there is none. */
-  SimNode leaderOf(int group) {
+  public SimNode leaderOf(int group) {
     for (Map.Entry<SimNode, List<ReplicaWatch>> entry : replicas.entrySet()) {
       for (ReplicaWatch replica : entry.getValue()) {
         if (replica.shard().group() == group && replica.shard().leads()) {
@@ -129,7 +130,7 @@ final class Watch {
   }
 
   /** The replicas of a group on nodes that are up. */
-  List<Replica> replicasOf(int group) {
+  public List<Replica> replicasOf(int group) {
     List<Replica> found = new ArrayList<>();
     for (List<ReplicaWatch> watched : replicas.values()) {
       for (ReplicaWatch replica : watched) {
@@ -142,7 +143,7 @@ final class Watch {
   }
 
   /** At the end: every replica that lives is as far as the others, and all states are equal. */
-  void checkEqual() {
+  public void checkEqual() {
     for (List<ReplicaWatch> watched : replicas.values()) {
       watched.forEach(ReplicaWatch::checkState);
     }

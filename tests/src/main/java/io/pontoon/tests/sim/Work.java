@@ -1,10 +1,13 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Where a client takes its commands from. */
-interface Work {
+public interface Work {
   /** Whether this client speaks of levels, and then for what it says of them; else null. */
   default ConnectionState standing(int client) {
     return null;

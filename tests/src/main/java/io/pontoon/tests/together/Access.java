@@ -1,9 +1,9 @@
 package io.pontoon.tests.together;
 
 import io.pontoon.ops.client.Reply;
-import io.pontoon.tests.check.Transaction.Append;
-import io.pontoon.tests.check.Transaction.Read;
-import io.pontoon.tests.check.Transaction.Step;
+import io.pontoon.tests.check.serial.Transaction.Append;
+import io.pontoon.tests.check.serial.Transaction.Read;
+import io.pontoon.tests.check.serial.Transaction.Step;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -1,15 +1,15 @@
 package io.pontoon.tests.together;
 
 import io.pontoon.ops.client.Reply;
-import io.pontoon.tests.check.Anomaly;
 import io.pontoon.tests.check.History;
 import io.pontoon.tests.check.Operation;
 import io.pontoon.tests.check.Operation.Fate;
-import io.pontoon.tests.check.Serializability;
-import io.pontoon.tests.check.Transaction;
-import io.pontoon.tests.check.Transaction.Append;
-import io.pontoon.tests.check.Transaction.Read;
-import io.pontoon.tests.check.Transaction.Step;
+import io.pontoon.tests.check.serial.Anomaly;
+import io.pontoon.tests.check.serial.Serializability;
+import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.check.serial.Transaction.Append;
+import io.pontoon.tests.check.serial.Transaction.Read;
+import io.pontoon.tests.check.serial.Transaction.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

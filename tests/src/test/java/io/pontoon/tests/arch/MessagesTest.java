@@ -12,7 +12,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.SlotOwners;
-import io.pontoon.node.replica.KeyRanks;
+import io.pontoon.node.replica.machine.KeyRanks;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;

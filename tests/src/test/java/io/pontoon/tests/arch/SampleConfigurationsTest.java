@@ -2,10 +2,10 @@ package io.pontoon.tests.arch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.common.config.FsyncPolicy;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.config.Switch;
+import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.Switch;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

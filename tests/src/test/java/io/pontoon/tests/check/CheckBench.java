@@ -1,6 +1,8 @@
 package io.pontoon.tests.check;
 
 import io.pontoon.tests.check.Operation.Action;
+import io.pontoon.tests.check.serial.Serializability;
+import io.pontoon.tests.check.serial.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

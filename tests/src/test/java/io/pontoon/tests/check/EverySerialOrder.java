@@ -1,15 +1,16 @@
 package io.pontoon.tests.check;
 
-import io.pontoon.tests.check.Transaction.Append;
-import io.pontoon.tests.check.Transaction.Read;
-import io.pontoon.tests.check.Transaction.Step;
+import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.check.serial.Transaction.Append;
+import io.pontoon.tests.check.serial.Transaction.Read;
+import io.pontoon.tests.check.serial.Transaction.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Tries every order of a few transactions: slow, and too simple to be wrong. */
-final class EverySerialOrder {
+public final class EverySerialOrder {
   private final List<Transaction> history;
   private final boolean[] done;
 
@@ -18,7 +19,7 @@ final class EverySerialOrder {
     this.done = new boolean[this.history.size()];
   }
 
-  static boolean explains(List<Transaction> history) {
+  public static boolean explains(List<Transaction> history) {
     return new EverySerialOrder(history).from(new HashMap<>());
   }
 

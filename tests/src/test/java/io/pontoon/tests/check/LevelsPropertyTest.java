@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.check.Operation.Action;
 import io.pontoon.tests.check.Operation.Fate;
+import io.pontoon.tests.check.level.LevelFinding;
+import io.pontoon.tests.check.level.Levels;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -1,9 +1,10 @@
 package io.pontoon.tests.check;
 
 import io.pontoon.tests.check.Operation.Fate;
-import io.pontoon.tests.check.Transaction.Append;
-import io.pontoon.tests.check.Transaction.Read;
-import io.pontoon.tests.check.Transaction.Step;
+import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.check.serial.Transaction.Append;
+import io.pontoon.tests.check.serial.Transaction.Read;
+import io.pontoon.tests.check.serial.Transaction.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,14 +12,14 @@ import java.util.Map;
 import java.util.Random;
 
 /** Changes answers in a history, so that it may be wrong. */
-final class Spoiler {
+public final class Spoiler {
   private Spoiler() {}
 
   /**
    * One answer of one transaction, or what its client knows of it; but the last one stays answered,
    * so that every list is read in the end.
    */
-  static void spoil(List<Transaction> history, Random random) {
+  public static void spoil(List<Transaction> history, Random random) {
     int at = random.nextInt(history.size());
     Transaction before = history.get(at);
     if (!before.answered()) {
@@ -68,7 +69,7 @@ final class Spoiler {
   }
 
   /** One transaction no longer reads an element whose transaction was answered before its call. */
-  static void makeStale(List<Transaction> history, Random random) {
+  public static void makeStale(List<Transaction> history, Random random) {
     Map<String, Long> answered = new HashMap<>();
     for (Transaction transaction : history) {
       for (Step step : transaction.steps()) {

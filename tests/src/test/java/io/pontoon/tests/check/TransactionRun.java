@@ -1,9 +1,10 @@
 package io.pontoon.tests.check;
 
 import io.pontoon.tests.check.Operation.Fate;
-import io.pontoon.tests.check.Transaction.Append;
-import io.pontoon.tests.check.Transaction.Read;
-import io.pontoon.tests.check.Transaction.Step;
+import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.check.serial.Transaction.Append;
+import io.pontoon.tests.check.serial.Transaction.Read;
+import io.pontoon.tests.check.serial.Transaction.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  * Transactions as one machine answers them, each at one instant between its call and its answer;
  * the last one reads every list.
  */
-final class TransactionRun {
+public final class TransactionRun {
   private static final int STEPS_MAX = 4;
 
   private final Random random;
@@ -33,7 +34,7 @@ final class TransactionRun {
    * @param clients each has one transaction under way
    * @param lists for so many transactions, then others take their place
    */
-  static List<Transaction> of(int transactions, int clients, int lists, Random random) {
+  public static List<Transaction> of(int transactions, int clients, int lists, Random random) {
     TransactionRun run = new TransactionRun(random);
     List<Slot> slots = new ArrayList<>();
     long[] free = new long[clients];

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.backup.BackupFile;
+import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.ops.transfer.BackupFile;
-import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;

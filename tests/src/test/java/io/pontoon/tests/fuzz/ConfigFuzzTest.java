@@ -2,7 +2,7 @@ package io.pontoon.tests.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Setting;

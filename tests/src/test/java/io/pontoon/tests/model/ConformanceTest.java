@@ -9,7 +9,7 @@ import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestSeed;
-import io.pontoon.tests.sim.Shrinker;
+import io.pontoon.tests.sim.run.Shrinker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

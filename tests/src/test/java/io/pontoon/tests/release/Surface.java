@@ -2,7 +2,7 @@ package io.pontoon.tests.release;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.ConfigOption;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;

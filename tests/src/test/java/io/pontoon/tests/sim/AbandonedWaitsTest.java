@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.sim.work.KeptWaits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.Trace;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.run.Simulation;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

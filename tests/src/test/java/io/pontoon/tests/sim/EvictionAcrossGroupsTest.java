@@ -2,8 +2,8 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.Trace;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

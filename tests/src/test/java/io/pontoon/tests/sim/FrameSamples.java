@@ -1,6 +1,8 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.run.Simulation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

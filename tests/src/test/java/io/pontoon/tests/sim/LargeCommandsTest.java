@@ -7,7 +7,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.node.command.Uploads;
 import io.pontoon.node.meta.MapChange;
-import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.harness.TestSeed;
 import java.util.Iterator;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.meta.MapChange;
-import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.harness.TestSeed;
 import java.util.List;
 import java.util.stream.LongStream;

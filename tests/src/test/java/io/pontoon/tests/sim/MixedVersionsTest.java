@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.Trace;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -163,17 +168,17 @@ final class MixedVersionsTest {
     }
 
     @Override
-    void sent() {
+    public void sent() {
       // nothing is remembered
     }
 
     @Override
-    void replied(Reply reply) {
+    public void replied(Reply reply) {
       then.accept(reply);
     }
 
     @Override
-    void lost() {
+    public void lost() {
       // it is asked again
     }
   }

@@ -3,13 +3,14 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.pontoon.common.config.EvictionPolicy;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.tests.sim.base.SimFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

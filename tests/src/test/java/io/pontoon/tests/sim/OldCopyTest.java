@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.config.FsyncPolicy;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.choice.FsyncPolicy;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.replica.KeyspaceStateMachine;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.tests.harness.TestSeed;
 import java.nio.charset.StandardCharsets;

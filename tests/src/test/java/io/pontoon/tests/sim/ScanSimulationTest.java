@@ -3,6 +3,9 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.sim.run.ScanSimulation;
+import io.pontoon.tests.sim.run.Simulation;
+import io.pontoon.tests.sim.work.ScanWork;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

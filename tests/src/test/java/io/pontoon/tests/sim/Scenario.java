@@ -8,6 +8,12 @@ import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.base.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -190,17 +196,17 @@ abstract class Scenario {
     }
 
     @Override
-    void sent() {
+    public void sent() {
       // only its reply is judged
     }
 
     @Override
-    void replied(Reply heard) {
+    public void replied(Reply heard) {
       reply = heard.toString();
     }
 
     @Override
-    void lost() {
+    public void lost() {
       reply = "a lost connection";
     }
   }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.run.SeveralKeysSimulation;
+import io.pontoon.tests.sim.run.Simulation;
 import io.pontoon.tests.together.Spread;
 import java.util.List;
 import java.util.stream.LongStream;

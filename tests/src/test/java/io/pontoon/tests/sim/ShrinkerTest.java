@@ -3,6 +3,11 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.run.Shrinker;
+import io.pontoon.tests.sim.run.Simulation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

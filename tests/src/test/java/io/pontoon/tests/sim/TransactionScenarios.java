@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.message.ChannelKind;
-import io.pontoon.node.replica.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.tests.sim.base.SimFailure;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

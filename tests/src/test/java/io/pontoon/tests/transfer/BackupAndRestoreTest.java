@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
+import io.pontoon.ops.backup.BackupFile;
+import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.ops.transfer.BackupFile;
-import io.pontoon.ops.transfer.BackupSummary;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;

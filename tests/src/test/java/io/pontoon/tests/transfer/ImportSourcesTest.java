@@ -9,7 +9,7 @@ import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
-import io.pontoon.ops.transfer.TransferReport;
+import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.TestSeed;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.backup.BackupFile;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.ops.transfer.BackupFile;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
-import io.pontoon.ops.transfer.TransferReport;
+import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;

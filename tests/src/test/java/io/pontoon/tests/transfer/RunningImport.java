@@ -10,7 +10,7 @@ import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.ops.transfer.LiveImport;
-import io.pontoon.ops.transfer.TransferReport;
+import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Target;
 import java.io.PrintWriter;

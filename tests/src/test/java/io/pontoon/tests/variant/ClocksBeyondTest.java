@@ -53,7 +53,7 @@ class ClocksBeyondTest {
   @Test
   void strongReadsMayBeStaleAndNothingElse(TestReporter reporter)
       throws ReflectiveOperationException {
-    SortedMap<Long, String> seen = Hunt.all("io.pontoon.tests.sim.BeyondSimulation", BLIND);
+    SortedMap<Long, String> seen = Hunt.all("io.pontoon.tests.sim.run.BeyondSimulation", BLIND);
     reporter.publishEntry("seen", seen.toString());
     assertFalse(seen.isEmpty(), "no read was stale: the worlds are too mild");
     // The judge looks at STRONG reads last: whatever else is wrong would be told in their place.

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong in a node or a router, as the clients and all replicas together see it. */
 final class ClusterVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.Simulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.Simulation";
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String ROUTE = "router/src/main/java/io/pontoon/router/cluster/";
   private static final String SAFETY =

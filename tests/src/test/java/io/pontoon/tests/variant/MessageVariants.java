@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong with messages, keyspace events and invalidations. */
 final class MessageVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.MessageSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.MessageSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String ROUTER = "router/src/main/java/io/pontoon/router/";

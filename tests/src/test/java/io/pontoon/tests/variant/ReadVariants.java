@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong with reads at their levels, as clients that choose them see it. */
 final class ReadVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.LevelledSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.LevelledSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String ROUTER = "router/src/main/java/io/pontoon/router/";

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong while the prefix rules change. */
 final class RuleVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.RulesSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.RulesSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
 

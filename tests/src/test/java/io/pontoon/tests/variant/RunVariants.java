@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong with the order of a connection's pipeline. */
 final class RunVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.PipelineSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.PipelineSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String PIPELINE = "router/src/main/java/io/pontoon/router/pipeline/";

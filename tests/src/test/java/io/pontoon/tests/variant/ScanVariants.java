@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Bugs that make a scan miss keys when placement changes. */
 final class ScanVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.ScanSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.ScanSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String SCATTER = "router/src/main/java/io/pontoon/router/scatter/";

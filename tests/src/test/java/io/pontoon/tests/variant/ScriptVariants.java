@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What may go wrong with scripts. */
 final class ScriptVariants {
-  static final String SIMULATION = "io.pontoon.tests.sim.ScriptSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.ScriptSimulation";
 
   private static final String COMMANDS = "node/src/main/java/io/pontoon/node/command/internal/";
   private static final String PLAN =

@@ -13,7 +13,7 @@ final class TransactionVariants {
       "^(a wrong sum|half a|a later write|a lost|an item|a write not once|a wrong"
           + " outcome|G[012-]|aborted read|lost append|doubled|incompatible order|internal)";
 
-  static final String SIMULATION = "io.pontoon.tests.sim.SeveralKeysSimulation";
+  static final String SIMULATION = "io.pontoon.tests.sim.run.SeveralKeysSimulation";
 
   static final String SCENARIOS = "io.pontoon.tests.sim.TransactionScenarios";
 
@@ -253,7 +253,7 @@ final class TransactionVariants {
                   ROUTER + "dispatch/CrossGroupPath.java",
                   "WATCH -> Transactions.PARTED",
                   "WATCH ->"
-                      + " io.pontoon.router.cluster.Failure.of(KeyGroups.crossSlot(spec)).reply()",
+                      + " io.pontoon.router.cluster.reply.Failure.of(KeyGroups.crossSlot(spec)).reply()",
                   10,
                   "WATCH .* was: <-")
               .under("watched-keys-split", 0),

@@ -8,7 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.key.ScanCommands;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 
 /** HSCAN, SSCAN and ZSCAN: the elements of a collection, some at each call. */
 public final class CollectionScan {

@@ -3,14 +3,14 @@ package io.pontoon.node.command.dump;
 import io.pontoon.common.rdb.StreamWriter;
 import io.pontoon.common.rdb.TargetSpecific;
 import io.pontoon.common.rdb.ValueWriter;
-import io.pontoon.node.store.StreamConsumer;
-import io.pontoon.node.store.StreamEntries;
-import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.StreamProducers;
 import io.pontoon.node.store.StreamProducers.Message;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamConsumer;
+import io.pontoon.node.store.encoding.StreamEntries;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /** Writes a stream as {@link ValueDump} does with other values. */
-final class StreamDump {
+public final class StreamDump {
   private final Streams stream;
   private final StreamWriter writer;
 

@@ -13,7 +13,7 @@ import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 

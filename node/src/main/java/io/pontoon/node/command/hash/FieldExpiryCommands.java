@@ -3,7 +3,7 @@ package io.pontoon.node.command.hash;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
-import static io.pontoon.node.store.ValueType.HASH;
+import static io.pontoon.node.store.index.ValueType.HASH;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;

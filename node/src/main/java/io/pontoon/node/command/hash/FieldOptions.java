@@ -6,7 +6,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 
 /**
  * What stands behind the key in commands about fields that expire: FIELDS with their number and

@@ -3,7 +3,7 @@ package io.pontoon.node.command.hash;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
-import static io.pontoon.node.store.ValueType.HASH;
+import static io.pontoon.node.store.index.ValueType.HASH;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
@@ -15,7 +15,7 @@ import io.pontoon.node.command.collection.CollectionScan;
 import io.pontoon.node.command.collection.RandomElements;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Hashes.FieldVisitor;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 

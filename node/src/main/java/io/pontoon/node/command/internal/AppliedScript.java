@@ -1,15 +1,15 @@
 package io.pontoon.node.command.internal;
 
 import io.pontoon.common.acl.Permissions;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Invocation;

@@ -2,18 +2,18 @@ package io.pontoon.node.command.internal;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.Blocked;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.blocked.WaitKind;
+import io.pontoon.node.blocked.WaitQueue;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.command.WaitKind;
-import io.pontoon.node.command.WaitQueue;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,10 +3,10 @@ package io.pontoon.node.command.internal;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
-import io.pontoon.common.command.WriteNumber;
+import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Hashes;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 
 /**

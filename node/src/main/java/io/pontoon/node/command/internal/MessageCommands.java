@@ -14,7 +14,7 @@ import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.message.Mailbox;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.message.SubscriptionTable;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.pontoon.node.command.internal;
 
 import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.command.PartHeader;
+import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.message.Notice;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.LockRequest;

@@ -1,16 +1,16 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.Blocked;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.CommandTrace;
-import io.pontoon.common.command.LockWait;
-import io.pontoon.common.command.Outcome;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.Outcome;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.BatchOutcomes;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.Transactions.Id;
 import io.pontoon.node.transaction.Transactions.State;

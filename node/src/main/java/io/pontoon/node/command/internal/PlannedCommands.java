@@ -1,10 +1,10 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.Conditions;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;

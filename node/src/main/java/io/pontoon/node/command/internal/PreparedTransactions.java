@@ -1,15 +1,15 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.BlockedCommands;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.key.DatabaseCommands;
 import io.pontoon.node.store.Keyspace;

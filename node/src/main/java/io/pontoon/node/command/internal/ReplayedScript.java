@@ -1,10 +1,10 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;

@@ -2,7 +2,7 @@ package io.pontoon.node.command.internal;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;

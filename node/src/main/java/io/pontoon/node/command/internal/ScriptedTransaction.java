@@ -1,13 +1,13 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.CommandRunner;

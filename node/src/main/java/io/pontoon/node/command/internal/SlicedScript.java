@@ -1,9 +1,9 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.pontoon.node.command.internal;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ForeignKeys;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
@@ -14,8 +14,8 @@ import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.StagedValues;
-import io.pontoon.node.store.StagedValues.Position;
+import io.pontoon.node.store.staging.StagedValues;
+import io.pontoon.node.store.staging.StagedValues.Position;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.pontoon.node.command.key;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.CatalogKey;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;

@@ -4,7 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 
 /** Keys as such: https://redis.io/docs/latest/commands/?group=generic. */
 public final class KeyCommands {

@@ -6,7 +6,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Hashes;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.util.Arrays;
 
 /**

@@ -2,7 +2,7 @@ package io.pontoon.node.command.key;
 
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Lists;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 
 /** Whether Redis 7.2 would keep a list as one listpack, had its elements been pushed one by one. */
 final class ListEncoding {

@@ -9,8 +9,8 @@ import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.dump.ValueDump;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.Numbers;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.encoding.Numbers;
+import io.pontoon.node.store.index.ValueType;
 import java.util.Locale;
 
 /**

@@ -3,14 +3,14 @@ package io.pontoon.node.command.key;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.Glob;
-import io.pontoon.common.command.GroupCursor;
-import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.command.wire.GroupCursor;
+import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.pontoon.node.command.key;
 
-import io.pontoon.common.command.GroupCursor;
-import io.pontoon.common.command.ScanRange;
+import io.pontoon.common.command.wire.GroupCursor;
+import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
 import org.jspecify.annotations.NullMarked;

@@ -10,7 +10,7 @@ import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.SortedSets;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.pontoon.node.command.list;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.LIST;
+import static io.pontoon.node.store.index.ValueType.LIST;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;

@@ -2,7 +2,7 @@ package io.pontoon.node.command.set;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.SET;
+import static io.pontoon.node.store.index.ValueType.SET;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;

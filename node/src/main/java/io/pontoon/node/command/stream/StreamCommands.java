@@ -2,16 +2,16 @@ package io.pontoon.node.command.stream;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STREAM;
+import static io.pontoon.node.store.index.ValueType.STREAM;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.StreamEntries;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamEntries;
+import io.pontoon.node.store.encoding.StreamId;
 
 /**
  * Streams and their entries: https://redis.io/docs/latest/commands/?group=stream. What concerns

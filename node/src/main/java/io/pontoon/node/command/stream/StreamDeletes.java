@@ -2,15 +2,15 @@ package io.pontoon.node.command.stream;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STREAM;
+import static io.pontoon.node.store.index.ValueType.STREAM;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.stream.StreamReferences.Policy;
-import io.pontoon.node.store.StreamGroup;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.pontoon.node.command.stream;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STREAM;
+import static io.pontoon.node.store.index.ValueType.STREAM;
 
 import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
@@ -10,11 +10,11 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.StreamProducers;
 import io.pontoon.node.store.StreamProducers.Message;
 import io.pontoon.node.store.StreamProducers.State;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;

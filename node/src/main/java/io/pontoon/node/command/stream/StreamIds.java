@@ -2,7 +2,7 @@ package io.pontoon.node.command.stream;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.StreamId;
+import io.pontoon.node.store.encoding.StreamId;
 
 /** Ids of a stream's entries as clients write them. Where they are wrong the error is the reply. */
 final class StreamIds {

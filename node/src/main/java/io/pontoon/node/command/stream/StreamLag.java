@@ -1,8 +1,8 @@
 package io.pontoon.node.command.stream;
 
-import io.pontoon.node.store.StreamGroup;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
 
 /**
  * How many of a stream's entries a group has read, and how many it has not: known as long as no

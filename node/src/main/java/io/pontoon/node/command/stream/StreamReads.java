@@ -2,20 +2,20 @@ package io.pontoon.node.command.stream;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STREAM;
+import static io.pontoon.node.store.index.ValueType.STREAM;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.StreamConsumer;
-import io.pontoon.node.store.StreamEntries;
-import io.pontoon.node.store.StreamGroup;
 import io.pontoon.node.store.StreamGroups;
-import io.pontoon.node.store.StreamId;
-import io.pontoon.node.store.StreamPending;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamConsumer;
+import io.pontoon.node.store.encoding.StreamEntries;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.encoding.StreamPending;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.pontoon.node.command.stream;
 
 import io.pontoon.common.resp.Args;
-import io.pontoon.node.store.StreamGroup;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

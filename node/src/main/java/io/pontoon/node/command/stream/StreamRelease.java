@@ -2,10 +2,10 @@ package io.pontoon.node.command.stream;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.StreamGroup;
-import io.pontoon.node.store.StreamId;
-import io.pontoon.node.store.StreamPending;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamGroup;
+import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.encoding.StreamPending;
 import org.jspecify.annotations.NullMarked;
 
 /** XNACK: entries stay pending but lose their consumer, so any other can claim them at once. */

@@ -4,8 +4,8 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.stream.StreamReferences.Policy;
-import io.pontoon.node.store.StreamId;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 

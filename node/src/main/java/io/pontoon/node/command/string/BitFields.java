@@ -2,12 +2,12 @@ package io.pontoon.node.command.string;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STRING;
+import static io.pontoon.node.store.index.ValueType.STRING;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 

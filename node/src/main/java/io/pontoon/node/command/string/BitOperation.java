@@ -3,7 +3,7 @@ package io.pontoon.node.command.string;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
-import static io.pontoon.node.store.ValueType.STRING;
+import static io.pontoon.node.store.index.ValueType.STRING;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;

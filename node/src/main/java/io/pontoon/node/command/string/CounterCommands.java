@@ -3,13 +3,13 @@ package io.pontoon.node.command.string;
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
-import static io.pontoon.node.store.ValueType.STRING;
+import static io.pontoon.node.store.index.ValueType.STRING;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ExtendedFloat;
-import io.pontoon.node.store.Numbers;
+import io.pontoon.node.store.encoding.Numbers;
 import java.nio.charset.StandardCharsets;
 
 /** Numbers in strings: INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */

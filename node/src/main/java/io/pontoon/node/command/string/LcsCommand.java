@@ -6,7 +6,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.index.ValueType;
 
 /**
  * LCS: https://redis.io/docs/latest/commands/lcs/. The textbook table, walked back from its end as

@@ -2,7 +2,7 @@ package io.pontoon.node.command.string;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.STRING;
+import static io.pontoon.node.store.index.ValueType.STRING;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;

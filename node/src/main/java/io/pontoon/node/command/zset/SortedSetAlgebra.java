@@ -1,8 +1,8 @@
 package io.pontoon.node.command.zset;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.SET;
-import static io.pontoon.node.store.ValueType.SORTED_SET;
+import static io.pontoon.node.store.index.ValueType.SET;
+import static io.pontoon.node.store.index.ValueType.SORTED_SET;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
@@ -10,10 +10,10 @@ import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Exclusion;
-import io.pontoon.node.store.MemberScores;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
-import io.pontoon.node.store.ValueType;
+import io.pontoon.node.store.encoding.MemberScores;
+import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.pontoon.node.command.zset;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.SORTED_SET;
+import static io.pontoon.node.store.index.ValueType.SORTED_SET;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;

@@ -1,12 +1,12 @@
 package io.pontoon.node.command.zset;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.ValueType.SORTED_SET;
+import static io.pontoon.node.store.index.ValueType.SORTED_SET;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.MemberScores;
 import io.pontoon.node.store.SortedSets;
+import io.pontoon.node.store.encoding.MemberScores;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

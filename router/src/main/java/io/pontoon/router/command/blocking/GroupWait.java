@@ -1,10 +1,10 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.Blocked;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.OutcomeToken;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.RouterLoop;
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,9 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.Blocked;
-import io.pontoon.common.command.Outcome;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Outcome;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;

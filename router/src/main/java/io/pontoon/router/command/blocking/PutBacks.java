@@ -1,16 +1,16 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ClientReads;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.scatter.CommandList;
 import java.util.ArrayList;

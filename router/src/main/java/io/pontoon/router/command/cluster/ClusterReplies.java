@@ -8,7 +8,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.router.command.cluster.ClusterMasters.Master;
-import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;

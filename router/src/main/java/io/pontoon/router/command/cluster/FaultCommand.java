@@ -7,7 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.FaultRequests.Result;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.status.ReplyValue;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.pontoon.router.command.pubsub;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.TrackingOptions;
 import io.pontoon.router.request.ClientContext;

@@ -1,7 +1,7 @@
 package io.pontoon.router.command.script;
 
 import io.pontoon.common.script.Invocation;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;

@@ -1,10 +1,10 @@
 package io.pontoon.router.command.script;
 
-import io.pontoon.common.command.CommandCodec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.script.Invocation;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;

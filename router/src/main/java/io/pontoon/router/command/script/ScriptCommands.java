@@ -1,6 +1,5 @@
 package io.pontoon.router.command.script;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
@@ -8,12 +7,13 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;

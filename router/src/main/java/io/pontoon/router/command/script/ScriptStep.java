@@ -1,8 +1,8 @@
 package io.pontoon.router.command.script;
 
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.ScriptRefusal;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.ClientContext;

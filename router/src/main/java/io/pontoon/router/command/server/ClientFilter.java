@@ -2,7 +2,7 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.state.ClientState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;

@@ -1,18 +1,18 @@
 package io.pontoon.router.command.server;
 
 import io.pontoon.common.acl.User;
-import io.pontoon.common.command.ConfigOption;
 import io.pontoon.common.command.Glob;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.AuthConfig;
-import io.pontoon.common.config.CommandOrder;
 import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.TlsConfig;
+import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.auth.Account;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;

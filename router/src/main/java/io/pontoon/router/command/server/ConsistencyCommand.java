@@ -3,18 +3,18 @@ package io.pontoon.router.command.server;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.ConsistencySyntax;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.WaitSyntax;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.ClientState;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
+import io.pontoon.router.request.state.ClientState;
 
 /**
  * {@code CONSISTENCY}, {@code WAIT} and {@code WAITAOF}. A command inside {@code CONSISTENCY} is

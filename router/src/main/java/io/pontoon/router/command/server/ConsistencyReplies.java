@@ -6,7 +6,7 @@ import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.ConsistencySyntax;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.SessionToken;
-import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.state.ClientState;
 import java.util.ArrayList;
 import java.util.List;
 

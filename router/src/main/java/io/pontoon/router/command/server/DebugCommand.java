@@ -4,7 +4,7 @@ import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.status.ReplyValue;

@@ -1,8 +1,8 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.common.command.ClusterSettings;
-import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;

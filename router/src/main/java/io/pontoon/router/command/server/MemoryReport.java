@@ -1,6 +1,6 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.common.config.EvictionPolicy;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeData;

@@ -1,14 +1,14 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.common.command.ClusterSettings;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;

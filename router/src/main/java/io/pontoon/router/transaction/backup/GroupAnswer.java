@@ -1,8 +1,8 @@
 package io.pontoon.router.transaction.backup;
 
-import io.pontoon.common.command.Refusal;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplySink;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,10 +1,10 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;

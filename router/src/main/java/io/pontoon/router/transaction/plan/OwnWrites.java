@@ -2,7 +2,7 @@ package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.Conditions;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.transaction.plan.Plan.Call;

@@ -1,10 +1,10 @@
 package io.pontoon.router.transaction.plan;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;

@@ -1,18 +1,18 @@
 package io.pontoon.router.transaction.plan;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.Conditions;
-import io.pontoon.common.command.PartHeader;
-import io.pontoon.common.command.Refusal;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.GroupLink;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.ReplySink;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.KeySplit;
 import io.pontoon.router.scatter.TransactionParts;
@@ -256,7 +256,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
   }
 
   /** The procedure has run, or got a reply. */
-  void progressed() {
+  protected void progressed() {
     progressedAt = context.loop.now();
   }
 

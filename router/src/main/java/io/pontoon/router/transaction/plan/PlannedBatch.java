@@ -2,7 +2,7 @@ package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionBatch;
 import io.pontoon.router.transaction.TransactionCoordinator;

@@ -1,11 +1,11 @@
 package io.pontoon.router.transaction.plan;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplySink;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.QueuedTransaction;
 import java.nio.ByteBuffer;

@@ -1,17 +1,17 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.Conditions;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.Failure;
-import io.pontoon.router.cluster.ReplyScan;
-import io.pontoon.router.cluster.RouteTable;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.scatter.TransactionParts;

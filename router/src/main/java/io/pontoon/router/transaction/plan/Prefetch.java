@@ -1,12 +1,12 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.Conditions;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;

@@ -7,7 +7,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.pontoon.router.transaction.transfer;
 
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
 import java.util.Arrays;
 import java.util.List;

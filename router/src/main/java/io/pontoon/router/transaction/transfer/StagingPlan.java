@@ -1,14 +1,14 @@
 package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.scatter.TransactionParts.Part;
 import java.nio.ByteBuffer;

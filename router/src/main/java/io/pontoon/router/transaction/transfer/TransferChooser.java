@@ -2,7 +2,7 @@ package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.Failure;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.scatter.TransactionParts;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.config.ReadLevel;
+import io.pontoon.common.config.choice.ReadLevel;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.read.Consistency;
@@ -12,7 +12,7 @@ import io.pontoon.router.read.ConsistencySyntax;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.ServedBy;
 import io.pontoon.router.read.SessionToken;
-import io.pontoon.router.request.ClientState;
+import io.pontoon.router.request.state.ClientState;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,65 @@
+package io.pontoon.common.command.option;
+
+import io.pontoon.common.codec.WhenAbsent;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What {@code CONFIG SET} has set for the whole cluster. Immutable. A look-up searches and parses:
+ * the data path keeps what it has found until the settings are others.
+ *
+ * @param revision of the newest value; each change has a greater one
+ * @param values in order of name; options that were never set are not among them
+ */
+public record ClusterSettings(long revision, List<Value> values) {
+  /** Every option has its default. */
+  @WhenAbsent public static final ClusterSettings DEFAULTS = new ClusterSettings(0, List.of());
+
+  /** What an option was set to, normalized, and in which revision. */
+  public record Value(String name, String text, long revision) {}
+
+  public ClusterSettings {
+    values = List.copyOf(values);
+  }
+
+  /** The next revision, in which these options have these normalized values. */
+  public ClusterSettings with(Map<String, String> changed) {
+    SortedMap<String, Value> all = new TreeMap<>();
+    values.forEach(value -> all.put(value.name, value));
+    changed.forEach((name, text) -> all.put(name, new Value(name, text, revision + 1)));
+    return new ClusterSettings(revision + 1, List.copyOf(all.values()));
+  }
+
+  /** Whether any of these options was set after that revision. */
+  public boolean hasChanged(Set<String> names, long since) {
+    return values.stream().anyMatch(value -> value.revision > since && names.contains(value.name));
+  }
+
+  /** The part that groups have in their logs. */
+  public ClusterSettings ofGroups() {
+    List<Value> part =
+        values.stream()
+            .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
+            .toList();
+    return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
+  }
+
+  /** What an option was set to; empty when it never was. */
+  public Optional<String> find(String name) {
+    return values.stream().filter(value -> value.name.equals(name)).map(Value::text).findFirst();
+  }
+
+  /** What an option was set to, or its default. */
+  public String text(String name) {
+    return find(name).orElse(ConfigOption.find(name).defaultValue());
+  }
+
+  /** As {@link #text}, of an option that is a number or a size in bytes. */
+  public long number(String name) {
+    return Long.parseLong(text(name));
+  }
+}

@@ -1,0 +1,2 @@
+/** The options of {@code CONFIG}, and their values in the cluster map. */
+package io.pontoon.common.command.option;

@@ -1,0 +1,2 @@
+/** The words that settings choose from. */
+package io.pontoon.common.config.choice;

@@ -1,0 +1,134 @@
+package io.pontoon.node.lane.capacity;
+
+import io.pontoon.node.replica.machine.KeyRanks;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Compares the keys of all groups of this node for eviction. Only a group's leader knows which keys
+ * are read, so leaders post samples of their ranks here, and node heartbeats carry those and each
+ * node's {@link EvictionDemand}. Thread-safe.
+ */
+@NullMarked
+public final class EvictionBoard {
+  /** The ranks of a group, as heartbeats carry them. */
+  public record Sample(int group, KeyRanks ranks) {}
+
+  private record Dated<T>(T value, long at) {}
+
+  /** Samples and demands that were not renewed for this long are ignored. */
+  private static final long FRESH_NANOS = 1_500_000_000L;
+
+  /** Eviction waits this long for the samples of all groups; older builds send none. */
+  private static final long PATIENCE_NANOS = 750_000_000L;
+
+  /** Leaders go on sampling for this long after a node has fallen below its limit. */
+  private static final long LINGER_NANOS = 10_000_000_000L;
+
+  /** Lanes that tick at about the same time share one computation of the demand. */
+  private static final long PLAN_NANOS = 5_000_000;
+
+  private final Map<Integer, Dated<KeyRanks>> samples = new TreeMap<>();
+  private final Map<Integer, Sample> unsent = new TreeMap<>();
+  private final Map<Integer, Dated<EvictionDemand>> demands = new HashMap<>();
+  private Set<Integer> hosted = Set.of();
+  private EvictionDemand own = EvictionDemand.NONE;
+  private long wantedSince;
+  private long exceededAt;
+
+  /** Whether no node wants samples; lanes check it without the lock. */
+  private volatile boolean idle = true;
+
+  /** Sets the data groups that have a replica on this node. */
+  synchronized void hosts(Set<Integer> groups) {
+    hosted = groups;
+    samples.keySet().retainAll(groups);
+    unsent.keySet().retainAll(groups);
+  }
+
+  public boolean isIdle() {
+    return idle;
+  }
+
+  /** Renews this node's demand; at every tick. */
+  public void plan(long excessBytes, int samplesForEach, long now) {
+    if (excessBytes > 0 || !idle) {
+      renew(excessBytes, samplesForEach, now);
+    }
+  }
+
+  private synchronized void renew(long excessBytes, int samplesForEach, long now) {
+    samples.values().removeIf(each -> now - each.at() > FRESH_NANOS);
+    demands.values().removeIf(each -> now - each.at() > FRESH_NANOS);
+    if (excessBytes <= 0) {
+      boolean lingers = own.wantsRanks() && now - exceededAt < LINGER_NANOS;
+      own = lingers ? EvictionDemand.RANKS_ONLY : EvictionDemand.NONE;
+    } else if (own.billionths() == 0 || now - exceededAt >= PLAN_NANOS) {
+      wantedSince = own.wantsRanks() ? wantedSince : now;
+      exceededAt = now;
+      List<KeyRanks> ranks = samples.values().stream().map(Dated::value).toList();
+      own =
+          ranks.size() < hosted.size() && isPatient(now)
+              ? EvictionDemand.RANKS_ONLY
+              : EvictionDemand.of(ranks, excessBytes, samplesForEach);
+    }
+    idle = !own.wantsRanks() && demands.isEmpty();
+  }
+
+  private boolean isPatient(long now) {
+    return !own.wantsRanks() || now - wantedSince < PATIENCE_NANOS;
+  }
+
+  /** Whether the leader of a group, on another node, has keys to evict or may yet report some. */
+  public synchronized boolean expectsEviction(int group, long now) {
+    Dated<KeyRanks> sample = samples.get(group);
+    return sample == null ? isPatient(now) : sample.value().size() > 0;
+  }
+
+  /** A replica of this node leads the group, and has sampled it. */
+  public synchronized void post(int group, KeyRanks ranks, long now) {
+    samples.put(group, new Dated<>(ranks, now));
+    unsent.put(group, new Sample(group, ranks));
+  }
+
+  public synchronized KeyRanks ranksOf(int group) {
+    Dated<KeyRanks> sample = samples.get(group);
+    return sample == null ? KeyRanks.NONE : sample.value();
+  }
+
+  public synchronized EvictionDemand own() {
+    return own;
+  }
+
+  public synchronized EvictionDemand demandOf(int node) {
+    Dated<EvictionDemand> demand = demands.get(node);
+    return demand == null ? EvictionDemand.NONE : demand.value();
+  }
+
+  /** The samples that were posted since the last call, for the next heartbeats. */
+  public synchronized List<Sample> takeUnsent() {
+    List<Sample> taken = new ArrayList<>(unsent.values());
+    unsent.clear();
+    return taken;
+  }
+
+  /** A heartbeat of another node has come. */
+  public synchronized void told(int node, EvictionDemand demand, List<Sample> theirs, long now) {
+    if (demand.wantsRanks()) {
+      demands.put(node, new Dated<>(demand, now));
+      idle = false;
+    } else {
+      demands.remove(node);
+    }
+    for (Sample sample : theirs) {
+      if (hosted.contains(sample.group())) {
+        samples.put(sample.group(), new Dated<>(sample.ranks(), now));
+      }
+    }
+  }
+}

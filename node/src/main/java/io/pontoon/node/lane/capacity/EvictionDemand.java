@@ -1,0 +1,60 @@
+package io.pontoon.node.lane.capacity;
+
+import io.pontoon.common.codec.WhenAbsent;
+import io.pontoon.node.replica.machine.KeyRanks;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a node at its memory limit needs of the groups that it hosts: each is to evict the same
+ * fraction of its keys up to one rank. So the coldest keys go, whichever groups have them.
+ *
+ * @param wantsRanks whether the node is at its limit, or was a moment ago
+ * @param cutoff the highest rank that may be evicted
+ * @param billionths of the bytes up to the cutoff; 0: nothing
+ */
+@NullMarked
+public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths) {
+  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0);
+
+  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0);
+
+  private static final double BILLION = 1e9;
+
+  /**
+   * Chooses the cutoff that leaves the coldest {@code 1 / samples} of all bytes to evict from. Many
+   * keys share a rank, so it rounds down, as long as that still covers twice the excess.
+   */
+  static EvictionDemand of(Collection<KeyRanks> groups, long excessBytes, int samples) {
+    TreeMap<Long, Double> bytesByRank = new TreeMap<>();
+    double all = 0;
+    for (KeyRanks group : groups) {
+      for (int i = 0; i < group.size(); i++) {
+        bytesByRank.merge(group.rank(i), group.bytesOfSample(), Double::sum);
+        all += group.bytesOfSample();
+      }
+    }
+    long cutoff = 0;
+    double bytes = 0;
+    for (Map.Entry<Long, Double> next : bytesByRank.entrySet()) {
+      if (bytes >= 2.0 * excessBytes && bytes + next.getValue() > all / samples) {
+        break;
+      }
+      cutoff = next.getKey();
+      bytes += next.getValue();
+    }
+    return bytes == 0
+        ? RANKS_ONLY
+        : new EvictionDemand(
+            true, cutoff, (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION));
+  }
+
+  /** How many bytes a group with these ranks is to evict. */
+  public double bytesOf(KeyRanks group) {
+    return billionths == 0
+        ? 0
+        : group.countUpTo(cutoff) * group.bytesOfSample() * billionths / BILLION;
+  }
+}

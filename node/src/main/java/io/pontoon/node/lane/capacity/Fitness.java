@@ -1,0 +1,84 @@
+package io.pontoon.node.lane.capacity;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How well a node can serve as a leader. Leadership only moves to a node that is clearly better
+ * off, and the bar for its return is higher, so nodes that are equally bad leave it where it is.
+ *
+ * @param troubles a sum of the constants of this class
+ * @param syncMinMillis the shortest of the node's last few WAL syncs; 0 if there were none lately
+ * @param syncMaxMillis the longest of them
+ */
+@NullMarked
+public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
+  /** Also stands for a node whose build does not tell its fitness. */
+  public static final Fitness FIT = new Fitness(0, 0, 0);
+
+  public static final int DISK_FULL = 1;
+  static final int MEMORY_FULL = 2;
+
+  /** Close to its memory limit: fit, but no refuge for a node that has reached its own. */
+  static final int MEMORY_TIGHT = 4;
+
+  /** One of its voters is far behind its leader. */
+  static final int BEHIND = 8;
+
+  /** Its JIT compilers are still busy after its start. It serves, but slowly. */
+  public static final int COLD = 16;
+
+  private static final int REFUSES_WRITES = DISK_FULL | MEMORY_FULL;
+
+  /** A disk is very slow if every sync takes this long, and a multiple of another node's. */
+  private static final int SLOW_MILLIS = 40;
+
+  private static final int SLOW_FACTOR = 4;
+
+  public boolean has(int anyOf) {
+    return (troubles & anyOf) != 0;
+  }
+
+  public boolean refusesWrites() {
+    return has(REFUSES_WRITES);
+  }
+
+  /** Whether any other node could be better off. */
+  public boolean isTroubled() {
+    return has(REFUSES_WRITES | BEHIND) || syncMinMillis >= SLOW_MILLIS;
+  }
+
+  /** Whether a leader with this fitness should hand over to a node with the other. */
+  public boolean yieldsTo(Fitness other) {
+    if (other.refusesWrites()) {
+      return false;
+    }
+    if (refusesWrites()) {
+      return has(DISK_FULL) || !other.has(MEMORY_TIGHT);
+    }
+    return !other.has(BEHIND)
+        && (has(BEHIND) ? !other.isSlowerThan(this, 2) : isSlowerThan(other, 1));
+  }
+
+  /** Whether a node with this fitness may be handed leadership for the sake of balance. */
+  public boolean mayTakeOverFrom(Fitness leader) {
+    return !has(DISK_FULL | BEHIND)
+        && (!has(MEMORY_FULL) || leader.has(MEMORY_FULL))
+        && !isSlowerThan(leader, 2);
+  }
+
+  /** {@code strictness} divides both thresholds. */
+  private boolean isSlowerThan(Fitness other, int strictness) {
+    return syncMinMillis >= SLOW_MILLIS / strictness
+        && syncMinMillis >= (long) other.syncMaxMillis * SLOW_FACTOR / strictness;
+  }
+
+  /** The worst trouble, for the log. */
+  public String describe() {
+    if (refusesWrites()) {
+      return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max";
+    }
+    return has(BEHIND)
+        ? "it is far behind in other groups"
+        : "its disk takes " + syncMinMillis + " ms to sync";
+  }
+}

@@ -1,0 +1,117 @@
+package io.pontoon.node.lane.capacity;
+
+import io.pontoon.common.env.WarmUp;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The {@link Fitness} of this node, and that of its peers as their heartbeats tell it. Thread-safe:
+ * each lane writes only its own entry, and the heartbeat's lane those of the peers.
+ */
+@NullMarked
+public final class NodeFitness {
+  /** A node that has reached its memory limit counts as full until it is below this share. */
+  private static final double RECOVERED = 0.95;
+
+  private static final double TIGHT = 0.9;
+
+  private record LaneState(boolean behind, int stalledMillis) {}
+
+  private final DiskSpace disk;
+  private final SyncTimes syncs;
+  private final MemoryLimit memory;
+  private final long memoryMax;
+  private final LongSupplier nanos;
+  private final Map<Object, LaneState> lanes = new ConcurrentHashMap<>();
+  private final Map<Integer, Fitness> peers = new ConcurrentHashMap<>();
+  private final AtomicBoolean memoryFull = new AtomicBoolean();
+  private final WarmUp warmUp;
+  private volatile boolean isCold;
+
+  /**
+   * {@code memoryMax} is the node's own limit. Its share of {@code maxmemory} does not make it
+   * unfit, because that limit is meant to stop the writes of the whole cluster.
+   */
+  public NodeFitness(
+      DiskSpace disk,
+      SyncTimes syncs,
+      MemoryLimit memory,
+      long memoryMax,
+      LongSupplier nanos,
+      WarmUp warmUp) {
+    this.warmUp = warmUp;
+    this.disk = disk;
+    this.syncs = syncs;
+    this.memory = memory;
+    this.memoryMax = memoryMax;
+    this.nanos = nanos;
+  }
+
+  /** {@code stalledMillis}: how long the lane has waited for a write that does not complete. */
+  public void lane(Object lane, boolean behind, int stalledMillis) {
+    lanes.put(lane, new LaneState(behind, stalledMillis));
+  }
+
+  /** Called by each lane from its first tick on. */
+  public synchronized void measureWarmth() {
+    isCold = !warmUp.isWarm();
+  }
+
+  public boolean isCold() {
+    return isCold;
+  }
+
+  public void told(int node, Fitness fitness) {
+    peers.put(node, fitness);
+  }
+
+  public void forget(int node) {
+    peers.remove(node);
+  }
+
+  public Fitness own() {
+    int troubles = (disk.takesCommands(0, 0) ? 0 : Fitness.DISK_FULL) | memoryTroubles();
+    troubles |= isCold ? Fitness.COLD : 0;
+    int stalled = 0;
+    for (LaneState lane : lanes.values()) {
+      troubles |= lane.behind ? Fitness.BEHIND : 0;
+      stalled = Math.max(stalled, lane.stalledMillis);
+    }
+    SyncTimes.Range range = syncs.range(nanos.getAsLong());
+    return new Fitness(troubles, Math.max(range.min(), stalled), Math.max(range.max(), stalled));
+  }
+
+  /** Only leaders evict, so a node with an eviction policy must keep leading at its limit. */
+  private int memoryTroubles() {
+    long max = memory.max();
+    if (max == 0 || memory.policy().evicts()) {
+      return 0;
+    }
+    long used = memory.usedBytes();
+    if (memoryMax > 0 && used > memoryMax) {
+      memoryFull.set(true);
+    } else if (used < RECOVERED * memoryMax) {
+      memoryFull.set(false);
+    }
+    return (memoryFull.get() ? Fitness.MEMORY_FULL : 0)
+        | (used > TIGHT * max ? Fitness.MEMORY_TIGHT : 0);
+  }
+
+  /** Older builds tell only the state of their disks, in a frame of its own. */
+  public Fitness of(int node) {
+    Fitness told = peers.getOrDefault(node, Fitness.FIT);
+    return disk.peers().of(node) == PeerDiskSpace.ENOUGH
+        ? told
+        : new Fitness(
+            told.troubles() | Fitness.DISK_FULL, told.syncMinMillis(), told.syncMaxMillis());
+  }
+
+  /** Whether some peer is so much better off that this node gives up its leaderships. */
+  public boolean isUnfit() {
+    Fitness own = own();
+    return own.isTroubled() && peers.keySet().stream().anyMatch(node -> own.yieldsTo(of(node)));
+  }
+}

@@ -1,0 +1,56 @@
+package io.pontoon.node.lane.capacity;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The memory that snapshots on their way to this node will take. Thread-safe: lanes reserve it, and
+ * the thread that loads a snapshot corrects the estimate.
+ */
+@NullMarked
+public final class SnapshotMemory {
+  /** A full cluster is slightly above its limit, and its replicas must still be able to recover. */
+  private static final double FILL_MAX = 1.1;
+
+  private final long limit;
+  private final LongSupplier used;
+
+  /** By group: how much more its snapshot takes than the state that it replaces. */
+  private final Map<Integer, Long> reserved = new HashMap<>();
+
+  /** {@code max}: the node's {@code memory.max}, 0 for none; {@code used}: by its replicas. */
+  public SnapshotMemory(long max, LongSupplier used) {
+    this.limit = max == 0 ? Long.MAX_VALUE : (long) (max * FILL_MAX);
+    this.used = used;
+  }
+
+  /** Sets a group's reservation, unless the node has no room for so many more bytes. */
+  public synchronized boolean reserve(int group, long growth) {
+    long total = used.getAsLong() + growth - reserved.getOrDefault(group, 0L);
+    for (long bytes : reserved.values()) {
+      total += bytes;
+    }
+    if (growth > 0 && total > limit) {
+      return false;
+    }
+    reserved.put(group, Math.max(0, growth));
+    return true;
+  }
+
+  /** Raises a reservation, if the group still has one; false if the node has no room for that. */
+  public synchronized boolean raise(int group, long growth) {
+    Long before = reserved.get(group);
+    return before == null || growth <= before || reserve(group, growth);
+  }
+
+  /** Whether the node is so full that its new replicas must not grow. */
+  public boolean isExhausted() {
+    return limit != Long.MAX_VALUE && used.getAsLong() > limit;
+  }
+
+  public synchronized void release(int group) {
+    reserved.remove(group);
+  }
+}

@@ -1,0 +1,52 @@
+package io.pontoon.node.lane.replicas;
+
+import io.pontoon.node.replica.Replica;
+import java.util.LinkedHashSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** The followers of a lane that have committed entries left to apply. Owned by the lane. */
+@NullMarked
+public final class FollowerBacklogs {
+  /** A longer backlog is applied even while clients wait: the lane may never be without them. */
+  private static final int POSTPONED_MAX = 2;
+
+  private final LinkedHashSet<Replica> behind = new LinkedHashSet<>();
+  private final LinkedHashSet<Replica> committing = new LinkedHashSet<>();
+  private boolean isLong;
+
+  /** Remembers a replica that has done its work, if it has a backlog. */
+  public void track(Replica replica) {
+    if (replica.hasBacklog()) {
+      behind.add(replica);
+      isLong |= replica.backlog() > POSTPONED_MAX;
+    }
+    if (replica.awaitsCommit()) {
+      committing.add(replica);
+    }
+  }
+
+  /**
+   * Whether to apply now. While a leader of this lane waits for an acknowledgement, applying would
+   * delay its clients; once they have their replies, the lane is idle until they send more.
+   */
+  public boolean isDue() {
+    committing.removeIf(leader -> !leader.awaitsCommit());
+    return isLong || committing.isEmpty();
+  }
+
+  /** Applies all backlogs, each after {@code prepare}. Returns whether there were any. */
+  public boolean apply(Consumer<Replica> prepare) {
+    boolean any = false;
+    isLong = false;
+    while (!behind.isEmpty()) {
+      Replica replica = behind.removeFirst();
+      if (replica.hasBacklog()) {
+        prepare.accept(replica);
+        replica.catchUp();
+        any = true;
+      }
+    }
+    return any;
+  }
+}

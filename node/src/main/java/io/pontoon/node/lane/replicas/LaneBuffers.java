@@ -1,0 +1,156 @@
+package io.pontoon.node.lane.replicas;
+
+import io.pontoon.node.lane.capacity.BufferBudget;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.batch.Allowance;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps a lane's replicas within the node's {@link BufferBudget}. Above half of it, replicas that
+ * have more than their share drop log tails and buffers. When it is used up, their batches are
+ * refused, and routers send them again. Owned by the lane's thread.
+ */
+@NullMarked
+public final class LaneBuffers {
+  /** Changes below this part of the budget wait for the next tick, so that lanes do not contend. */
+  private static final int REPORTED_PART = 1024;
+
+  private final BufferBudget budget;
+  private final LaneReplicas replicas;
+
+  /** What each group's replica was last counted with. */
+  private long[] transientOf = new long[16];
+
+  private long[] stateOf = new long[16];
+  private long[] uploadsOf = new long[16];
+
+  /** Changes that the budget has not been told yet. */
+  private long moreTransient;
+
+  private long moreState;
+  private long moreUploads;
+
+  public LaneBuffers(BufferBudget budget, LaneReplicas replicas) {
+    this.budget = budget;
+    this.replicas = replicas;
+  }
+
+  public void add(Replica replica) {
+    if (replica.group() >= transientOf.length) {
+      transientOf = Arrays.copyOf(transientOf, replica.group() * 2);
+      stateOf = Arrays.copyOf(stateOf, transientOf.length);
+      uploadsOf = Arrays.copyOf(uploadsOf, transientOf.length);
+    }
+    budget.addReplicas(1);
+    count(replica);
+  }
+
+  public void remove(Replica replica) {
+    budget.addReplicas(-1);
+    count(replica.group(), 0, 0, 0);
+  }
+
+  /** The replica has done its work of this cycle. */
+  public void settle(Replica replica) {
+    count(replica);
+    if (isTight() && transientOf[replica.group()] > keptBytes()) {
+      shrinkLog(replica);
+      count(replica);
+    }
+  }
+
+  /** Reusable buffers are freed only here, since a busy replica would grow them in every cycle. */
+  public void tick(long now, long wallMillis) {
+    report();
+    for (int i = 0; i < replicas.size() && isTight(); i++) {
+      Replica replica = replicas.at(i);
+      if (transientOf[replica.group()] > keptBytes()) {
+        replica.time(now, wallMillis);
+        shrinkLog(replica);
+        replica.heap().shrinkBuffers();
+        count(replica);
+      }
+    }
+  }
+
+  /** Entries that a follower lacks go last, because they must then be read from disk. */
+  private void shrinkLog(Replica replica) {
+    replica.heap().shrinkLog(keptBytes() / 2, used() < budget.transientLimit() / 4 * 3);
+  }
+
+  private long used() {
+    return budget.transientBytes() + moreTransient;
+  }
+
+  private boolean isTight() {
+    return used() > budget.transientLimit() / 2;
+  }
+
+  /** If every replica keeps this much, the budget is not tight even when state takes its most. */
+  private long keptBytes() {
+    return budget.share() / 4;
+  }
+
+  /**
+   * Whether a replica may take a batch, which is then counted. One of any size gets in while the
+   * budget is not tight. A replica within its share is always served, so that groups without a
+   * majority cannot starve the others.
+   */
+  public boolean admits(Replica replica, int bytes) {
+    int group = replica.group();
+    boolean admitted =
+        used() + bytes <= budget.transientLimit()
+            || !isTight()
+            || transientOf[group] + bytes <= budget.share() / 2;
+    if (admitted) {
+      count(group, transientOf[group] + bytes, stateOf[group], uploadsOf[group]);
+    }
+    return admitted;
+  }
+
+  /** Whether a follower may take more entries while so many bytes wait for the WAL. */
+  public boolean admitsEntries(long bytes, long waitingBytes) {
+    return waitingBytes <= 0 || waitingBytes + bytes <= budget.limit() / 4;
+  }
+
+  /** {@code uploadsMax}: the bound on the uploads of the whole node. */
+  public Allowance allowance(Replica replica, long uploadsMax) {
+    int group = replica.group();
+    boolean crowds = budget.isFullOfState() && stateOf[group] > budget.share();
+    long ofOthers = budget.uploadBytes() + moreUploads - uploadsOf[group];
+    if (!crowds && ofOthers <= 0) {
+      return Allowance.UNLIMITED;
+    }
+    return new Allowance(
+        crowds ? budget.share() : Long.MAX_VALUE, uploadsMax - Math.max(0, ofOthers));
+  }
+
+  private void count(Replica replica) {
+    count(
+        replica.group(),
+        replica.heap().transientBytes(),
+        replica.machine().heapBytes(),
+        replica.machine().uploadedBytes());
+  }
+
+  private void count(int group, long transientBytes, long stateBytes, long uploadBytes) {
+    moreTransient += transientBytes - transientOf[group];
+    moreState += stateBytes - stateOf[group];
+    moreUploads += uploadBytes - uploadsOf[group];
+    transientOf[group] = transientBytes;
+    stateOf[group] = stateBytes;
+    uploadsOf[group] = uploadBytes;
+    if (Math.abs(moreTransient) + Math.abs(moreState) + Math.abs(moreUploads)
+        > budget.limit() / REPORTED_PART) {
+      report();
+    }
+  }
+
+  private void report() {
+    budget.add(moreTransient, moreState, moreUploads);
+    moreTransient = 0;
+    moreState = 0;
+    moreUploads = 0;
+  }
+}

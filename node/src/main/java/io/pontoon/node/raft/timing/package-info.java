@@ -1,0 +1,2 @@
+/** Leases, heartbeat rounds and election jitter. */
+package io.pontoon.node.raft.timing;

@@ -1,0 +1,73 @@
+package io.pontoon.node.replica.batch;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
+import org.jspecify.annotations.NullMarked;
+
+/** Examines a batch before it enters the log. Owned by the replica's lane. */
+@NullMarked
+public final class BatchCheck {
+  private final CommandTable table;
+  private final CompoundCommand compound;
+  private final Args checked = new Args();
+  private final Args checkedWithin = new Args();
+
+  public BatchCheck(CommandTable table) {
+    this.table = table;
+    this.compound = new CompoundCommand(table);
+  }
+
+  public void check(EncodedCommands commands) {
+    try {
+      checkEach(commands);
+    } finally {
+      checked.forget();
+      checkedWithin.forget();
+    }
+  }
+
+  private void checkEach(EncodedCommands commands) {
+    byte[] bytes = commands.bytes();
+    int to = commands.to();
+    int at = commands.from();
+    for (int i = 0; i < commands.count(); i++) {
+      if (to - at < 4) {
+        throw new IllegalArgumentException(
+            "damaged batch: " + commands.count() + " commands announced, " + i + " found");
+      }
+      CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
+      if (spec == null || spec.route() == CommandSpec.Route.ROUTER) {
+        throw new IllegalArgumentException(
+            "damaged batch: command " + CommandCodec.id(bytes, at) + " is not for nodes");
+      }
+      at = CommandCodec.readArgs(bytes, at, to, checked);
+      if (spec.isInternal()) {
+        compound.check(spec, checked, checkedWithin);
+      }
+    }
+    if (at != to) {
+      throw new IllegalArgumentException(
+          "damaged batch: " + (to - at) + " bytes after its last command");
+    }
+  }
+
+  public boolean grows(EncodedCommands commands) {
+    int at = commands.from();
+    boolean grows = false;
+    for (int i = 0; i < commands.count() && !grows; i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), checked);
+      grows = grows(compound, spec, checked);
+    }
+    checked.forget();
+    return grows;
+  }
+
+  /** Whether the command, or one that it holds, may need more memory. */
+  public static boolean grows(CompoundCommand compound, CommandSpec spec, Args args) {
+    return spec.has(CommandSpec.Flag.DENYOOM) && (!compound.is(spec) || compound.grows(args));
+  }
+}

@@ -1,0 +1,122 @@
+package io.pontoon.node.replica.batch;
+
+import io.pontoon.common.protocol.LongReply;
+import io.pontoon.node.store.memory.NativeBytes;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies that one replica holds outside the heap until their routers have fetched them; see
+ * {@link LongReply}. Not replicated. Owned by the replica's lane.
+ */
+@NullMarked
+public final class LongReplies {
+  public static final String NO_ROOM =
+      "BUSY large replies under way take as much memory as a node's heap (-Xmx); not executed, try"
+          + " again";
+
+  /** A router that has not asked for a reply for so long is gone. */
+  private static final long IDLE_NANOS = 10_000_000_000L;
+
+  /** Bytes that all replicas of the process have copied for replies. */
+  private static final AtomicLong COPIED = new AtomicLong();
+
+  /** One reply. That of a long string is a header, the stored value itself, and a line end. */
+  public static final class Held {
+    private final byte[] head;
+    private final NativeBytes body;
+    private final int tail;
+    private long usedAt;
+
+    /**
+     * {@code head}: of the bulk string that {@code body} is; empty when that is the whole reply.
+     */
+    public Held(byte[] head, NativeBytes body) {
+      this.head = head;
+      this.body = body;
+      this.tail = head.length == 0 ? 0 : 2;
+    }
+
+    public int length() {
+      return head.length + body.length() + tail;
+    }
+
+    private int copied() {
+      return head.length == 0 ? body.length() : 0;
+    }
+
+    /** Gives views of a range, which must lie in the reply, to {@code to}. */
+    public void writeTo(int at, int count, Consumer<ByteBuffer> to) {
+      int end = at + count;
+      int bodyEnd = head.length + body.length();
+      if (at < head.length) {
+        to.accept(ByteBuffer.wrap(head, at, Math.min(end, head.length) - at));
+      }
+      int from = Math.max(at, head.length);
+      if (from < Math.min(end, bodyEnd)) {
+        body.writeTo(from - head.length, Math.min(end, bodyEnd) - from, to);
+      }
+      from = Math.max(at, bodyEnd);
+      if (from < end) {
+        to.accept(ByteBuffer.wrap(head, head.length - tail + from - bodyEnd, end - from));
+      }
+    }
+  }
+
+  private final Map<Long, Held> replies = new HashMap<>();
+  private long now;
+
+  /** Whether the reply to a read may be copied here. That to a write always is. */
+  public static boolean hasRoom(int length) {
+    long copied = COPIED.get();
+    return copied == 0 || copied + length <= Runtime.getRuntime().maxMemory();
+  }
+
+  /** A duty cycle begins, at this time of the monotonic clock. */
+  public void time(long nanos) {
+    now = nanos;
+  }
+
+  /** Takes over a reply. */
+  public void put(long id, Held reply) {
+    remove(id);
+    reply.usedAt = now;
+    replies.put(id, reply);
+    COPIED.addAndGet(reply.copied());
+  }
+
+  /** Null when it is not held; else it is held for a while longer. */
+  public @Nullable Held find(long id) {
+    Held held = replies.get(id);
+    if (held != null) {
+      held.usedAt = now;
+    }
+    return held;
+  }
+
+  public void remove(long id) {
+    Held held = replies.remove(id);
+    if (held != null) {
+      COPIED.addAndGet(-held.copied());
+      held.body.release();
+    }
+  }
+
+  /** Frees the replies whose routers are gone. */
+  public void expire() {
+    if (!replies.isEmpty()) {
+      Map.copyOf(replies).entrySet().stream()
+          .filter(each -> now - each.getValue().usedAt > IDLE_NANOS)
+          .forEach(each -> remove(each.getKey()));
+    }
+  }
+
+  public void clear() {
+    Map.copyOf(replies).keySet().forEach(this::remove);
+  }
+}

@@ -1,0 +1,75 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.command.CommandCost;
+import io.pontoon.common.command.CommandSpec;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Bounds the time that commands of variable cost take at a stretch. A log entry is bounded by the
+ * counted work of its writes, which all replicas agree on, and a batch of plain reads by the clock.
+ * Each batch executes at least one such command. Owned by the replica's lane.
+ */
+@NullMarked
+final class ApplyBudget {
+  /** Some tens of milliseconds. */
+  private static final long ENTRY_STEPS = 2_000_000;
+
+  private static final long READS_NANOS = 10_000_000;
+
+  /** A third of the default election timeout. */
+  private static final long SILENT_NANOS = 100_000_000;
+
+  private LongSupplier clock = () -> 0;
+  private long steps;
+  private boolean isLogged;
+  private boolean hasExecuted;
+  private long readsSince;
+
+  /** When the cycle began, or the lane last told its peers that it is busy. */
+  private long heardAt;
+
+  /** Sets the monotonic clock, in nanoseconds. */
+  void clock(LongSupplier monotonic) {
+    clock = monotonic;
+  }
+
+  void beginCycle(long nanos) {
+    heardAt = nanos;
+  }
+
+  void beginEntry() {
+    steps = 0;
+  }
+
+  /** {@code logged}: whether every replica executes the batch. */
+  void beginBatch(boolean logged) {
+    isLogged = logged;
+    hasExecuted = false;
+  }
+
+  /** Whether this command should wait for a later batch. */
+  boolean isSpent(CommandSpec spec) {
+    return hasExecuted
+        && CommandCost.isVariable(spec)
+        && (isLogged ? steps > ENTRY_STEPS : clock.getAsLong() - readsSince > READS_NANOS);
+  }
+
+  /** Returns whether the lane has been silent for so long that it must tell its peers. */
+  boolean beginCommand(CommandSpec spec) {
+    if (!CommandCost.isVariable(spec)) {
+      return false;
+    }
+    long now = clock.getAsLong();
+    readsSince = hasExecuted ? readsSince : now;
+    hasExecuted = true;
+    boolean isSilent = now - heardAt > SILENT_NANOS;
+    heardAt = isSilent ? now : heardAt;
+    return isSilent;
+  }
+
+  /** A write has taken so many steps. */
+  void spend(long more) {
+    steps += more;
+  }
+}

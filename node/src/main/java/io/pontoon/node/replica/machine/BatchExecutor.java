@@ -1,0 +1,746 @@
+package io.pontoon.node.replica.machine;
+
+import static io.pontoon.node.replica.machine.KeyspaceStateMachine.mix;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.Outcome;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.command.BatchOutcomes;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.LargeCommand;
+import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.ReplyBuilder;
+import io.pontoon.node.command.ScriptEffects;
+import io.pontoon.node.command.internal.LockedKeys;
+import io.pontoon.node.message.EventBuffer;
+import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.replica.batch.BatchCheck;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LateReplies;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.LongReplies;
+import io.pontoon.node.replica.batch.NoticeSender;
+import io.pontoon.node.replica.batch.Replies;
+import io.pontoon.node.replica.batch.Sessions;
+import io.pontoon.node.store.KeyPrefetch;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.NativeBytes;
+import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes batches of commands on a data group's state, from the log or as plain reads, and
+ * collects their replies. Owned by the replica's lane.
+ */
+@NullMarked
+final class BatchExecutor {
+  private static final int REPLY_BYTES = 2 << 10;
+  private static final int REPLY_KEEP_MAX = 1 << 20;
+
+  /**
+   * The bound on the replies of one batch that went through the log. They must fit a frame together
+   * with one more; routers fetch those beyond it. The replies of writes are bounded by what
+   * sessions keep.
+   */
+  private static final int ORDERED_REPLIES_MAX = 32 << 20;
+
+  /** A shorter reply travels with its batch even beyond these bounds. */
+  private static final int FETCHED_MIN = 1 << 10;
+
+  /** Once a batch carries so much, read replies above {@link #FETCHED_EARLY} are fetched. */
+  private static final int CARRIED_ENOUGH = 4 << 20;
+
+  private static final int FETCHED_EARLY = 64 << 10;
+
+  /** Once a batch's kept replies exceed this, the commands that allow it are deferred. */
+  private static final int KEPT_REPLIES_ENOUGH = 4 << 20;
+
+  /** What is announced while a lane executes many slow commands: a pause of two seconds. */
+  private static final int SLOW_BATCH_BYTES = 4 << 20;
+
+  /**
+   * Once the replies of one batch of reads exceed this, the remaining reads are left for the router
+   * to send again: little memory is held for a client that does not read its replies, and
+   * heartbeats do not wait while a lane copies much data at a time.
+   */
+  private static final int READ_REPLIES_ENOUGH = 1 << 20;
+
+  /** Prefetching does not pay for fewer commands, or longer keys. */
+  private static final int PREFETCHED_MIN = 4;
+
+  private static final int PREFETCHED_KEY_MAX = 128;
+
+  private static final String TOO_MUCH =
+      "BUSY the replies to this pipeline exceed 32 MiB at once; not executed";
+
+  private static final String GIVEN_UP =
+      "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
+
+  /** Stored replies are part of the checksum, so entries of cluster version 5 keep their text. */
+  private static final String GIVEN_UP_VERSION_5 =
+      "TRYAGAIN the command came after a client was told that it never would; not executed";
+
+  private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
+
+  final EventBuffer events;
+  final NoticeSender notices;
+  final LateReplies lateReplies;
+  final LongReplies longReplies = new LongReplies();
+  final ScriptEffects effects = new ScriptEffects();
+  final RunState runs;
+
+  private final CommandTable table;
+  private final Commands commands;
+  private final Limits limits;
+  private final KeyspaceState state;
+  private final Keyspace keyspace;
+  private final Sessions sessions;
+  private final SlotStateMachine slots;
+  private final BlockedCommands blocked;
+  private final Transactions transactions;
+  private final CompoundCommand compound;
+  private final LockedKeys lockedKeys;
+  private final LargeCommand large;
+  private final Replies replies = new Replies();
+  private final ApplyBudget budget = new ApplyBudget();
+  private final BatchOutcomes outcomes = new OwnOutcomes();
+  private final ReplyBuilder.LongStrings longStrings = this::addLongString;
+  private RespWriter reply;
+  private Execution execution;
+
+  /** Whether {@link #replies} must be the same on every replica. */
+  private boolean alike;
+
+  /**
+   * Whether a command whose order matters was redirected, so that all that follow it must be, too.
+   */
+  private boolean redirected;
+
+  /** The epoch of the map by which the current batch was sent. */
+  private long epoch;
+
+  /** The session and number of the current batch; 0 for plain reads. */
+  private long session;
+
+  private long seq;
+
+  /**
+   * The random seed of the current plain reads, which have no entry to bring one. Not replicated.
+   */
+  private long readSeed;
+
+  /** {@link BatchOrigin#since} of the current batch. */
+  private long since = -1;
+
+  /** {@link BatchOrigin#strong} of the current batch. */
+  private boolean strong;
+
+  /** The replica's applied index when the current plain reads are served. */
+  private long applied;
+
+  /** Whether a router waits for the current batch at this replica. */
+  private boolean awaited;
+
+  /** Whether only the leader could serve the current batch. */
+  private boolean asLeader;
+
+  /** The index of the current entry. */
+  private long entry;
+
+  /** The outcomes of batches as sessions remember them. */
+  private final class OwnOutcomes implements BatchOutcomes {
+    @Override
+    public Answer ask(long id, long batch, int place, long known) {
+      Outcome outcome = sessions.ask(id, batch, known, state.stamp, entry);
+      Sessions.Recorded recorded = outcome == Outcome.DONE ? sessions.recorded(id, batch) : null;
+      byte[] kept = recorded == null ? null : Replies.one(recorded, place);
+      return new Answer(outcome, kept == null || LongReply.is(kept, 0, kept.length) ? null : kept);
+    }
+
+    @Override
+    public boolean isTurnedAway(byte[] reply) {
+      return Moved.is(reply, 0, reply.length) || RunReply.isNotTried(reply, 0, reply.length);
+    }
+
+    @Override
+    public void keep(long id, long batch) {
+      sessions.keep(id, batch, state.stamp);
+    }
+  }
+
+  BatchExecutor(CommandTable table, Commands commands, Limits limits, KeyspaceState state) {
+    this.table = table;
+    this.commands = commands;
+    this.limits = limits;
+    this.state = state;
+    this.keyspace = state.keyspace;
+    this.sessions = state.sessions;
+    this.slots = state.slots;
+    this.blocked = state.blocked;
+    this.transactions = state.transactions;
+    this.compound = new CompoundCommand(table);
+    this.lockedKeys = new LockedKeys(table);
+    this.large = new LargeCommand(table, state.uploads);
+    this.runs = new RunState(table, transactions);
+    this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
+    this.notices = new NoticeSender(events);
+    this.lateReplies = new LateReplies(blocked);
+    freshReply();
+  }
+
+  /** Replaces the reply buffer, and takes over the group's current size limits. */
+  void freshReply() {
+    reply = new RespWriter(REPLY_BYTES);
+    Limits current = limits.with(state.uploads.limits());
+    execution = new Execution(keyspace, reply, current, state.watches, blocked, transactions);
+    execution.large(large);
+    execution.outcomes(outcomes);
+    execution.settings(state.settings);
+    execution.events(events);
+    execution.script.sources(state.scripts);
+    execution.script.clock(state.scriptClock);
+    execution.script.slots(slots.table());
+    execution.script.effects(effects);
+  }
+
+  /** By how many bytes the buffers for commands and replies have grown. */
+  long bufferBytes() {
+    return executionBytes() + replies.grownBytes() + notices.grownBytes() + effects.grownBytes();
+  }
+
+  private long executionBytes() {
+    return execution.scratchBytes() + reply.array().length - REPLY_BYTES;
+  }
+
+  /** Frees those buffers; between batches only. */
+  void shrinkBuffers() {
+    replies.shrink();
+    notices.shrink();
+    effects.shrink();
+    if (executionBytes() > 0) {
+      freshReply();
+    }
+  }
+
+  /** Valid until the next batch or the end of the entry. */
+  Execution execution() {
+    return execution;
+  }
+
+  void beginCycle(long now) {
+    longReplies.time(now);
+    budget.beginCycle(now);
+  }
+
+  void beginEntry(long index, int bytes) {
+    large.announce(bytes);
+    since = -1;
+    strong = false;
+    entry = index;
+    budget.beginEntry();
+  }
+
+  /** See {@link StateMachine#beforeLongWork}. */
+  void beforeLongWork(LongConsumer listener, LongSupplier monotonicNanos) {
+    budget.clock(monotonicNanos);
+    large.beforeLongWork(listener);
+  }
+
+  /** Gives back the heap that large commands and replies have taken. */
+  void endLarge() {
+    large.end(execution);
+    if (large.announceEnd() || reply.array().length > REPLY_KEEP_MAX) {
+      freshReply();
+    }
+  }
+
+  /** A leader has found out how a transaction ends whose router does not say it. */
+  void endTransaction(ByteBuffer end, long seed) {
+    Transactions.Id id = TransactionEnd.id(end);
+    reply.truncate(0);
+    execution.at(state.stamp, seed);
+    switch (TransactionEnd.how(end)) {
+      case TransactionEnd.COMMIT -> {
+        commands.commit(execution, id);
+        noteAllChanged();
+      }
+      case TransactionEnd.ABORT -> commands.giveUp(execution, id);
+      case TransactionEnd.FORGET -> transactions.forget(id);
+      default -> {
+        if (transactions.state(id) == null) {
+          commands.giveUp(execution, id);
+        }
+      }
+    }
+    wake(seed);
+    goOn(state.stamp, seed);
+  }
+
+  /** Executes blocked commands whose keys have changed. */
+  void wake(long seed) {
+    if (blocked.hasChanged()) {
+      execution.at(state.stamp, seed);
+      commands.wake(execution);
+    }
+  }
+
+  /** Applies the reader's current section; {@code batchOrigin}: null if no router waits here. */
+  void apply(LogPayload.Reader reader, int section, @Nullable BatchOrigin batchOrigin) {
+    boolean inSession = reader.seq() != 0;
+    if (inSession) {
+      Status status = sessions.check(reader.session(), reader.seq(), reader.acked());
+      if (status != Status.OK) {
+        reply(batchOrigin, status);
+        return;
+      }
+      if (sessions.applied(reader.session(), reader.seq())) {
+        replyAgain(reader, batchOrigin);
+        return;
+      }
+    } else if (batchOrigin == null) {
+      return; // reads that were only in the log for their order: nobody waits for them on this
+      // replica
+    }
+    redirected = inSession && sessions.isRedirected(reader.session());
+    epoch = reader.epoch();
+    session = inSession ? reader.session() : 0;
+    seq = reader.seq();
+    awaited = batchOrigin != null;
+    asLeader = awaited;
+    if (inSession && sessions.isGivenUp(session, seq)) {
+      refuse(reader.commands().count());
+    } else {
+      run(
+          reader.commands(),
+          Integer.MAX_VALUE,
+          inSession ? sessions.room() : 0,
+          state.stamp,
+          mix(reader.seed() + section),
+          reader.overMemory(),
+          true);
+    }
+    if (inSession) {
+      sessions.record(
+          reader.session(),
+          reader.acked(),
+          new Sessions.Recorded(
+              reader.seq(), replies.count(), alike, replies.charge(), replies.kept()),
+          state.stamp,
+          entry);
+      if (redirected) {
+        sessions.redirect(reader.session());
+      }
+    }
+    events.post(state.stamp);
+    notices.send(batchOrigin);
+    lateReplies.heard(batchOrigin, state.stamp);
+    if (batchOrigin != null) {
+      batchOrigin.reply(replies);
+    }
+  }
+
+  /** Somebody has asked for these commands before they came, and was told that they never will. */
+  private void refuse(int commands) {
+    replies.clear();
+    alike = true;
+    reply.truncate(0);
+    reply.error(state.settings.extendedCommands() ? GIVEN_UP : GIVEN_UP_VERSION_5);
+    for (int i = 0; i < commands; i++) {
+      replies.add(reply);
+    }
+  }
+
+  private static void reply(@Nullable BatchOrigin batchOrigin, Status status) {
+    if (batchOrigin != null) {
+      batchOrigin.reply(status, 0);
+    }
+  }
+
+  private void replyAgain(LogPayload.Reader reader, @Nullable BatchOrigin batchOrigin) {
+    if (batchOrigin != null) {
+      Sessions.Recorded recorded = sessions.recorded(reader.session(), reader.seq());
+      if (recorded == null) {
+        batchOrigin.reply(Status.NO_SESSION, 0);
+      } else {
+        replies.restore(recorded);
+        batchOrigin.reply(replies);
+      }
+    }
+  }
+
+  /**
+   * Executes the commands until {@link #replies} has {@code enough} bytes.
+   *
+   * @param room for replies that are kept
+   * @param locks whether keys that transactions hold are awaited
+   */
+  private void run(
+      EncodedCommands batch,
+      int enough,
+      int room,
+      long now,
+      long seed,
+      boolean overMemory,
+      boolean locks) {
+    replies.clear();
+    alike = true;
+    execution.beginBatch();
+    budget.beginBatch(session != 0);
+    boolean looks = slots.table().mustCheck(epoch);
+    byte[] bytes = batch.bytes();
+    int at = batch.from();
+    boolean stopped = true; // nothing follows a command of another batch
+    for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
+      if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
+        prefetch(batch, at);
+      }
+      CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
+      events.beginCommand();
+      int flags = CommandCodec.flags(bytes, at);
+      int runFlags = CommandCodec.runFlags(bytes, at);
+      keyspace.noTouch(CommandCodec.isNoTouch(bytes, at));
+      reply.truncate(0);
+      reply.protocol((flags & CommandCodec.RESP3) != 0);
+      int began = at;
+      at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
+      if (large.isReference(spec) && !redirected && session != 0) {
+        runUpload(flags, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
+        stopped = true;
+        continue;
+      }
+      // Replies to reads may differ between replicas, as the order of a scan does.
+      alike &= spec.isWrite();
+      boolean mustWait = budget.isSpent(spec);
+      if (mustWait && runFlags == 0 && enough != Integer.MAX_VALUE) {
+        events.endCommand();
+        break; // the router sends the rest of these reads again
+      }
+      stopped =
+          isDeferred(runFlags, mustWait)
+              || ((runFlags & CommandCodec.NO_WAIT) != 0
+                  ? isNotTried(spec, flags, runFlags, stopped, now)
+                  : isElsewhere(spec, flags, redirected || looks)
+                      || (locks && (waits(spec, flags, now, i) || isHidden(spec, flags))));
+      if (stopped) {
+        events.endCommand();
+        replies.add(reply);
+        continue;
+      }
+      execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      execute(spec, at - began, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
+      // The reply to a read may differ between replicas, so it must not decide what follows.
+      stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
+      afterCommand(now, seed + i);
+    }
+    endLarge();
+  }
+
+  /** Prefetches the first arguments of the next commands, which are mostly their keys. */
+  private void prefetch(EncodedCommands batch, int from) {
+    byte[] bytes = batch.bytes();
+    Args args = execution.args();
+    int at = from;
+    for (int i = 0; i < KeyPrefetch.KEYS_MAX && at < batch.to(); i++) {
+      at = CommandCodec.readArgs(bytes, at, batch.to(), args);
+      if (args.count() > 0 && args.length(0) <= PREFETCHED_KEY_MAX) {
+        keyspace.prefetch().add(bytes, args.offset(0), args.length(0));
+      }
+    }
+    keyspace.loadPrefetched();
+  }
+
+  private void afterCommand(long now, long seed) {
+    if (blocked.hasChanged()) {
+      commands.wake(execution);
+    }
+    if (session != 0) { // plain reads are not in the log, and free no keys
+      goOn(now, seed);
+    }
+  }
+
+  /** Executes the command that the current one stands for, as if it stood in the batch itself. */
+  private void runUpload(int flags, int room, long now, long seed, boolean overMemory, int place) {
+    long ofBatch = epoch;
+    epoch = Math.min(epoch, LargeCommand.epoch(execution.args()));
+    CommandSpec spec = large.begin(execution, flags);
+    boolean stopped =
+        spec == null
+            || isElsewhere(spec, flags | CommandCodec.ORDERED_READ, slots.table().mustCheck(epoch))
+            || waits(spec, flags, now, place);
+    epoch = ofBatch;
+    if (spec == null || stopped) {
+      events.endCommand();
+      replies.add(reply);
+    } else {
+      alike &= spec.isWrite();
+      execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      execute(spec, 0, room, now, seed, overMemory);
+      large.end(execution); // a value that it has stored must not stay shared with its upload
+      afterCommand(now, seed);
+    }
+  }
+
+  /** Executes the current command, which has so many bytes in its batch, and adds its reply. */
+  private void execute(
+      CommandSpec spec, int bytes, int room, long now, long seed, boolean overMemory) {
+    boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
+    boolean isFull = replies.length() > ORDERED_REPLIES_MAX;
+    boolean fetches = !state.uploads.limits().isNone();
+    if (overMemory
+        && BatchCheck.grows(compound, spec, execution.args())
+        && !ScriptRequest.is(spec)) {
+      reply.error(outOfMemory(spec));
+    } else if (!spec.isWrite() && isFull && !fetches) {
+      reply.error(TOO_MUCH);
+    } else {
+      if (budget.beginCommand(spec)) {
+        large.announce(SLOW_BATCH_BYTES);
+      }
+      execution.begin(spec, now, seed);
+      int left = spec.isWrite() ? room - replies.charge() : readRoom();
+      int longFrom = fetches ? Math.max(left, FETCHED_MIN) : left;
+      if (fetches) {
+        execution.result.longStrings(longFrom, longStrings);
+      }
+      if (spec.isWrite()) {
+        execution.result.limit(fetches ? Integer.MAX_VALUE : longFrom);
+        execution.script.overMemory(overMemory);
+      }
+      long steps = execution.work().steps();
+      slots.traffic().begin(spec, execution.args(), keyspace.rules(), asLeader);
+      commands.run(execution);
+      steps = execution.work().steps() - steps;
+      slots.traffic().end(bytes + reply.length(), steps);
+      budget.spend(spec.isWrite() ? steps : 0);
+      noteAllChanged();
+      if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
+        addLong();
+      }
+    }
+    events.endCommand();
+    // A key that has expired has changed, though no entry has removed it yet.
+    addReply(spec, room, changed || (since >= 0 && keyspace.expirySeen() != Long.MIN_VALUE));
+  }
+
+  /** The longest reply to a read that still travels with the current batch. */
+  private int readRoom() {
+    if (replies.length() > ORDERED_REPLIES_MAX) {
+      return 0;
+    }
+    return replies.length() > CARRIED_ENOUGH ? FETCHED_EARLY : LongReply.FROM;
+  }
+
+  private boolean addLongString(long string, int from, int count) {
+    byte[] head = ("$" + count + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    if (awaited) {
+      NativeBytes value = keyspace.lendValue(string, from, count);
+      longReplies.put(execution.seed, new LongReplies.Held(head, value));
+    }
+    replyLong(head.length + count + 2, true);
+    return true;
+  }
+
+  /** Moves the current reply off the heap. A read is refused when too many are held. */
+  private void addLong() {
+    if (!execution.spec().isWrite() && !LongReplies.hasRoom(reply.length())) {
+      execution.result.fail(LongReplies.NO_ROOM);
+      return;
+    }
+    if (awaited) {
+      NativeBytes bytes = new NativeBytes(reply.length());
+      bytes.write(0, reply.array(), 0, reply.length());
+      longReplies.put(execution.seed, new LongReplies.Held(new byte[0], bytes));
+    }
+    replyLong(reply.length(), reply.array()[0] == '$');
+  }
+
+  /** Has the router fetch the reply, which sessions do not keep. */
+  private void replyLong(int length, boolean isString) {
+    execution.result.discard();
+    execution.result.repliedInAnyOrder();
+    reply.raw(new LongReply(execution.seed, length, execution.spec().isWrite(), isString).encode());
+  }
+
+  /**
+   * Whether the current command may have found its group by an older map than its batch names: the
+   * parts of a transaction are made at its beginning, and some are sent rounds later.
+   */
+  private boolean isRoutedEarlier(CommandSpec spec) {
+    return (compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args()))
+        || spec.id() == compound.trial().id();
+  }
+
+  /** As {@link #isRedirected}, but only if the batch or the command may be of an older map. */
+  private boolean isElsewhere(CommandSpec spec, int flags, boolean mayBeStale) {
+    return (mayBeStale || isRoutedEarlier(spec)) && isRedirected(spec, flags);
+  }
+
+  /** Whether the current command is left for a later batch; its reply then says so. */
+  private boolean isDeferred(int runFlags, boolean isSpent) {
+    boolean deferred =
+        (runFlags & CommandCodec.DEFERRABLE) != 0
+            && (isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
+    if (deferred) {
+      reply.raw(RunReply.notTried());
+    }
+    return deferred;
+  }
+
+  /** Whether the current command of a run cannot be executed at once; its reply then says so. */
+  private boolean isNotTried(CommandSpec spec, int flags, int runFlags, boolean stopped, long now) {
+    boolean notTried =
+        (stopped && (runFlags & CommandCodec.FOLLOWS) != 0)
+            || redirected
+            || (slots.table().mustCheck(epoch)
+                && slots.firstRedirected(spec, execution.args(), flags, epoch) >= 0)
+            || (!transactions.locks().isIdle() && lockedKeys.mustWait(execution, spec, now));
+    if (notTried) {
+      reply.raw(RunReply.notTried());
+    }
+    return notTried;
+  }
+
+  /** Whether the current plain read must follow a reserved write; its reply then says so. */
+  private boolean isHidden(CommandSpec spec, int flags) {
+    if (!strong || !runs.hides(spec, flags, execution.args(), applied)) {
+      return false;
+    }
+    reply.raw(LockWait.ORDER);
+    return true;
+  }
+
+  private void addReply(CommandSpec spec, int room, boolean changed) {
+    if (changed) {
+      replies.addChanged(reply);
+    } else if (spec.isWrite()) {
+      alike &= execution.result.isAlike();
+      replies.add(reply, execution.result.ownBytes());
+    } else {
+      boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
+      replies.addRead(reply, keep, sessions.longReadsRoom());
+    }
+  }
+
+  private String outOfMemory(CommandSpec spec) {
+    boolean aborts = compound.isTransaction(spec, execution.args());
+    return aborts ? ABORTED + CommandErrors.OUT_OF_MEMORY : CommandErrors.OUT_OF_MEMORY;
+  }
+
+  /** What was sent of slots on their way is no longer true when any key may have changed. */
+  void noteAllChanged() {
+    if (execution.changes.takeAllChanged()) {
+      slots.flushed();
+    }
+  }
+
+  /** Whether the current command waits for a transaction; its reply then says so. */
+  private boolean waits(CommandSpec spec, int flags, long now, int place) {
+    if (transactions.locks().isIdle() && !compound.isPart(spec)) {
+      return false;
+    }
+    if (slots.rules().isDraining() && compound.isPart(spec)) {
+      reply.raw(Refusal.MOVED.reply());
+      return true;
+    }
+    long id = session == 0 ? 0 : mix(session + mix(seq * 0x9e3779b97f4a7c15L + place)) | 1;
+    return lockedKeys.waits(execution, spec, flags, session, id, now);
+  }
+
+  /** Executes the commands that waited for a transaction that has just ended. */
+  private void goOn(long now, long seed) {
+    while (!transactions.locks().isIdle()
+        && lockedKeys.resume(execution, commands, this::movedNow, now, mix(seed))) {
+      noteAllChanged();
+      if (blocked.hasChanged()) {
+        commands.wake(execution);
+      }
+    }
+  }
+
+  /** What a command is answered whose slot has left while it waited; null when none has. */
+  private byte @Nullable [] movedNow(CommandSpec spec, Args args, int flags) {
+    boolean looks = spec.hasKeys() || slots.table().mustCheck(Long.MAX_VALUE);
+    int slot = looks ? slots.firstRedirected(spec, args, flags, Long.MAX_VALUE) : -1;
+    return slot < 0 ? null : compound.isPart(spec) ? Refusal.MOVED.reply() : Moved.reply(slot);
+  }
+
+  /** Whether the current command is not for this group; its reply then says so. */
+  private boolean isRedirected(CommandSpec spec, int flags) {
+    if (compound.endsPart(spec)) {
+      return false; // keys that are locked have not moved, and are to be free again
+    }
+    Args args = execution.args();
+    int slot =
+        redirected
+            ? Moved.FOLLOWS
+            : compound.isOfAllKeys(spec, args)
+                ? Slots.COUNT
+                : slots.firstRedirected(spec, args, flags, epoch);
+    if (slot < 0) {
+      return false;
+    }
+    if (slot == Slots.COUNT && awaited && !redirected) {
+      slots.refusedAllKeys();
+    }
+    if (compound.isPart(spec)) { // the transaction begins again, and nothing else need wait for it
+      reply.raw(Refusal.MOVED.reply());
+      return true;
+    }
+    redirected |= spec.isWrite() || (flags & CommandCodec.ORDERED_READ) != 0;
+    reply.raw(Moved.reply(slot));
+    return true;
+  }
+
+  /** See {@link StateMachine#read}. */
+  boolean read(
+      EncodedCommands batch, long now, long unixAhead, boolean locks, BatchOrigin batchOrigin) {
+    keyspace.forgetExpirySeen();
+    redirected = false;
+    epoch = batchOrigin.epoch();
+    since = batchOrigin.since();
+    strong = batchOrigin.strong();
+    applied = batchOrigin.position().appliedIndex();
+    execution.unixAhead(unixAhead);
+    session = 0;
+    awaited = true;
+    asLeader = strong;
+    readSeed = mix(readSeed + now);
+    // The keys of an open transaction no longer have their committed values.
+    boolean waits = locks || transactions.open() != null;
+    run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, waits);
+    execution.forgetArguments();
+    // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
+    // later leader with a slower clock could still show it. So the log's time must pass the expiry
+    // before any reply is sent.
+    if (keyspace.expirySeen() >= state.stamp) {
+      events.readers().clear();
+      events.misses().clear();
+      return false;
+    }
+    notices.send(batchOrigin);
+    lateReplies.heard(batchOrigin, now);
+    batchOrigin.replyToReads(replies);
+    return true;
+  }
+}

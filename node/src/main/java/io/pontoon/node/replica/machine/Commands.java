@@ -1,0 +1,168 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CommandFunction;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GroupSettings;
+import io.pontoon.node.command.KeyspaceEvents;
+import io.pontoon.node.command.Uploads;
+import io.pontoon.node.command.dump.DumpCommand;
+import io.pontoon.node.command.dump.RestoreCommand;
+import io.pontoon.node.command.hash.FieldExpiryCommands;
+import io.pontoon.node.command.hash.HashCommands;
+import io.pontoon.node.command.internal.BlockingCommands;
+import io.pontoon.node.command.internal.GatherCommands;
+import io.pontoon.node.command.internal.MessageCommands;
+import io.pontoon.node.command.internal.OutcomeCommands;
+import io.pontoon.node.command.internal.PlannedCommands;
+import io.pontoon.node.command.internal.PreparedTransactions;
+import io.pontoon.node.command.internal.ScriptCommands;
+import io.pontoon.node.command.internal.SessionCommands;
+import io.pontoon.node.command.internal.SnapshotRead;
+import io.pontoon.node.command.internal.StagingCommands;
+import io.pontoon.node.command.internal.TransactionCommands;
+import io.pontoon.node.command.internal.ValueCommands;
+import io.pontoon.node.command.key.DatabaseCommands;
+import io.pontoon.node.command.key.ExpiryCommands;
+import io.pontoon.node.command.key.KeyCommands;
+import io.pontoon.node.command.key.NameCommands;
+import io.pontoon.node.command.key.ObjectCommands;
+import io.pontoon.node.command.key.ScanCommands;
+import io.pontoon.node.command.key.SlotCommands;
+import io.pontoon.node.command.key.SortCommand;
+import io.pontoon.node.command.list.ListCommands;
+import io.pontoon.node.command.set.SetAlgebra;
+import io.pontoon.node.command.set.SetCommands;
+import io.pontoon.node.command.stream.StreamCommands;
+import io.pontoon.node.command.stream.StreamReads;
+import io.pontoon.node.command.string.BitCommands;
+import io.pontoon.node.command.string.CounterCommands;
+import io.pontoon.node.command.string.HyperLogLogCommands;
+import io.pontoon.node.command.string.LcsCommand;
+import io.pontoon.node.command.string.RangeCommands;
+import io.pontoon.node.command.string.StringCommands;
+import io.pontoon.node.command.zset.GeoCommands;
+import io.pontoon.node.command.zset.SortedSetAlgebra;
+import io.pontoon.node.command.zset.SortedSetCommands;
+import io.pontoon.node.command.zset.SortedSetRanges;
+import io.pontoon.node.transaction.Transactions;
+
+/**
+ * Every row of the table that nodes carry out, bound to its function. Immutable, so one instance
+ * serves all lanes.
+ */
+public final class Commands implements CommandRunner {
+  private final CommandFunction[] byId;
+  private final BlockingCommands blocking;
+  private final PreparedTransactions prepared;
+
+  /**
+   * Binds all functions.
+   *
+   * @throws IllegalStateException when rows and functions do not match one to one
+   */
+  public Commands(CommandTable table) {
+    Binder binder = new Binder(table);
+    StringCommands.bind(binder);
+    RangeCommands.bind(binder);
+    CounterCommands.bind(binder);
+    LcsCommand.bind(binder);
+    BitCommands.bind(binder);
+    HyperLogLogCommands.bind(binder);
+    HashCommands.bind(binder);
+    FieldExpiryCommands.bind(binder);
+    ListCommands.bind(binder);
+    SetCommands.bind(binder);
+    SetAlgebra.bind(binder);
+    SortedSetCommands.bind(binder);
+    SortedSetRanges.bind(binder);
+    SortedSetAlgebra.bind(binder);
+    GeoCommands.bind(binder);
+    StreamCommands.bind(binder);
+    StreamReads.bind(binder, table);
+    KeyCommands.bind(binder);
+    DatabaseCommands.bind(binder, table);
+    SortCommand.bind(binder);
+    NameCommands.bind(binder);
+    ExpiryCommands.bind(binder);
+    ScanCommands.bind(binder);
+    ObjectCommands.bind(binder, table);
+    binder.bind("dump", DumpCommand::run);
+    binder.bind("restore", RestoreCommand::run);
+    SlotCommands.bind(binder);
+    GroupSettings.bind(binder, table);
+    Uploads.bind(binder, table);
+    MessageCommands.bind(binder, table);
+    GatherCommands.bind(binder, table, this);
+    ValueCommands.bind(binder, table, this);
+    StagingCommands.bind(binder, table, this);
+    TransactionCommands transactions = TransactionCommands.bind(binder, table, this);
+    prepared =
+        PreparedTransactions.bind(
+            binder,
+            table,
+            transactions,
+            PlannedCommands.bind(binder, table, this),
+            ScriptCommands.bind(binder, table, this));
+    SnapshotRead.bind(binder, table, transactions);
+    SessionCommands.bind(binder, table, this);
+    OutcomeCommands.bind(binder, table);
+    blocking = BlockingCommands.bind(binder, table, this);
+    byId = binder.complete();
+  }
+
+  /**
+   * Carries out the command that {@code x} was told to {@linkplain Execution#begin begin}: exactly
+   * one reply is written, and nothing is changed when that is an error. Never throws because of
+   * what the arguments hold.
+   */
+  @Override
+  public void run(Execution x) {
+    CommandSpec spec = x.spec();
+    CommandFunction function = spec.id() < byId.length ? byId[spec.id()] : null;
+    if (function == null) {
+      x.reply.error("ERR '" + spec.name() + "' is not carried out by a node");
+    } else if (!spec.accepts(x.args.count())) {
+      x.reply.error(CommandErrors.wrongArity(spec));
+    } else if (spec.has(CommandSpec.Flag.FAST) || spec.isInternal() || !spec.hasKeys()) {
+      run(x, function);
+    } else {
+      long touched = x.keyspace.traffic().touched();
+      long lookedAt = x.lookedAt();
+      run(x, function);
+      if (x.result.isAlike()) {
+        x.work().add(x.keyspace.traffic().touched() - touched, x.lookedAt() - lookedAt);
+      }
+    }
+  }
+
+  private static void run(Execution x, CommandFunction function) {
+    if (x.changes.eventClasses() != 0) {
+      KeyspaceEvents.run(x, function);
+    } else {
+      function.run(x);
+    }
+  }
+
+  /**
+   * After a command: carries out those that have waited for keys that it has changed. Their replies
+   * are in {@link BlockedCommands#takeReplied}; that of {@code x} is overwritten.
+   */
+  public void wake(Execution x) {
+    blocking.wake(x);
+  }
+
+  /** Commits this group's part of a transaction, if it has one still. */
+  public void commit(Execution x, Transactions.Id id) {
+    prepared.commit(x, id);
+  }
+
+  /** The transaction will not be carried out: its keys are free again. */
+  public void giveUp(Execution x, Transactions.Id id) {
+    PreparedTransactions.giveUp(x, id, false);
+  }
+}

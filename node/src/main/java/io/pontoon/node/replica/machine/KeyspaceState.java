@@ -1,0 +1,175 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.command.GroupSettings;
+import io.pontoon.node.command.ScriptClock;
+import io.pontoon.node.command.ScriptSources;
+import io.pontoon.node.command.Uploads;
+import io.pontoon.node.command.Watches;
+import io.pontoon.node.message.Mailboxes;
+import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.Sessions;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.DigestChain;
+import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated parts of a data group, and their place in snapshots and digests. */
+@NullMarked
+final class KeyspaceState {
+  final Keyspace keyspace;
+  final Sessions sessions;
+  final GroupSettings settings;
+  final SlotStateMachine slots;
+  final Mailboxes mailboxes;
+  final Transactions transactions;
+  final Watches watches = new Watches();
+  final BlockedCommands blocked = new BlockedCommands();
+  final ScriptSources scripts = new ScriptSources();
+  final ScriptClock scriptClock = new ScriptClock();
+  final Uploads uploads = new Uploads();
+
+  /** The log's time, in ms. */
+  long stamp;
+
+  private KeyspaceSnapshot.@Nullable Loader loader;
+
+  KeyspaceState(Keyspace keyspace, Sessions sessions, boolean slotsAtFirst) {
+    this.keyspace = keyspace;
+    this.sessions = sessions;
+    this.transactions = new Transactions(keyspace::rules);
+    this.settings = new GroupSettings(keyspace);
+    this.slots = new SlotStateMachine(keyspace, slotsAtFirst);
+    this.mailboxes = slots.mailboxes();
+    keyspace.sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
+  }
+
+  long usedBytes() {
+    return keyspace.usedBytes()
+        + sessions.bytes()
+        + watches.bytes()
+        + blocked.bytes()
+        + scripts.bytes()
+        + uploads.bytes()
+        + slots.rules().bytes()
+        + transactions.bytes();
+  }
+
+  long heapBytes() {
+    return sessions.heapBytes()
+        + watches.bytes()
+        + blocked.bytes()
+        + scripts.bytes()
+        + mailboxes.noticeBytes()
+        + transactions.bytes();
+  }
+
+  /** Sets the bounds for the commands that follow, and drops what can be dropped above them. */
+  void allow(Allowance allowance) {
+    watches.trimTo(allowance.heapBytes());
+    scripts.trimTo(allowance.heapBytes());
+    blocked.allow(allowance.heapBytes());
+    mailboxes.allow(allowance.heapBytes());
+    transactions.allow(allowance.heapBytes());
+    uploads.allow(allowance.uploadBytes());
+  }
+
+  /**
+   * The state beside keys and sessions, encoded.
+   *
+   * @param replies whether late replies are included that may differ between replicas
+   */
+  private List<byte[]> parts(boolean replies) {
+    return KeyspaceSnapshot.parts(
+        slots.table().write(),
+        watches.write(),
+        blocked.write(replies),
+        transactions.isEmpty() ? new byte[0] : transactions.write(),
+        settings.write(),
+        mailboxes.write(),
+        scripts.write(),
+        scriptClock.write(),
+        slots.rules().write(),
+        uploads.write(),
+        keyspace.writeDatabases());
+  }
+
+  /** A digest of everything but the keys. */
+  Digest bookkeepingDigest() {
+    DigestChain chain = new DigestChain();
+    parts(false).forEach(chain::add);
+    sessions.digest(chain);
+    return chain.digest();
+  }
+
+  KeyspaceSnapshot snapshot() {
+    return new KeyspaceSnapshot(
+        stamp, parts(true), sessions.write(), uploads.contents(), keyspace.snapshot());
+  }
+
+  KeyspaceDigest digest() {
+    return new KeyspaceDigest(stamp, parts(false), sessions, keyspace.digestWalk());
+  }
+
+  /** Prepares for the blocks of a snapshot. */
+  void reset() {
+    keyspace.clear();
+    transactions.rest().recent().reset();
+    transactions.rest().allChanged();
+    loader = new KeyspaceSnapshot.Loader();
+  }
+
+  /** Loads a block of a snapshot. Returns whether it has replaced the parts beside the keys. */
+  boolean load(byte[] block) {
+    if (loader == null) {
+      loader = new KeyspaceSnapshot.Loader();
+    }
+    if (block[0] == KeyspaceSnapshot.UPLOAD) {
+      uploads.load(block, 1, block.length - 1);
+      return false;
+    }
+    if (!loader.block(block, keyspace)) {
+      return false;
+    }
+    readParts(loader);
+    return true;
+  }
+
+  private void readParts(KeyspaceSnapshot.Loader loader) {
+    stamp = loader.stamp();
+    slots.table().read(ByteBuffer.wrap(loader.part(0)));
+    watches.read(loader.part(1));
+    blocked.read(loader.part(2));
+    byte[] parts = loader.part(3);
+    if (parts.length > 0) {
+      transactions.read(parts);
+    } else {
+      transactions.clear();
+    }
+    settings.read(loader.part(4));
+    mailboxes.read(loader.part(5));
+    scripts.read(loader.part(6));
+    scriptClock.read(loader.part(7));
+    slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
+    uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
+    keyspace.readDatabases(loader.part(KeyspaceSnapshot.DATABASES_PART));
+    sessions.read(loader.sessions());
+  }
+
+  void loaded() {
+    if (loader == null || !loader.isComplete()) {
+      throw new IllegalArgumentException("a snapshot without its head");
+    }
+    if (!uploads.isLoaded()) {
+      throw new IllegalArgumentException("a snapshot without the bytes of an upload");
+    }
+    loader = null;
+    keyspace.loadEnded();
+    slots.loaded();
+  }
+}

@@ -1,0 +1,470 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.command.KeyCounts;
+import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.ScriptEffects;
+import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.command.Uploads;
+import io.pontoon.node.migration.RuleStep;
+import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.migration.SlotStateMachine;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.BatchCheck;
+import io.pontoon.node.replica.batch.BatchOrigin;
+import io.pontoon.node.replica.batch.ConvertedEntry;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LateReplies;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.LongReplies;
+import io.pontoon.node.replica.batch.Sessions;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.transaction.Transactions;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/** A data group's state machine: applies each section of a log entry, and proposes upkeep. */
+public final class KeyspaceStateMachine implements StateMachine {
+  private final CommandTable table;
+  private final int sessionMax;
+  private final long sessionExpiryMillis;
+  private final Commands commands;
+  private final Limits limits;
+  private final KeyspaceState state;
+  private final Keyspace keyspace;
+  private final SlotStateMachine slots;
+  private final BlockedCommands blocked;
+  private final Transactions transactions;
+  private final Uploads uploads;
+  private final BatchExecutor executor;
+  private final BatchCheck batchCheck;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+  private final ExpirySweep sweep;
+  private final Evictor evictor;
+  private Consumer<SlotChange> slotChanged = change -> {};
+
+  public KeyspaceStateMachine(
+      CommandTable table,
+      Commands commands,
+      Keyspace keyspace,
+      Limits limits,
+      int sessionMax,
+      long sessionExpiryMillis,
+      boolean slotsAtFirst) {
+    this.table = table;
+    this.commands = commands;
+    this.keyspace = keyspace;
+    this.limits = limits;
+    this.sessionMax = sessionMax;
+    this.sessionExpiryMillis = sessionExpiryMillis;
+    this.state =
+        new KeyspaceState(keyspace, new Sessions(sessionMax, sessionExpiryMillis), slotsAtFirst);
+    this.slots = state.slots;
+    this.blocked = state.blocked;
+    this.transactions = state.transactions;
+    this.uploads = state.uploads;
+    this.executor = new BatchExecutor(table, commands, limits, state);
+    this.batchCheck = new BatchCheck(table);
+    this.sweep = new ExpirySweep(keyspace, slots.table()::serves);
+    this.evictor = new Evictor(keyspace, slots.table()::serves);
+  }
+
+  /** Whether its key counts need not wait for a lock, and fit a map with this slots epoch. */
+  public boolean isCountable(long slotsEpoch) {
+    return transactions.locks().isIdle() && !slots.table().mustCheck(slotsEpoch);
+  }
+
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
+  /** A digest of the slots' state; for tests. */
+  public int slotsDigest() {
+    CRC32C crc = new CRC32C();
+    crc.update(slots.table().write());
+    return (int) crc.getValue();
+  }
+
+  /** A digest of all but the keys: sessions, locks, and who watches and waits; for tests. */
+  public Digest bookkeepingDigest() {
+    return state.bookkeepingDigest();
+  }
+
+  /** Sets who is told of the slot changes that the log makes. */
+  public void onSlotChange(Consumer<SlotChange> listener) {
+    slotChanged = listener;
+  }
+
+  /** The slots that the group holds. */
+  public SlotStateMachine slots() {
+    return slots;
+  }
+
+  @Override
+  public void check(EncodedCommands commands) {
+    batchCheck.check(commands);
+  }
+
+  @Override
+  public boolean grows(EncodedCommands commands) {
+    return batchCheck.grows(commands);
+  }
+
+  @Override
+  public boolean apply(long index, byte[] payload, BatchOrigin[] origins) {
+    reader.reset(payload);
+    executor.beginEntry(index, payload.length);
+    state.stamp = Math.max(state.stamp, reader.stamp());
+    state.settings.extendedCommands(reader.extendedCommands());
+    transactions.at(index);
+    transactions.rest().recent().entry(index);
+    boolean asksDigest = false;
+    for (int section = 0; reader.next(); section++) {
+      BatchOrigin batchOrigin = origins == null ? null : origins[section];
+      executor
+          .execution()
+          .unixAhead(reader.unixAhead()); // any section may carry out what has waited
+      switch (reader.kind()) {
+        case LogPayload.BATCH -> executor.apply(reader, section, batchOrigin);
+        case LogPayload.SWEEP -> sweep(payload);
+        case LogPayload.EVICTION -> evict(payload, mix(reader.seed() + section));
+        case LogPayload.DROPPED_MAILBOX -> state.mailboxes.drop(reader.content().getLong());
+        case LogPayload.CONVERTED -> applyConverted(payload);
+        case LogPayload.CHECKSUM -> asksDigest = true;
+        case LogPayload.SLOT -> change(SlotChange.decode(payload, reader.start(), reader.end()));
+        case LogPayload.RULES ->
+            change(RuleStep.decode(reader.content()), mix(reader.seed() + section));
+        case LogPayload.ROUTERS -> {
+          LateReplies.apply(reader.content(), blocked, state.stamp);
+          executor.wake(mix(reader.seed() + section));
+        }
+        case LogPayload.SETTINGS ->
+            state.settings.change(
+                MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
+        case LogPayload.SIZES -> change(SizeLimits.read(reader.content()));
+        case LogPayload.ALLOWANCE -> state.allow(Allowance.read(reader.content()));
+        case LogPayload.TRANSACTION ->
+            executor.endTransaction(reader.content(), mix(reader.seed() + section));
+        default ->
+            throw new IllegalStateException(
+                "section of kind " + reader.kind() + " in a data group's log");
+      }
+      executor.events.post(state.stamp);
+    }
+    executor.execution().unixAhead(reader.unixAhead());
+    state.sessions.expire(state.stamp);
+    blocked.expire(state.stamp);
+    executor.wake(mix(reader.seed()));
+    transactions.expire(state.stamp);
+    executor.endLarge();
+    uploads.expire(state.stamp, transactions, blocked);
+    executor.events.post(state.stamp);
+    state.allow(Allowance.UNLIMITED);
+    executor.notices.send(null);
+    executor.lateReplies.send();
+    executor.execution().forgetArguments();
+    reader.forget();
+    return asksDigest;
+  }
+
+  /** Not while a command that was accepted under the present limits has yet to be executed. */
+  private void change(SizeLimits sizes) {
+    if (transactions.locks().isIdle() && uploads.bytes() == 0) {
+      uploads.limits(sizes);
+      executor.freshReply();
+    }
+  }
+
+  private void change(SlotChange change) {
+    if (change instanceof SlotChange.Freeze leaving) {
+      if (!transactions.mayLeave(leaving.slot(), state.stamp)) {
+        return; // its leader tries again
+      }
+      Predicate<byte[]> inSlot = key -> keyspace.rules().slot(key) == leaving.slot();
+      state.watches.keysLeft(inSlot);
+      blocked.keysLeft(inSlot, state.stamp);
+    }
+    state.stamp = Math.max(state.stamp, slots.apply(change, state.stamp));
+    transactions.rest().allChanged();
+    slotChanged.accept(change);
+  }
+
+  private void change(RuleStep step, long seed) {
+    state.stamp = slots.rules().apply(step, !transactions.locks().isIdle(), state.stamp, seed);
+    if (step instanceof RuleStep.Freeze freeze && slots.rules().isFrozenFor(freeze.number())) {
+      Predicate<byte[]> moves = key -> keyspace.rules().slot(key) != freeze.next().slot(key);
+      state.watches.keysLeft(moves);
+      blocked.keysLeft(moves, state.stamp);
+    }
+    transactions.rest().allChanged();
+  }
+
+  @Override
+  public void begin(long now) {
+    transactions.rest().begin(now);
+    executor.beginCycle(now);
+  }
+
+  @Override
+  public void beforeLongWork(LongConsumer listener, LongSupplier monotonicNanos) {
+    executor.beforeLongWork(listener, monotonicNanos);
+  }
+
+  @Override
+  public long heapBytes() {
+    return state.heapBytes();
+  }
+
+  @Override
+  public long bufferBytes() {
+    return executor.bufferBytes() + keyspace.bufferBytes();
+  }
+
+  @Override
+  public void shrinkBuffers() {
+    executor.shrinkBuffers();
+    keyspace.shrinkBuffers();
+  }
+
+  @Override
+  public long uploadedBytes() {
+    return uploads.bytes();
+  }
+
+  /** The replies that routers have yet to fetch from this replica. */
+  public LongReplies longReplies() {
+    return executor.longReplies;
+  }
+
+  /** The effects of the scripts in the entry that is applied next. */
+  public ScriptEffects effects() {
+    return executor.effects;
+  }
+
+  /** What the leader knows about runs over several groups. */
+  public RunState runs() {
+    return executor.runs;
+  }
+
+  public boolean hasSession(long id) {
+    return state.sessions.contains(id);
+  }
+
+  /** Transactions over several groups, as far as they concern this one. */
+  public Transactions transactions() {
+    return transactions;
+  }
+
+  /** Whether a router loop that has spoken of transactions is connected to this replica. */
+  public boolean isHeard(long loop, long now) {
+    return executor.lateReplies.isConnected(loop, now);
+  }
+
+  private void applyConverted(byte[] payload) {
+    executor.execution().at(state.stamp, reader.seed());
+    ConvertedEntry.apply(
+        payload,
+        reader.start(),
+        reader.end(),
+        executor.execution(),
+        () -> commands.run(executor.execution()));
+    executor.noteAllChanged();
+  }
+
+  private void sweep(byte[] payload) {
+    executor.execution().at(state.stamp, reader.seed());
+    sweep.apply(payload, reader.start(), reader.end(), reader.count(), executor.execution());
+    slots.freePages();
+  }
+
+  private void evict(byte[] payload, long seed) {
+    executor.execution().at(state.stamp, seed);
+    evictor.apply(payload, reader.start(), reader.end(), reader.count(), executor.execution());
+    slots.freePages();
+    executor.wake(seed);
+  }
+
+  /** SplitMix64's finalizer: gives the sections of one entry independent seeds. */
+  static long mix(long z) {
+    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
+    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
+    return z ^ z >>> 31;
+  }
+
+  @Override
+  public boolean read(
+      EncodedCommands batch, long now, long unixAhead, boolean locks, BatchOrigin batchOrigin) {
+    return executor.read(batch, now, unixAhead, locks, batchOrigin);
+  }
+
+  @Override
+  public long stamp() {
+    return state.stamp;
+  }
+
+  @Override
+  public long usedBytes() {
+    return state.usedBytes();
+  }
+
+  @Override
+  public KeyCounts counts() {
+    return executor.execution().counts();
+  }
+
+  @Override
+  public long keys() {
+    return keyspace.size();
+  }
+
+  @Override
+  public int sessions() {
+    return state.sessions.size();
+  }
+
+  @Override
+  public boolean isDue(long now) {
+    return keyspace.nextExpiryHint() < keyspace.expiryTime(now)
+        || keyspace.nextHidden(0) >= 0
+        || slots.hasPagesToFree()
+        || evictor.isDue()
+        || uploads.hasAbandoned(now)
+        || executor.lateReplies.isAnyOverdue(now)
+        || executor.notices.isDue();
+  }
+
+  @Override
+  public void evict(Eviction eviction) {
+    evictor.evict(eviction, usedBytes());
+  }
+
+  @Override
+  public KeyRanks ranks(EvictionPolicy policy, long now) {
+    return evictor.ranks(policy, now);
+  }
+
+  @Override
+  public boolean canEvict(EvictionPolicy policy) {
+    return evictor.canEvict(policy);
+  }
+
+  @Override
+  public boolean isUrgent() {
+    return evictor.isUrgent();
+  }
+
+  @Override
+  public void housekeeping(long now, LogPayload.Builder next) {
+    boolean frees = slots.hasPagesToFree();
+    sweep.propose(now, frees, next);
+    if (!frees) { // what has gone already may be enough
+      evictor.propose(now, next);
+    }
+    executor.notices.tick(now, next);
+    if (next.isEmpty() && uploads.hasAbandoned(now)) {
+      next.addSizes(uploads.limits()); // any entry frees them
+    }
+    SlotChange.Clear clear = slots.nextClear();
+    if (clear != null) {
+      next.addSlot(clear.encode());
+    }
+  }
+
+  @Override
+  public boolean hasBeforeCommands(long now) {
+    return executor.lateReplies.hasChanges(now);
+  }
+
+  @Override
+  public void beforeCommands(long now, LogPayload.Builder next) {
+    next.addRouters(executor.lateReplies.changes(now));
+  }
+
+  @Override
+  public void shareSeed(long seed) {
+    if (transactions.open() == null) {
+      keyspace.reseed(seed);
+    }
+  }
+
+  @Override
+  public void tidy() {
+    keyspace.tidy();
+    executor.longReplies.expire();
+  }
+
+  @Override
+  public boolean lacks(ClusterSettings ofGroups) {
+    return state.settings.revision() < ofGroups.revision();
+  }
+
+  @Override
+  public boolean lacks(SizeLimits sizes) {
+    return !sizes.isNone() && !sizes.equals(uploads.limits());
+  }
+
+  @Override
+  public boolean maySnapshot() {
+    return transactions.open() == null;
+  }
+
+  @Override
+  public SnapshotSource snapshot() {
+    return state.snapshot();
+  }
+
+  @Override
+  public StateMachine fresh() {
+    return new KeyspaceStateMachine(
+        table,
+        commands,
+        keyspace.fresh(),
+        limits,
+        sessionMax,
+        sessionExpiryMillis,
+        slots.slotsAtFirst());
+  }
+
+  @Override
+  public DigestSource digest() {
+    return state.digest();
+  }
+
+  @Override
+  public void reset() {
+    state.reset();
+  }
+
+  @Override
+  public void load(byte[] block) {
+    if (state.load(block)) {
+      executor.freshReply();
+    }
+  }
+
+  @Override
+  public void loaded() {
+    state.loaded();
+  }
+
+  @Override
+  public void inUse() {
+    // no replies are sent
+  }
+
+  @Override
+  public void close() {
+    keyspace.close();
+    uploads.clear();
+    state.sessions.clear();
+    executor.longReplies.clear();
+  }
+}

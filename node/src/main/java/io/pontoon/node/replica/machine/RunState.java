@@ -1,0 +1,138 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.raft.Entry;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.run.Footprint;
+import io.pontoon.node.run.RecentChanges;
+import io.pontoon.node.run.Reservations;
+import io.pontoon.node.transaction.LockTable;
+import io.pontoon.node.transaction.Transactions;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares encoded commands with a leader's reservations, locks and recent changes. It belongs to a
+ * state machine but is not replicated, and never affects what an entry does.
+ */
+@NullMarked
+public final class RunState {
+  private final CommandTable table;
+  private final Transactions transactions;
+  private final RecentChanges changes;
+  private final Reservations reservations = new Reservations();
+  private final Footprint footprint;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+  private final Args args = new Args();
+  private final CRC32C crc = new CRC32C();
+  private KeyHashes locked = new KeyHashes(0);
+  private boolean allLocked;
+
+  RunState(CommandTable table, Transactions transactions) {
+    this.table = table;
+    this.transactions = transactions;
+    this.changes = transactions.rest().recent();
+    this.footprint = new Footprint(table);
+  }
+
+  public Reservations reservations() {
+    return reservations;
+  }
+
+  /** Whether a read at the leader must take a place in the log, behind a reserved write. */
+  boolean hides(CommandSpec spec, int flags, Args read, long applied) {
+    return !reservations.isEmpty() && reservations.hides(footprint.of(spec, flags, read), applied);
+  }
+
+  /** Whether a key of a read may have changed in an entry after {@code index}. */
+  boolean isChanged(CommandSpec spec, Args read, long index, long applied) {
+    changes.track(applied);
+    return applied > index && footprint.of(spec, 0, read).isChanged(changes, index);
+  }
+
+  /** Whether a batch must wait for an open reservation up to this serial number. */
+  public boolean isBlocked(EncodedCommands commands, long serial) {
+    return reservations.hasOpen() && any(commands, each -> reservations.blocks(each, serial));
+  }
+
+  /** Begins {@link #locks} with the keys that are locked or awaited now. */
+  public void beginLocks() {
+    if (!locked.isEmpty()) {
+      locked = new KeyHashes(0);
+    }
+    LockTable lockTable = transactions.locks();
+    allLocked = lockTable.isEverythingTaken() || transactions.open() != null;
+    if (allLocked) {
+      return;
+    }
+    lockTable.forEachKey(
+        key -> {
+          int from = key.arrayOffset() + key.position();
+          locked.add(KeyHashes.access(crc, key.array(), from, key.remaining(), true));
+        });
+  }
+
+  /** Adds the keys that an entry, not yet applied, may lock or wait for. */
+  public void addLocks(@Nullable Entry entry) {
+    if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {
+      reader.reset(entry.payload());
+      addLocksOfSections();
+    }
+  }
+
+  public void addLocks(LogPayload.Builder gathered) {
+    reader.reset(gathered);
+    addLocksOfSections();
+  }
+
+  /** A command that waits for one key queues at all its keys. */
+  public void addLocks(EncodedCommands commands) {
+    int at = commands.from();
+    for (int i = 0; i < commands.count(); i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
+      if (spec.isInternal() || !locked.isEmpty()) {
+        Footprint command = footprint.of(spec, 0, args);
+        if (command.locks() || command.conflicts(locked)) {
+          command.addTo(locked);
+          allLocked |= command.isAnyKey() && spec.isWrite() && (command.locks() || !spec.hasKeys());
+        }
+      }
+    }
+    args.forget();
+  }
+
+  private void addLocksOfSections() {
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.BATCH) {
+        addLocks(reader.commands());
+      }
+    }
+    reader.forget();
+  }
+
+  /** The keys collected since {@link #beginLocks}; null when any key may be locked. */
+  public @Nullable KeyHashes locks() {
+    return allLocked ? null : locked;
+  }
+
+  private boolean any(EncodedCommands commands, Predicate<Footprint> test) {
+    int at = commands.from();
+    boolean found = false;
+    for (int i = 0; i < commands.count() && !found; i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      int flags = CommandCodec.flags(commands.bytes(), at);
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
+      found = test.test(footprint.of(spec, flags, args));
+    }
+    args.forget();
+    return found;
+  }
+}

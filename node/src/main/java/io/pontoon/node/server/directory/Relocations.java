@@ -1,0 +1,42 @@
+package io.pontoon.node.server.directory;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.membership.NodeFinder;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.node.lane.pool.Lanes;
+import io.pontoon.node.meta.MapChange;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells of nodes that are reached elsewhere than the map has them, until the map follows. One
+ * thread's.
+ */
+public final class Relocations {
+  private static final Logger log = LoggerFactory.getLogger(Relocations.class);
+
+  private final Supplier<List<NodeFinder.Moved>> moved;
+  private final Lanes lanes;
+  private List<NodeFinder.Moved> told = List.of();
+
+  public Relocations(Supplier<List<NodeFinder.Moved>> moved, Lanes lanes) {
+    this.moved = moved;
+    this.lanes = lanes;
+  }
+
+  /** To all, as the leader of the meta group may be the one that has moved. */
+  public void tell() {
+    List<NodeFinder.Moved> found = moved.get();
+    for (NodeFinder.Moved one : found) {
+      if (!told.contains(one)) {
+        log.info("node {} is at {}, not at {} as in the map", one.node(), one.at(), one.missed());
+      }
+      MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
+      lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
+      lanes.request(change);
+    }
+    told = found;
+  }
+}

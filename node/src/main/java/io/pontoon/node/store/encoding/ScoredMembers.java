@@ -1,0 +1,128 @@
+package io.pontoon.node.store.encoding;
+
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Members with their scores one after another, in their order, as they lie in cells and pages: the
+ * score ({@link Scores}), then the member with its length in front. The one read last is in the
+ * fields. Owned by one {@link SortedSets}.
+ */
+public final class ScoredMembers {
+  /**
+   * A search compares only with each so many until it is near: to step over one is much cheaper.
+   */
+  public static final int STRIDE = 8;
+
+  public double score;
+  public long memberAt;
+  public int memberLength;
+
+  /** How many {@link #seek} has passed. */
+  public int passed;
+
+  /** Where the last of them begins. */
+  public long lastPassed;
+
+  /** Reads the member at an address; returns where the next one begins. */
+  public long read(long at, long end) {
+    long length = at + Scores.length(at);
+    // Not an assertion: a slip here would read foreign memory.
+    memberLength = length < end ? NativeMemory.getByte(length) : -1;
+    memberAt = length + 1;
+    if (memberLength == PackedBuffer.LONG) {
+      memberLength = NativeMemory.getInt(length + 1);
+      memberAt = length + 5;
+    }
+    if (memberLength < 0 || memberAt + memberLength > end) {
+      throw new IllegalStateException("a sorted set is damaged");
+    }
+    score = Scores.read(at);
+    return memberAt + memberLength;
+  }
+
+  /** Negative when what was read stands before this member with this score, 0 when it is that. */
+  public int compare(double other, byte[] member, int offset, int count) {
+    if (score != other) {
+      return score < other ? -1 : 1;
+    }
+    return -KeyHash.compare(member, offset, count, memberAt, memberLength);
+  }
+
+  /** How many bytes at the beginning of what was read are those of this member. */
+  public int common(byte[] member, int offset, int count) {
+    int most = Math.min(count, memberLength);
+    int common = 0;
+    while (common < most
+        && (member[offset + common] & 0xff) == NativeMemory.getByte(memberAt + common)) {
+      common++;
+    }
+    return common;
+  }
+
+  /** Where the first one stands that is not before this member with this score. */
+  public long seek(long from, long end, double wanted, byte[] member, int offset, int count) {
+    passed = 0;
+    long at = from;
+    for (long ahead = stride(at, end); ahead < end; ahead = stride(at, end)) {
+      read(ahead, end);
+      if (compare(wanted, member, offset, count) >= 0) {
+        break;
+      }
+      at = ahead;
+      passed += STRIDE;
+    }
+    while (at < end) {
+      long next = read(at, end);
+      if (compare(wanted, member, offset, count) >= 0) {
+        break;
+      }
+      lastPassed = at;
+      at = next;
+      passed++;
+    }
+    return at;
+  }
+
+  /** Where the member {@link #STRIDE} further on begins; the end when there are not so many. */
+  private static long stride(long from, long end) {
+    long at = from;
+    for (int i = 0; i < STRIDE && at < end; i++) {
+      at += length(at);
+    }
+    return at;
+  }
+
+  /** The bytes of the member at an address, with its score. */
+  public static int length(long at) {
+    int score = Scores.length(at);
+    int length = NativeMemory.getByte(at + score);
+    return score
+        + (length == PackedBuffer.LONG ? 5 + NativeMemory.getInt(at + score + 1) : 1 + length);
+  }
+
+  public long skip(long from, long end, long members) {
+    long at = from;
+    for (long i = 0; i < members; i++) {
+      at = read(at, end);
+    }
+    return at;
+  }
+
+  /** Reads from so many behind the first back to that, as long as the visitor wants. */
+  public boolean visitBack(long from, long end, int last, BooleanSupplier visitor) {
+    int[] starts = new int[last + 1];
+    long at = from;
+    for (int i = 0; i <= last; i++) {
+      starts[i] = (int) (at - from);
+      at = read(at, end);
+    }
+    boolean more = true;
+    for (int i = last; i >= 0 && more; i--) {
+      read(from + starts[i], end);
+      more = visitor.getAsBoolean();
+    }
+    return more;
+  }
+}

@@ -1,0 +1,2 @@
+/** The packed forms of collections' elements. */
+package io.pontoon.node.store.encoding;

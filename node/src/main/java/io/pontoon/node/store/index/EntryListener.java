@@ -1,0 +1,12 @@
+package io.pontoon.node.store.index;
+
+/** Is told which entries of a keyspace change. */
+@FunctionalInterface
+public interface EntryListener {
+  /**
+   * An entry is about to be changed or removed, or has been made. Must not change the keyspace.
+   *
+   * @param slot of its key, for a page too
+   */
+  void changed(int slot, long entry);
+}

@@ -1,0 +1,46 @@
+package io.pontoon.node.store.index;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The setting {@code expiry-paused-until}. During an import only the source may decide that a key
+ * has expired, because a renewal can still be in transit. Keys keep their deadlines meanwhile. The
+ * pause is a lease, so expiry resumes if the importer dies.
+ */
+@NullMarked
+public final class ExpiryPause {
+  /** Unix time in ms; 0 for no pause. */
+  private long until;
+
+  private long unixAhead;
+
+  public void until(long unixMillis) {
+    until = unixMillis;
+  }
+
+  public void unixAhead(long millis) {
+    unixAhead = millis;
+  }
+
+  /** Whether expiry is paused at this time of the log. */
+  public boolean covers(long now) {
+    return now <= lastMillisecond();
+  }
+
+  /** The log's time at which the pause ends; {@link Long#MIN_VALUE} if there is none. */
+  public long lastMillisecond() {
+    return until == 0 ? Long.MIN_VALUE : Math.min(until, Long.MAX_VALUE / 2) - unixAhead - 1;
+  }
+
+  /** {@code now}, or during the pause a time before all deadlines. */
+  public long expiryTime(long now) {
+    return covers(now) ? Long.MIN_VALUE : now;
+  }
+
+  public ExpiryPause copy() {
+    ExpiryPause copy = new ExpiryPause();
+    copy.until = until;
+    copy.unixAhead = unixAhead;
+    return copy;
+  }
+}

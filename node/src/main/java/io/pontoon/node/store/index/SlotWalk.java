@@ -1,0 +1,175 @@
+package io.pontoon.node.store.index;
+
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.CellArena;
+
+/**
+ * A {@link KeyIndex} walked in the order of its positions: by scans, snapshots and the sweep of
+ * what has expired. Changes no entry.
+ */
+public final class SlotWalk {
+  private final KeyIndex index;
+  private final CellArena arena;
+
+  SlotWalk(KeyIndex index, CellArena arena) {
+    this.index = index;
+    this.arena = arena;
+  }
+
+  /**
+   * Visits entries from {@code position} on, about {@code count}; returns the position to go on
+   * from, {@link KeyIndex#END} when none is left. All entries before an answered position were
+   * visited by this or earlier calls, but for those that came meanwhile.
+   */
+  public long scan(long position, int count, Keyspace.EntryVisitor visitor) {
+    return scan(position, KeyIndex.END, count, visitor);
+  }
+
+  /** As above, up to a position where a slot begins. */
+  public long scan(long position, long end, int count, Keyspace.EntryVisitor visitor) {
+    int left = Math.max(1, count);
+    while (position < end) {
+      int slot = (int) (position >>> KeyIndex.HASH_BITS);
+      if (index.slotSize(slot) == 0) {
+        position = (long) (slot + 1) << KeyIndex.HASH_BITS;
+        continue;
+      }
+      long table = index.table(slot, position << 64 - KeyIndex.HASH_BITS);
+      int capacity = BucketTable.capacity(table);
+      int depth = BucketTable.depth(table);
+      int from = BucketTable.tag(position << 64 - KeyIndex.HASH_BITS, depth);
+      int place = (int) Math.min(capacity, (long) BucketTable.home(from, capacity) + left);
+      int to = place >= capacity ? 1 << BucketTable.TAG_BITS : BucketTable.tagFrom(place, capacity);
+      // Deeper than this a position cannot tell every tag: round up to the next it can.
+      int lost = depth - (KeyIndex.HASH_BITS - BucketTable.TAG_BITS);
+      if (lost > 0) {
+        to = (int) Math.min(1L << BucketTable.TAG_BITS, (to + (1L << lost) - 1) >>> lost << lost);
+      }
+      left -= visit(table, from, to, visitor);
+      long tableStart = position & -(1L << KeyIndex.HASH_BITS - depth);
+      position = tableStart + (lost > 0 ? (long) to >>> lost : (long) to << -lost);
+      if (left <= 0) {
+        break;
+      }
+    }
+    return position;
+  }
+
+  /** Visits all entries from {@code position} up to {@code end}, which are within one slot. */
+  public void visitRange(long position, long end, Keyspace.EntryVisitor visitor) {
+    int slot = (int) (position >>> KeyIndex.HASH_BITS);
+    while (position < end && index.slotSize(slot) > 0) {
+      long hash = position << 64 - KeyIndex.HASH_BITS;
+      long table = index.table(slot, hash);
+      int depth = BucketTable.depth(table);
+      position = behindTable(position);
+      int to =
+          position <= end
+              ? 1 << BucketTable.TAG_BITS
+              : BucketTable.tag(end << 64 - KeyIndex.HASH_BITS, depth);
+      visit(table, BucketTable.tag(hash, depth), to, visitor);
+    }
+  }
+
+  /**
+   * Visits entries whose time is up in the table at {@code position}, and learns anew when its next
+   * one is due. Returns how many entries it looked at.
+   */
+  int expired(long position, long now, Keyspace.EntryVisitor visitor) {
+    int slot = (int) (position >>> KeyIndex.HASH_BITS);
+    if (index.slotSize(slot) == 0) {
+      return 0;
+    }
+    long table = index.table(slot, position << 64 - KeyIndex.HASH_BITS);
+    long at = arena.address(BucketTable.cell(table));
+    if (BucketTable.bound(at) > now) {
+      return 0;
+    }
+    if (BucketTable.expiring(at) == 0) {
+      BucketTable.bound(at, Long.MAX_VALUE);
+      return 0;
+    }
+    BucketTable.bound(at, expiredIn(table, at, now, visitor));
+    return BucketTable.count(at);
+  }
+
+  /** The position behind the table at {@code position}. */
+  long behindTable(long position) {
+    int slot = (int) (position >>> KeyIndex.HASH_BITS);
+    int depth =
+        index.slotSize(slot) == 0
+            ? 0
+            : BucketTable.depth(index.table(slot, position << 64 - KeyIndex.HASH_BITS));
+    return (position & -(1L << KeyIndex.HASH_BITS - depth)) + (1L << KeyIndex.HASH_BITS - depth);
+  }
+
+  /** Lifts the slot's bound to what its tables know. */
+  void settleExpiry(int slot) {
+    long bound = Long.MAX_VALUE;
+    long end = KeyIndex.position(slot, -1) + 1;
+    for (long position = KeyIndex.position(slot, 0);
+        position < end && index.slotSize(slot) > 0;
+        position = behindTable(position)) {
+      bound =
+          Math.min(
+              bound,
+              BucketTable.bound(
+                  arena.address(
+                      BucketTable.cell(index.table(slot, position << 64 - KeyIndex.HASH_BITS)))));
+    }
+    index.expiry().set(slot, bound);
+  }
+
+  public int largestTable() {
+    int largest = 0;
+    for (long position = 0; position < KeyIndex.END; position = behindTable(position)) {
+      if (index.slotSize((int) (position >>> KeyIndex.HASH_BITS)) > 0) {
+        long table =
+            index.table(
+                (int) (position >>> KeyIndex.HASH_BITS), position << 64 - KeyIndex.HASH_BITS);
+        largest = Math.max(largest, BucketTable.count(arena.address(BucketTable.cell(table))));
+      }
+    }
+    return largest;
+  }
+
+  private long expiredIn(long table, long at, long now, Keyspace.EntryVisitor visitor) {
+    long bound = Long.MAX_VALUE;
+    for (int place = BucketTable.capacity(table) - 1; place >= 0; place--) {
+      long word = BucketTable.word(at, place);
+      if (word != 0) {
+        long expireAt = Cell.expireAt(arena.address(BucketTable.entryOf(word)));
+        if (expireAt != Keyspace.NO_EXPIRY) {
+          bound = Math.min(bound, expireAt);
+          if (expireAt <= now) {
+            visitor.visit(BucketTable.entryOf(word));
+          }
+        }
+      }
+    }
+    return bound;
+  }
+
+  private int visit(long table, int from, int to, Keyspace.EntryVisitor visitor) {
+    long at = arena.address(BucketTable.cell(table));
+    int capacity = BucketTable.capacity(table);
+    int first = BucketTable.home(from, capacity);
+    int last = BucketTable.home(to - 1, capacity);
+    int visited = 0;
+    int place = first;
+    // On past the last home while the chain goes on: probing may have pushed entries there, around
+    // the end too.
+    for (int steps = 0; steps < capacity; steps++) {
+      long word = BucketTable.word(at, place);
+      if (word == 0 && steps >= last - first) {
+        break;
+      }
+      if (word != 0 && BucketTable.tagOf(word) >= from && BucketTable.tagOf(word) < to) {
+        visitor.visit(BucketTable.entryOf(word));
+        visited++;
+      }
+      place = place + 1 == capacity ? 0 : place + 1;
+    }
+    return visited;
+  }
+}

@@ -1,0 +1,34 @@
+package io.pontoon.node.store.index;
+
+/**
+ * Running totals of the bytes that a {@link Keyspace} has handled; scripts are bounded by them. A
+ * command that names its keys adds the same on every replica. The totals themselves differ, so only
+ * such a command's share may decide anything. Like the steps of Lua, that share is part of what an
+ * entry of the log means.
+ *
+ * <p>Not thread-safe: owned by the keyspace's lane.
+ */
+public final class Traffic {
+  private long touched;
+  private long grown;
+
+  public Traffic() {}
+
+  /** Bytes of strings that were read, of pages that were looked up, and {@link #grown}. */
+  public long touched() {
+    return touched + grown;
+  }
+
+  /** Bytes of new values and pages, and those added to strings. What is removed is not deducted. */
+  public long grown() {
+    return grown;
+  }
+
+  public void touch(int bytes) {
+    touched += bytes;
+  }
+
+  public void grow(int bytes) {
+    grown += Math.max(0, bytes);
+  }
+}

@@ -1,0 +1,101 @@
+package io.pontoon.node.store.memory;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A long array of bytes outside the heap, freed when the last user of its memory releases it. Only
+ * the part that has been written is resident. A keyspace may be one of the users: a long string is
+ * then stored, or sent, without being copied. Not thread-safe.
+ */
+@NullMarked
+public final class NativeBytes {
+  /** Room in front of and behind the bytes, so that a part of them can become a cell in place. */
+  private static final int MARGIN = NativeMemory.PAGE;
+
+  /** A cell that is made in place may overwrite so many first bytes, even if they are shared. */
+  public static final int HEAD = 4 << 10;
+
+  /** A block of the C library, and how many use it. */
+  public static final class Block {
+    public final long address;
+    private int users = 1;
+
+    Block(long address) {
+      this.address = address;
+    }
+
+    public boolean isShared() {
+      return users > 1;
+    }
+
+    Block retain() {
+      users++;
+      return this;
+    }
+
+    void release() {
+      if (--users == 0) {
+        NativeMemory.free(address);
+      }
+    }
+  }
+
+  private final Block block;
+  private final long address;
+  private final int length;
+
+  public NativeBytes(int length) {
+    this.block = new Block(NativeMemory.allocate(length + 2L * MARGIN));
+    this.address = block.address + MARGIN;
+    this.length = length;
+  }
+
+  /** A part of a block that the caller has retained for it. */
+  public NativeBytes(Block block, long address, int length) {
+    this.block = block;
+    this.address = address;
+    this.length = length;
+  }
+
+  public int length() {
+    return length;
+  }
+
+  public void write(int at, byte[] from, int offset, int count) {
+    NativeMemory.copyIn(from, offset, address(at, count), count);
+  }
+
+  public void read(int at, byte[] to, int offset, int count) {
+    NativeMemory.copyOut(address(at, count), to, offset, count);
+  }
+
+  /** Gives a view of a range to {@code to}, which must not keep it. */
+  public void writeTo(int at, int count, Consumer<ByteBuffer> to) {
+    to.accept(NativeMemory.view(address(at, count), count));
+  }
+
+  public Block block() {
+    return block;
+  }
+
+  /** The address of a range. Always checked: a mistake would access foreign memory. */
+  public long address(int at, int count) {
+    if (block.users == 0) {
+      throw new IllegalStateException("the bytes have been freed");
+    }
+    return address + Objects.checkFromIndexSize(at, count, length);
+  }
+
+  /** Adds a user, who must call {@link #release}. */
+  public NativeBytes retain() {
+    block.retain();
+    return this;
+  }
+
+  public void release() {
+    block.release();
+  }
+}

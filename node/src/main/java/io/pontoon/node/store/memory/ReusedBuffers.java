@@ -1,0 +1,42 @@
+package io.pontoon.node.store.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Counts and frees the heap buffers that a keyspace's collections reuse. Each grows with the
+ * longest element that it has held, and its content is valid for one command. Owned by the
+ * keyspace's lane.
+ */
+@NullMarked
+public final class ReusedBuffers {
+  private final List<Runnable> shrinkers = new ArrayList<>();
+  private long grownBytes;
+
+  /** Registers how one buffer returns to its initial size. */
+  public void add(Runnable shrinker) {
+    shrinkers.add(shrinker);
+  }
+
+  /** Counts that a buffer replaces its array, and returns the new one. */
+  public byte[] replace(byte[] old, byte[] next) {
+    count(next.length - old.length);
+    return next;
+  }
+
+  /** Counts that a buffer has grown by so many bytes, or shrunk if they are negative. */
+  public void count(long bytes) {
+    grownBytes += bytes;
+  }
+
+  public long grownBytes() {
+    return grownBytes;
+  }
+
+  public void shrink() {
+    if (grownBytes > 0) {
+      shrinkers.forEach(Runnable::run);
+    }
+  }
+}

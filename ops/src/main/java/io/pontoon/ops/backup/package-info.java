@@ -1,0 +1,2 @@
+/** Backup files and their directory. */
+package io.pontoon.ops.backup;

@@ -1,0 +1,270 @@
+package io.pontoon.ops.transfer.key;
+
+import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.common.rdb.StreamWriter;
+import io.pontoon.common.rdb.ValueForm;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.ops.client.CommandBytes;
+import io.pontoon.ops.source.CommandReader;
+import io.pontoon.ops.source.SpoolFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a stream into commands. Its groups always travel in the RESTORE payload, because no command
+ * creates a pending entry that was deleted from the stream. A dump has the groups last, so the
+ * entries of a large stream wait in a temporary file and are added afterwards.
+ */
+@NullMarked
+public final class StreamPieces implements StreamVisitor {
+  /** Further pending entries are created by XCLAIM, since RESTORE limits its elements. */
+  private static final int PENDING_MAX = 200_000;
+
+  /** Redis's default for the duration and the size of idempotent producers' ids. */
+  private static final long IDEMPOTENCE_DEFAULT = 100;
+
+  private record Id(long millis, long sequence) {
+    @Override
+    public String toString() {
+      return Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence);
+    }
+  }
+
+  private record Entry(Id id, List<byte[]> content) {}
+
+  private record Delivery(long at, long count) {}
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Reader(byte[] name, long seenAt, long activeAt, List<Id> owned) {}
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Group(
+      byte[] name,
+      Id last,
+      long read,
+      Map<Id, Delivery> pending,
+      List<Reader> consumers,
+      List<Id> released) {}
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Produced(byte[] name, Id entry) {}
+
+  private static final Id ZERO = new Id(0, 0);
+
+  private final byte[] key;
+  private final ValuePieces.Sink sink;
+  private final Path tempDirectory;
+  private final List<Entry> entries = new ArrayList<>();
+  private final List<Group> groups = new ArrayList<>();
+  private final List<List<byte[]>> claims = new ArrayList<>();
+  private final Map<Key, List<Produced>> producers = new LinkedHashMap<>();
+  private final long[] idempotence = {IDEMPOTENCE_DEFAULT, IDEMPOTENCE_DEFAULT};
+  private final long[] idempotenceCounts = {0, 0};
+  private @Nullable SpoolFile spooled;
+  private long bytes;
+  private int pendingKept;
+  private Id last = ZERO;
+  private Id deleted = ZERO;
+  private long added;
+
+  /** Whether it has state that only the format of Redis 8.8 holds. */
+  private boolean isExtended;
+
+  StreamPieces(byte[] key, ValuePieces.Sink sink, Path tempDirectory) {
+    this.key = key;
+    this.sink = sink;
+    this.tempDirectory = tempDirectory;
+  }
+
+  @Override
+  public void entry(long millis, long sequence, List<byte[]> content) {
+    entries.add(new Entry(new Id(millis, sequence), content));
+    bytes += entryBytes(content);
+    if (bytes > ValuePieces.PIECE) {
+      spool();
+    }
+  }
+
+  /** A stream needs a temporary file when its entries together exceed {@link ValuePieces#PIECE}. */
+  public static long entryBytes(List<byte[]> content) {
+    return content.stream().mapToLong(string -> string.length + 8).sum();
+  }
+
+  private SpoolFile spool() {
+    SpoolFile file = spooled == null ? new SpoolFile(tempDirectory) : spooled;
+    spooled = file;
+    CommandBytes commands = new CommandBytes();
+    for (Entry entry : entries) {
+      commands.begin(3 + entry.content.size()).add("XADD").add(key).add(entry.id.toString());
+      entry.content.forEach(commands::add);
+    }
+    file.append(commands.array(), 0, commands.length());
+    entries.clear();
+    bytes = 0;
+    return file;
+  }
+
+  @Override
+  public void head(
+      long lastMillis,
+      long lastSequence,
+      long maxDeletedMillis,
+      long maxDeletedSequence,
+      long entriesAdded) {
+    last = new Id(lastMillis, lastSequence);
+    deleted = new Id(maxDeletedMillis, maxDeletedSequence);
+    added = entriesAdded;
+  }
+
+  @Override
+  public void group(byte[] name, long lastMillis, long lastSequence, long entriesRead) {
+    Id id = new Id(lastMillis, lastSequence);
+    groups.add(
+        new Group(
+            name, id, entriesRead, new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>()));
+  }
+
+  @Override
+  public void pending(long millis, long sequence, long deliveredAt, long deliveries) {
+    groups.getLast().pending.put(new Id(millis, sequence), new Delivery(deliveredAt, deliveries));
+  }
+
+  @Override
+  public void consumer(byte[] name, long seenAt, long activeAt) {
+    groups.getLast().consumers.add(new Reader(name, seenAt, activeAt, new ArrayList<>()));
+  }
+
+  @Override
+  public void owned(long millis, long sequence) {
+    Group group = groups.getLast();
+    Reader consumer = group.consumers.getLast();
+    Id id = new Id(millis, sequence);
+    Delivery delivery = pendingKept++ < PENDING_MAX ? null : group.pending.remove(id);
+    if (delivery == null) {
+      consumer.owned.add(id);
+    } else {
+      List<byte[]> claim = Words.of("XCLAIM", key, group.name, consumer.name, 0, id);
+      claim.addAll(Words.of("TIME", delivery.at, "RETRYCOUNT", delivery.count, "FORCE", "JUSTID"));
+      claims.add(claim);
+    }
+  }
+
+  @Override
+  public void released(long millis, long sequence) {
+    groups.getLast().released.add(new Id(millis, sequence));
+    isExtended = true;
+  }
+
+  @Override
+  public void idempotence(long durationSeconds, long maxSize) {
+    idempotence[0] = durationSeconds;
+    idempotence[1] = maxSize;
+    isExtended |= durationSeconds != IDEMPOTENCE_DEFAULT || maxSize != IDEMPOTENCE_DEFAULT;
+  }
+
+  @Override
+  public void idempotentId(byte[] producer, byte[] id, long millis, long sequence) {
+    producers
+        .computeIfAbsent(new Key(0, producer), _ -> new ArrayList<>())
+        .add(new Produced(id, new Id(millis, sequence)));
+    isExtended = true;
+  }
+
+  @Override
+  public void idempotenceCounts(long addedIds, long duplicates) {
+    idempotenceCounts[0] = addedIds;
+    idempotenceCounts[1] = duplicates;
+    isExtended |= addedIds > 0;
+  }
+
+  /** Sends the stream. */
+  void end() {
+    if (spooled == null && claims.isEmpty()) {
+      sink.whole(payload(last, deleted, added));
+      return;
+    }
+    try (SpoolFile file = spool()) {
+      sink.first(payload(ZERO, ZERO, 0));
+      RdbInput in = new RdbInput(file.reader(), 0);
+      while (!in.isAtEnd()) {
+        sink.moreUnawaited(CommandReader.next(in));
+      }
+    }
+    claims.forEach(sink::moreUnawaited);
+    sink.more(Words.of("XSETID", key, last, "ENTRIESADDED", added, "MAXDELETEDID", deleted), true);
+  }
+
+  private byte[] payload(Id lastId, Id deletedId, long entriesAdded) {
+    ValueWriter value = new ValueWriter(256);
+    // Redis 7.2's form is the oldest that holds when a consumer was last active.
+    StreamWriter to =
+        new StreamWriter(
+            value, isExtended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_3);
+    for (Entry entry : entries) {
+      to.entry(entry.id.millis, entry.id.sequence, entry.content.size());
+      entry.content.forEach(string -> to.add(string, 0, string.length));
+      to.endEntry();
+    }
+    to.endEntries(entries.size());
+    for (Id id : List.of(lastId, entries.isEmpty() ? ZERO : entries.getFirst().id, deletedId)) {
+      to.id(id.millis, id.sequence);
+    }
+    to.number(entriesAdded);
+    to.number(groups.size());
+    groups.forEach(group -> write(group, to));
+    if (isExtended) {
+      writeProducers(to);
+    }
+    return ValuePieces.finish(value);
+  }
+
+  private void write(Group group, StreamWriter to) {
+    to.name(group.name);
+    to.id(group.last.millis, group.last.sequence);
+    to.number(group.read);
+    to.number(group.pending.size());
+    group.pending.forEach(
+        (id, delivery) -> {
+          to.rawId(id.millis, id.sequence);
+          to.time(delivery.at);
+          to.number(delivery.count);
+        });
+    to.number(group.consumers.size());
+    for (Reader consumer : group.consumers) {
+      to.name(consumer.name);
+      to.time(consumer.seenAt);
+      to.time(consumer.activeAt);
+      write(consumer.owned, to);
+    }
+    if (isExtended) {
+      write(group.released, to);
+    }
+  }
+
+  private static void write(List<Id> ids, StreamWriter to) {
+    to.number(ids.size());
+    ids.forEach(id -> to.rawId(id.millis, id.sequence));
+  }
+
+  private void writeProducers(StreamWriter to) {
+    Arrays.stream(idempotence).forEach(to::number);
+    to.number(producers.size());
+    producers.forEach(
+        (producer, ids) -> {
+          to.name(producer.name());
+          to.number(ids.size());
+          for (Produced produced : ids) {
+            to.name(produced.name);
+            to.id(produced.entry.millis, produced.entry.sequence);
+          }
+        });
+    Arrays.stream(idempotenceCounts).forEach(to::number);
+  }
+}

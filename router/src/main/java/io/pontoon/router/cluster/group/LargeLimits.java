@@ -1,0 +1,88 @@
+package io.pontoon.router.cluster.group;
+
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Which commands travel in pieces, and how much of a router's heap large commands and replies may
+ * take together. Shared by all loops; any thread.
+ */
+@NullMarked
+public final class LargeLimits {
+  /** With this piece size, exactly the commands above {@code ClientBatch.COMMAND_MAX} are split. */
+  public static final int PIECE_BYTES = 1 << 20;
+
+  /** How often a command or reply is on the heap at once when it is split up or rewritten. */
+  public static final int COPIES = 4;
+
+  private static final int ALLOCATED_AT_ONCE = 48 << 20;
+
+  private final int pieceBytes;
+  private final int wholeMax;
+  private final long max;
+  private final AtomicLong taken = new AtomicLong();
+
+  public LargeLimits(int pieceBytes, long heap) {
+    this.pieceBytes = pieceBytes;
+    this.wholeMax = 16 * pieceBytes + pieceBytes / 8;
+    this.max = heap / 16 * 9; // less than the old generation, which holds large arrays
+  }
+
+  public int pieceBytes() {
+    return pieceBytes;
+  }
+
+  /** Whether the command is sent to its group in pieces. */
+  public boolean isSplit(Args args) {
+    return CommandCodec.sizeBound(args) > wholeMax;
+  }
+
+  /** A client's command or transaction of more bytes may be split, once it has been wrapped. */
+  public int largeFrom() {
+    return wholeMax / 4;
+  }
+
+  /** Reserves heap; false, and nothing is reserved, when there is not so much. */
+  public boolean take(long bytes) {
+    return taken.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
+  }
+
+  /** Counts heap that is in use already. */
+  public void takeAnyway(long bytes) {
+    taken.addAndGet(bytes);
+  }
+
+  public void giveBack(long bytes) {
+    taken.addAndGet(-bytes);
+  }
+
+  /**
+   * Allocates an array for reserved heap. A long one takes about a millisecond a megabyte, which
+   * must not hold up a loop, so another thread does that.
+   */
+  public static CompletableFuture<byte[]> allocate(int length) {
+    return length <= ALLOCATED_AT_ONCE
+        ? CompletableFuture.completedFuture(new byte[length])
+        : CompletableFuture.supplyAsync(() -> new byte[length]);
+  }
+
+  /** Whether so much could be reserved if nothing else were. */
+  public boolean couldTake(long bytes) {
+    return bytes <= max;
+  }
+
+  /** The error for a command or reply for which so many bytes in all could not be reserved. */
+  public String refusal(long bytes) {
+    return couldTake(bytes)
+        ? "BUSY large commands and replies under way fill the router's heap (-Xmx); not executed,"
+            + " try again"
+        : "OOM the command or its reply needs "
+            + bytes
+            + " bytes of the router's heap, and may take "
+            + max
+            + "; raise the router's -Xmx in PONTOON_JAVA_OPTS; not executed";
+  }
+}

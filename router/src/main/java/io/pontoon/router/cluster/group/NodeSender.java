@@ -1,0 +1,63 @@
+package io.pontoon.router.cluster.group;
+
+import io.pontoon.common.protocol.LongReply;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
+
+/** Sends batches to nodes, for the links to groups. */
+public interface NodeSender {
+  /** Result of an attempt to send. */
+  enum Sent {
+    YES,
+    /** The connection's write buffer is full, or the link is still opening. */
+    FULL,
+    /** There is no connection. */
+    DOWN
+  }
+
+  /** Adds the batch to the frame that is sent to {@code node} at the end of the tick. */
+  Sent send(int node, int group, long requestId, long session, long seq, long acked, Batch batch);
+
+  /**
+   * Clients may ask for the replies to this batch of a session. Returns whether the group will be
+   * told to keep them; then {@link GroupLink#kept} follows.
+   */
+  default boolean keepReplies(int group, long session, long batch) {
+    return false;
+  }
+
+  /** The link was idle and has got a command: it must be flushed until it is idle again. */
+  default void hasWork(GroupLink link) {}
+
+  /** A node refused a request because this loop's map is outdated. */
+  void mapIsStale();
+
+  /** The epoch of the newest map. */
+  long epoch();
+
+  /** Sends a command whose slot has moved to the slot's new group. */
+  void reroute(MovedCommand command, long now);
+
+  /** A replica does not have the slot of a read; it is sent again when the map has changed. */
+  void moved(MovedCommand read, long now);
+
+  /**
+   * A command waits at its group for a transaction.
+   *
+   * @param again whether it was sent more than once, so that its reply may have been lost already
+   */
+  default void waits(int group, long id, MovedCommand command, boolean again) {
+    throw new IllegalArgumentException("nobody takes late replies");
+  }
+
+  /** The batch that is being delivered has this in place of a reply. */
+  default void download(LongReply reply, ReplySink sink) {
+    throw new IllegalArgumentException("nobody fetches long replies");
+  }
+
+  /** A leader replied to a batch that was sent by the map of this epoch. */
+  void confirmed(int group, long epoch);
+
+  /** The node believed to lead a group; 0 when none is known. */
+  int leader(int group);
+}

@@ -1,0 +1,130 @@
+package io.pontoon.router.cluster.reply;
+
+import io.pontoon.common.command.GatheredCommand;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a command failed. The router decides by the kind; the text is only passed on. This is the one
+ * place where error texts and error replies are classified.
+ *
+ * @param text what the client gets, beginning with the error code
+ */
+@NullMarked
+public record Failure(Kind kind, String text) {
+  /** The command was not executed because slots have moved. */
+  public static final Failure SLOTS_MOVED =
+      new Failure(Kind.SLOTS_MOVED, "TRYAGAIN slots are migrating; not executed");
+
+  private static final Map<String, Kind> BY_CODE = new HashMap<>();
+
+  static {
+    for (Kind kind : Kind.values()) {
+      BY_CODE.put(kind.name(), kind);
+    }
+    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE).forEach(kind -> BY_CODE.remove(kind.name()));
+  }
+
+  /** All but the last three are named as their error code. */
+  public enum Kind {
+    /** A group or the router is overloaded, or keys are locked for too long. */
+    BUSY,
+    /** A group has no leader, or a slot has no owner. */
+    CLUSTERDOWN,
+    /** A write may or may not have been executed. With any other kind, nothing was done. */
+    INDETERMINATE,
+    /** A disk is full. */
+    MISCONF,
+    /** The memory limit is reached. */
+    OOM,
+    /** A temporary condition, such as a slot migration. */
+    TRYAGAIN,
+    /** The client's session for numbered writes has ended. */
+    NOSESSION,
+    WRONGPASS,
+    WRONGTYPE,
+    ERR,
+    /** The router took the command back because slots have moved. Its code is TRYAGAIN. */
+    SLOTS_MOVED,
+    /** Values cannot travel between groups in one message. Its code is ERR. */
+    TOO_LARGE,
+    /** Any other error code. */
+    OTHER
+  }
+
+  /** Classifies an error text by its code. */
+  public static Failure of(String text) {
+    if (text.equals(GatheredCommand.TOO_LARGE) || text.equals(GatheredCommand.FIELDS_EXPIRE)) {
+      return new Failure(Kind.TOO_LARGE, text); // nodes have no code of its own for this
+    }
+    int space = text.indexOf(' ');
+    return new Failure(
+        space < 0 ? Kind.OTHER : BY_CODE.getOrDefault(text.substring(0, space), Kind.OTHER), text);
+  }
+
+  /** Classifies the RESP reply that begins at {@code at}; null when it is not an error. */
+  public static @Nullable Failure in(byte[] reply, int at) {
+    return ReplyScan.isError(reply, at) ? ofReply(reply, at) : null;
+  }
+
+  /** Classifies the RESP error reply that begins at {@code at}. */
+  public static Failure ofReply(byte[] reply, int at) {
+    int end = ReplyScan.afterLine(reply, at) - 2;
+    return of(new String(reply, at + 1, end - at - 1, StandardCharsets.ISO_8859_1));
+  }
+
+  /** The router's queue for the group is full. */
+  public static Failure busy(int group) {
+    return new Failure(Kind.BUSY, "BUSY group " + group + " is overloaded; not executed");
+  }
+
+  /** The group has not replied, and nothing was done. */
+  public static Failure silent(int group) {
+    return of("CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
+  }
+
+  public boolean is(Kind other) {
+    return kind == other;
+  }
+
+  public boolean isIndeterminate() {
+    return kind == Kind.INDETERMINATE;
+  }
+
+  /** The token by which the outcome of an indeterminate write can be queried; null if none. */
+  public @Nullable OutcomeToken token() {
+    String[] words = text.split(" ", 3);
+    return isIndeterminate() && words.length > 1 ? OutcomeToken.parse(words[1]) : null;
+  }
+
+  /** The text without the error code and the token. */
+  public String detail() {
+    int words = token() == null ? 2 : 3;
+    String[] split = text.split(" ", words);
+    return split.length == words ? split[words - 1] : "";
+  }
+
+  /** The failure as the reply to an EXEC. */
+  public Failure ofExec() {
+    return switch (kind) {
+      case INDETERMINATE, NOSESSION -> this;
+      case ERR -> execAborted(detail());
+      case TOO_LARGE -> new Failure(kind, execAborted(detail()).text());
+      default -> execAborted(text);
+    };
+  }
+
+  /** An EXEC has done nothing, for this reason. */
+  public static Failure execAborted(String reason) {
+    return new Failure(Kind.OTHER, "EXECABORT Transaction discarded because of: " + reason);
+  }
+
+  /** The failure as a RESP error reply. */
+  public byte[] reply() {
+    return ("-" + text + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,62 @@
+package io.pontoon.router.cluster.reply;
+
+/**
+ * Receives the reply to one command. Exactly one of its methods is called, once, on the loop that
+ * added the command.
+ */
+public interface ReplySink {
+  /** The whole reply in RESP. The array is valid until the loop's tick ends. */
+  void onReply(byte[] from, int offset, int length);
+
+  /** The command has failed; unless that is indeterminate, nothing was done. */
+  void onError(Failure failure);
+
+  /**
+   * Called instead of {@link #onError} when a write may or may not be executed and its result can
+   * still arrive.
+   *
+   * @param failure the INDETERMINATE error for the client
+   * @return the sink that follows the write and gets its actual result, or the same error if that
+   *     is never learned; null if nobody needs it
+   */
+  default ReplySink onOverdue(Failure failure) {
+    onError(failure);
+    return null;
+  }
+
+  /**
+   * Called instead of {@link #onReply} for a read whose keys have not changed since before it was
+   * sent; see {@link GroupLink#markChanges}.
+   */
+  default void onUnchanged(byte[] from, int offset, int length) {
+    onReply(from, offset, length);
+  }
+
+  /** The same for one whose keys may have; it was read together with the rest of its batch. */
+  default void onChanged(byte[] from, int offset, int length) {
+    onReply(from, offset, length);
+  }
+
+  /** Whether the command is no longer wanted. One that is sent in pieces is then not executed. */
+  default boolean isCancelled() {
+    return false;
+  }
+
+  /** Whether it gives the reply to a client as it is, so that a long one is never copied. */
+  default boolean passesOn() {
+    return false;
+  }
+
+  /** Whether a client hears of it. */
+  default boolean isForClient() {
+    return true;
+  }
+
+  /**
+   * The command was not executed because slots have moved. Commands for every group are then
+   * started again.
+   */
+  default void onMoved() {
+    onError(Failure.SLOTS_MOVED);
+  }
+}

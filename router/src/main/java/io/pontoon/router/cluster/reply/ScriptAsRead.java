@@ -1,0 +1,52 @@
+package io.pontoon.router.cluster.reply;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.script.Invocation;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Receives the reply of a script that a full disk kept out of the log, and that was sent again as a
+ * read. As in Redis, it then fails only if it tries to write.
+ */
+@NullMarked
+public final class ScriptAsRead implements ReplySink {
+  /** The command IDs of a script that may write, and of one that may not. */
+  public static final int WRITE_ID = CommandTable.standard().internal("run_script").id();
+
+  public static final int READ_ID = CommandTable.standard().internal("run_script_ro").id();
+
+  private final ReplySink sink;
+  private final Failure diskFull;
+
+  public ScriptAsRead(ReplySink sink, Failure diskFull) {
+    this.sink = sink;
+    this.diskFull = diskFull;
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    if (from[offset] == '-'
+        && new String(from, offset, length, StandardCharsets.ISO_8859_1)
+            .contains(Invocation.WRITE_REFUSED)) {
+      sink.onError(diskFull);
+    } else {
+      sink.onReply(from, offset, length);
+    }
+  }
+
+  @Override
+  public void onError(Failure failure) {
+    sink.onError(failure);
+  }
+
+  @Override
+  public void onMoved() {
+    sink.onMoved();
+  }
+
+  @Override
+  public boolean isForClient() {
+    return sink.isForClient();
+  }
+}

@@ -1,0 +1,2 @@
+/** Checks reads below the strong level. */
+package io.pontoon.tests.check.level;

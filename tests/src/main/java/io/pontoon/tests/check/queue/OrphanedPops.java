@@ -1,0 +1,88 @@
+package io.pontoon.tests.check.queue;
+
+import io.pontoon.tests.check.queue.QueueHistory.Outcome;
+import io.pontoon.tests.check.queue.QueueHistory.Push;
+import io.pontoon.tests.check.queue.QueueHistory.Take;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The pops that may have lost an element: their router died, or was cut off for over a minute (or
+ * for longer than sessions last), before it could answer or cancel them. A pop that returned nil is
+ * never one of them.
+ *
+ * <p>Clients cannot see a cancellation. It counts as applied once the router has served a series of
+ * pushes to each of the pop's keys without a failure, for as long as it takes to retry.
+ */
+@NullMarked
+final class OrphanedPops {
+  /** A group gives up on a router that has been silent for this long. */
+  private static final long SILENCE = 60_000_000_000L;
+
+  private static final int SERIES = 5;
+
+  private final QueueHistory history;
+  private final Deliveries.Timing timing;
+
+  /** By pop, the time after which no pushed element can have gone to it. */
+  private final Map<Take, Long> orphans = new LinkedHashMap<>();
+
+  OrphanedPops(QueueHistory history, Deliveries.Timing timing) {
+    this.history = history;
+    this.timing = timing;
+    for (Take take : history.takes) {
+      if (take.isPop() && take.outcome == Outcome.FAILED) {
+        long until = Long.MIN_VALUE;
+        for (String key : take.wanted.keys()) {
+          until = Math.max(until, orphanedUntil(take, key));
+        }
+        if (until != Long.MIN_VALUE) {
+          orphans.put(take, until);
+        }
+      }
+    }
+  }
+
+  List<Take> pops() {
+    return List.copyOf(orphans.keySet());
+  }
+
+  boolean mayHaveTaken(Take pop, Push push) {
+    return push.sent <= orphans.getOrDefault(pop, Long.MIN_VALUE);
+  }
+
+  /** {@code Long.MIN_VALUE} if the router could cancel the pop at this key. */
+  private long orphanedUntil(Take pop, String key) {
+    long cutOff = Math.min(SILENCE, timing.sessionExpiry());
+    long reached = pop.sent;
+    long seriesBegan = 0;
+    int series = 0;
+    for (Push push : history.pushes.values()) {
+      if (push.sent < pop.sent || !push.router.equals(pop.router) || !push.key.equals(key)) {
+        continue;
+      }
+      if (push.outcome != Outcome.DONE) {
+        series = 0;
+        continue;
+      }
+      if (Math.min(push.acknowledged, timing.healed()) - reached > cutOff) {
+        return push.acknowledged;
+      }
+      reached = push.sent;
+      if (push.sent >= pop.ended) {
+        seriesBegan = series == 0 ? push.sent : seriesBegan;
+        series++;
+        if (series >= SERIES && push.sent - seriesBegan >= timing.retryNanos()) {
+          return Long.MIN_VALUE;
+        }
+      }
+    }
+    Long died = history.deaths.get(pop.router);
+    if (died != null) {
+      return died + SILENCE;
+    }
+    return timing.healed() - reached > cutOff ? timing.healed() : Long.MIN_VALUE;
+  }
+}

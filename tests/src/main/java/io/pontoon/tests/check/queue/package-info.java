@@ -1,0 +1,2 @@
+/** Checks that queues and messages lose and repeat nothing. */
+package io.pontoon.tests.check.queue;

@@ -1,0 +1,30 @@
+package io.pontoon.tests.sim.base;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** A command of which only the reply matters, if one comes. */
+@NullMarked
+public final class Exchange extends PendingCommand {
+  private final Consumer<Reply> onReply;
+
+  public Exchange(String line, Consumer<Reply> onReply) {
+    super(line.split(" "));
+    this.onReply = onReply;
+  }
+
+  @Override
+  public void sent() {
+    // nothing to record
+  }
+
+  @Override
+  public void replied(Reply reply) {
+    onReply.accept(reply);
+  }
+
+  @Override
+  public void lost() {
+    // nothing to record
+  }
+}

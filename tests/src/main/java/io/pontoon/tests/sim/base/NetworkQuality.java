@@ -1,0 +1,52 @@
+package io.pontoon.tests.sim.base;
+
+import io.pontoon.common.protocol.Frame;
+
+/**
+ * How badly frames travel at the moment: what a fair network never does to them. Each is a
+ * probability for one frame.
+ */
+public final class NetworkQuality {
+  public double lost;
+  public double twice;
+  public double late;
+  public double disordered;
+
+  /** The same for what clients' commands and their answers travel in. */
+  public double commandsLost;
+
+  /**
+   * Answers only: a command that comes twice, the second time when it had long been refused, could
+   * not be told from a new one. Links promise that it does not happen.
+   */
+  public double repliesTwice;
+
+  public void clear() {
+    lost = 0;
+    twice = 0;
+    late = 0;
+    disordered = 0;
+    commandsLost = 0;
+    repliesTwice = 0;
+  }
+
+  public static boolean isOfReplicas(byte kind) {
+    return kind == Frame.RAFT
+        || kind == Frame.COMMITS
+        || kind == Frame.RAFT_PIECE
+        || kind == Frame.SNAPSHOT_CHUNK
+        || kind == Frame.SNAPSHOT_REPLY;
+  }
+
+  static boolean isOfCommands(byte kind) {
+    return kind == Frame.CLIENT || kind == Frame.REPLY;
+  }
+
+  public double lost(byte kind) {
+    return isOfReplicas(kind) ? lost : isOfCommands(kind) ? commandsLost : 0;
+  }
+
+  public double twice(byte kind) {
+    return isOfReplicas(kind) ? twice : kind == Frame.REPLY ? repliesTwice : 0;
+  }
+}

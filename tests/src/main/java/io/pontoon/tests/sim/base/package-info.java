@@ -1,0 +1,2 @@
+/** The simulator's events, randomness, faults and replies. */
+package io.pontoon.tests.sim.base;

@@ -1,0 +1,99 @@
+package io.pontoon.tests.sim.work;
+
+import io.pontoon.tests.check.Operation.Action;
+import io.pontoon.tests.sim.SimClient;
+import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import java.util.List;
+
+/**
+ * Sets, sorted sets and streams as registers, so that linearizability judges them: whether a member
+ * is in a set, a member's score, the last entry of a stream. Elements are so long that all three
+ * come to lie in pages. Only these clients use these keys.
+ */
+public final class ElementWork implements Work.OfSingleCommands {
+  public static final int CLIENTS = 2;
+
+  private static final String SET = "set";
+  private static final String SORTED_SET = "zset";
+  private static final String STREAM = "stream";
+  private static final String PADDING = "+".repeat(200);
+  private static final int MEMBERS_IN_USE = 3;
+  private static final int COMMANDS_A_MEMBER = 20;
+  private static final int COMMANDS_A_GENERATION = 300;
+
+  private final Journal journal;
+  private long asked;
+  private long added;
+
+  public ElementWork(Journal journal) {
+    this.journal = journal;
+  }
+
+  @Override
+  public List<PendingCommand> begin(SimClient client) {
+    return List.of();
+  }
+
+  @Override
+  public PendingCommand next(SimClient client) {
+    long generation = ++asked / COMMANDS_A_GENERATION;
+    int recent = client.chance().below(MEMBERS_IN_USE);
+    String set = SET + generation + Journal.FIELD;
+    String scored = SORTED_SET + generation + Journal.FIELD + (asked / COMMANDS_A_MEMBER + recent);
+    String value = Long.toString(asked);
+    int number = client.number();
+    return switch (client.chance().below(14)) {
+      // Each member is added once: the judges need writes that differ.
+      case 0, 1 -> journal.one(number, set + ++added, Action.SETNX, "1");
+      case 2, 3 -> journal.one(number, set + (added - recent), Action.GET, null);
+      case 4 -> journal.one(number, set + (added - recent), Action.DEL, null);
+      case 5, 6 -> journal.one(number, scored, Action.SET, value);
+      case 7, 8 -> journal.one(number, scored, Action.GET, null);
+      case 9 -> journal.one(number, scored, Action.DEL, null);
+      case 10, 11 -> journal.one(number, STREAM + generation, Action.SET, value);
+      default -> journal.one(number, STREAM + generation, Action.GET, null);
+    };
+  }
+
+  /** Whether a register is one of these. */
+  static boolean has(String register) {
+    return register.startsWith(SET)
+        || register.startsWith(SORTED_SET)
+        || register.startsWith(STREAM);
+  }
+
+  /** The command that does this to a register. */
+  static String[] words(String register, Action action, String value) {
+    if (register.startsWith(STREAM)) {
+      return action == Action.GET
+          ? new String[] {"XREVRANGE", register, "+", "-", "COUNT", "1"}
+          : new String[] {"XADD", register, "*", "padding", PADDING, "value", value};
+    }
+    String key = register.split(Journal.FIELD)[0];
+    String member = register + PADDING;
+    boolean sorted = register.startsWith(SORTED_SET);
+    return switch (action) {
+      case GET -> new String[] {sorted ? "ZSCORE" : "SISMEMBER", key, member};
+      case DEL -> new String[] {sorted ? "ZREM" : "SREM", key, member};
+      case SET -> new String[] {"ZADD", key, value, member};
+      case SETNX -> new String[] {"SADD", key, member};
+      default -> throw new IllegalArgumentException(action + " of " + register);
+    };
+  }
+
+  /** The reply to that command, as a register would give it. */
+  static String answer(String command, Reply reply) {
+    return switch (command) {
+      case "ZADD", "XADD" -> "OK";
+      case "SISMEMBER" -> reply.text().equals("0") ? null : reply.text();
+      case "XREVRANGE" -> reply.elements().isEmpty() ? null : lastString(reply);
+      default -> reply.text();
+    };
+  }
+
+  private static String lastString(Reply reply) {
+    return reply.elements() == null ? reply.text() : lastString(reply.elements().getLast());
+  }
+}

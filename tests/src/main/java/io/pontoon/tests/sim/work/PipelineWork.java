@@ -1,0 +1,212 @@
+package io.pontoon.tests.sim.work;
+
+import io.pontoon.tests.check.History;
+import io.pontoon.tests.check.queue.Publications.Subscription;
+import io.pontoon.tests.check.serial.OrderExemption;
+import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.work.PipelineClient.Role;
+import io.pontoon.tests.together.BrokenPromise;
+import io.pontoon.tests.together.PipelineHistory;
+import io.pontoon.tests.together.PipelineHistory.Connection;
+import io.pontoon.tests.together.Pipelines;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Clients that pipeline plain commands, scripts and transactions over all groups, and clients that
+ * try to see those out of order. In a world without faults none of them may get an error.
+ */
+@NullMarked
+public final class PipelineWork {
+  private static final long MILLI = 1_000_000;
+  private static final long STEP = 100 * MILLI;
+  private static final long DRAINS_WITHIN = 30_000 * MILLI;
+  private static final long DELIVERS_WITHIN = 5_000 * MILLI;
+  private static final int FIRST_CLIENT = 4_000;
+  private static final int FINAL_READS_AT_ONCE = 200;
+
+  private static final List<Role> ROLES =
+      List.of(
+          Role.WRITER,
+          Role.WRITER,
+          Role.WRITER,
+          Role.WRITER,
+          Role.OBSERVER,
+          Role.OBSERVER,
+          Role.POPPER,
+          Role.POPPER,
+          Role.SUBSCRIBER,
+          Role.SUBSCRIBER);
+
+  private final SimWorld world;
+  private final boolean faultless;
+  private final PipelineHistory history;
+  private final Pipelines pipelines;
+  private final List<PipelineClient> clients = new ArrayList<>();
+  private final List<Subscription> subscriptions = new ArrayList<>();
+  private int connections;
+
+  public PipelineWork(SimWorld world) {
+    this.world = world;
+    this.faultless = world.plan().isFaultless();
+    this.history = new PipelineHistory(History.ofOneThread(world::now), faultless);
+    this.pipelines = new Pipelines(history, this::groupOf);
+    for (Role role : ROLES) {
+      clients.add(new PipelineClient(world, this, FIRST_CLIENT + clients.size(), role));
+    }
+  }
+
+  /** By the map of any node that is up; 0 when none is. */
+  private int groupOf(String key) {
+    byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
+    return world.nodes().stream()
+        .filter(node -> node.core() != null && node.core().isInMap())
+        .map(node -> node.core().map())
+        .mapToInt(map -> map.slots().of(map.slotOf(bytes)))
+        .findFirst()
+        .orElse(0);
+  }
+
+  Pipelines pipelines() {
+    return pipelines;
+  }
+
+  public PipelineHistory history() {
+    return history;
+  }
+
+  public void start() {
+    clients.forEach(PipelineClient::start);
+  }
+
+  public void stop() {
+    clients.forEach(PipelineClient::stop);
+  }
+
+  Connection newConnection(String client, boolean quorum) {
+    connections++;
+    return new Connection(
+        connections,
+        "connection " + connections + " (" + client + (quorum ? ", QUORUM)" : ")"),
+        quorum);
+  }
+
+  void pipelineBegan() {
+    clients.forEach(PipelineClient::pipelineBegan);
+  }
+
+  void add(Subscription subscription) {
+    subscriptions.add(subscription);
+  }
+
+  /** A client has got an error, or lost its connection. */
+  void failed(String what) {
+    if (faultless) {
+      world.fail("an error without a fault", "at %.6f s %s", world.now() / 1e9, what);
+    }
+  }
+
+  /** Reads all keys and checks the history, once the world has healed. */
+  public void check() {
+    drain(world.time() + DRAINS_WITHIN);
+    world.until(world.time() + DELIVERS_WITHIN);
+    readAll();
+    clients.forEach(client -> client.endSubscription(true));
+    clients.forEach(PipelineClient::hangUp);
+    try {
+      history.check(world.plan().pipelines(), exemption(), subscriptions);
+    } catch (BrokenPromise broken) {
+      throw SeveralKeysWork.failure(broken);
+    }
+  }
+
+  /** With a single group every key is in one partition, so nothing is exempt in effect. */
+  private OrderExemption exemption() {
+    Predicate<Transaction> disrupted =
+        transaction -> world.disruptions().overlap(transaction.invoked(), transaction.returned());
+    Set<FaultKind> kinds =
+        world.plan().faults().stream().map(Fault::kind).collect(Collectors.toSet());
+    boolean groupsStay = !kinds.contains(FaultKind.GROUPS);
+    UnaryOperator<String> partitionOf;
+    if (groupsStay && world.plan().groups() == 2) {
+      partitionOf = key -> "the only group";
+    } else if (groupsStay && !kinds.contains(FaultKind.SLOTS) && !kinds.contains(FaultKind.RULES)) {
+      partitionOf = key -> key.startsWith("{") ? "group " + groupOf(key) : key;
+    } else {
+      partitionOf = key -> key.startsWith("{") ? key.substring(0, key.indexOf('}')) : key;
+    }
+    return new OrderExemption(disrupted.or(history.besideOverBudgetScript()), partitionOf);
+  }
+
+  private void drain(long deadline) {
+    do {
+      if (world.time() > deadline) {
+        throw new SimFailure("no answer", "a pipeline has no reply long after the last fault");
+      }
+      world.until(world.time() + STEP);
+    } while (!clients.stream().allMatch(PipelineClient::isIdle));
+  }
+
+  private void readAll() {
+    Set<String> done = new HashSet<>();
+    int all = pipelines.finalReads(new Connection(0, "", false)).size();
+    long deadline = world.time() + DRAINS_WITHIN;
+    while (done.size() < all) {
+      clients.getFirst().read(connection -> finalReads(connection, done));
+      drain(deadline);
+    }
+  }
+
+  private List<PendingCommand> finalReads(Connection by, Set<String> done) {
+    List<PendingCommand> reads =
+        SeveralKeysWork.pending(
+            pipelines.finalReads(by).stream()
+                .filter(read -> !done.contains(read.toString()))
+                .limit(FINAL_READS_AT_ONCE)
+                .toList());
+    return reads.stream().<PendingCommand>map(read -> new FinalRead(read, done)).toList();
+  }
+
+  /** Notes its own text in {@code done} when it has succeeded. */
+  private static final class FinalRead extends PendingCommand {
+    private final PendingCommand read;
+    private final Set<String> done;
+
+    FinalRead(PendingCommand read, Set<String> done) {
+      super(read.words());
+      this.read = read;
+      this.done = done;
+    }
+
+    @Override
+    public void sent() {
+      read.sent();
+    }
+
+    @Override
+    public void replied(Reply reply) {
+      read.replied(reply);
+      if (!reply.isError()) {
+        done.add(toString());
+      }
+    }
+
+    @Override
+    public void lost() {
+      read.lost();
+    }
+  }
+}

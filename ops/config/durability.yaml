@@ -4,7 +4,7 @@
 # Sync the log on a majority before each reply.
 wal.fsync: always
 
-# Confirm every STRONG read with a majority, so that reads within one group do not depend on clock rates.
+# Confirm every STRONG read with a majority, so that reads do not depend on clock rates.
 raft.lease: off
 
 # Compare the replicas' checksums twice a minute.

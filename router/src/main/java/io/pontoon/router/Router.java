@@ -1,5 +1,6 @@
 package io.pontoon.router;
 
+import com.codahale.metrics.Counter;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.command.option.ClusterSettings;
@@ -13,7 +14,6 @@ import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
@@ -259,9 +259,9 @@ public final class Router implements AutoCloseable {
    * and the user name, counts the failure and adds it to {@code ACL LOG}.
    */
   public BiConsumer<String, String> newLoginFailureRecorder() {
-    SingleWriterCounter failures = metrics().counter(MetricName.AUTH_FAILURES);
+    Counter failures = metrics().sharedCounter(MetricName.AUTH_FAILURES, "");
     return (host, user) -> {
-      failures.increment();
+      failures.inc();
       access()
           .log()
           .add(

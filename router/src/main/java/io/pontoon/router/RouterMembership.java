@@ -1,5 +1,6 @@
 package io.pontoon.router;
 
+import com.codahale.metrics.Counter;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.membership.GossipNetwork;
@@ -9,7 +10,6 @@ import io.pontoon.common.membership.MembershipSettings;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
@@ -40,9 +40,7 @@ final class RouterMembership {
     this.config = config;
     this.ports = ports;
     this.id = id;
-    ThreadLocal<SingleWriterCounter> dropped =
-        ThreadLocal.withInitial(() -> metrics.counter(MetricName.ROUTER_GOSSIP_DROPPED));
-    dropped.get(); // shown from the beginning
+    Counter dropped = metrics.sharedCounter(MetricName.ROUTER_GOSSIP_DROPPED, "");
     this.network =
         new GossipNetwork(
             ports.network(),
@@ -50,7 +48,7 @@ final class RouterMembership {
             id,
             config.get(RouterConfig.CLUSTER_NAME),
             node -> true,
-            () -> dropped.get().increment());
+            dropped::inc);
     this.finder = new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), this::members);
     Hello hello = new Hello(Hello.Role.ROUTER, id, config.get(RouterConfig.CLUSTER_NAME));
     network.openLinksWith(ports.loops().getFirst(), hello, finder::node);

@@ -85,10 +85,10 @@ final class RouterWarmUp {
     loop.waking()
         .execute(
             () -> {
-              if (cluster.prefersTotals()) {
-                cluster.askTotals(answer::complete);
+              if (cluster.admin().prefersTotals()) {
+                cluster.admin().askTotals(answer::complete);
               } else {
-                cluster.askStatus(answer::complete);
+                cluster.admin().askStatus(answer::complete);
               }
             });
     ClusterStatus status = answer.completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS).join();

@@ -305,7 +305,7 @@ public final class FakeCluster implements AutoCloseable {
           batch.group(),
           batch.requestId(),
           ReplyBatch.Status.OK,
-          id,
+          batch.changedSince() < 0 ? id : ReplyBatch.CHANGES_MARKED, // no key is marked
           1,
           0,
           0,
@@ -433,11 +433,7 @@ public final class FakeCluster implements AutoCloseable {
   private void runOfRouter(String command, Group group) {
     switch (command) {
       case "prepare", "commit", "abort" -> transaction(command, group);
-      case "snapshot_read" -> {
-        reply.array(2);
-        reply.integer(1L << 50); // so long nothing has changed
-        runAll(args.copy(), group);
-      }
+      case "exec_ro" -> runAll(args.copy(), group);
       default -> reply.error("ERR the fake does not know '" + command + "'");
     }
   }

@@ -29,6 +29,8 @@ final class CommandRows {
           "combine",
           "across",
           "traits",
+          "event",
+          "counts",
           "group",
           "since",
           "deprecatedSince",
@@ -127,6 +129,7 @@ final class CommandRows {
         combine,
         across(row, route, combine, keys, where),
         traits,
+        effects(row, flags, where),
         words(row, "acl", CATEGORIES, where),
         optionalWords(row, "tips", null, where),
         keys,
@@ -169,6 +172,24 @@ final class CommandRows {
         where,
         "it can have keys in several groups: give it a strategy in the field 'across'");
     return Across.NONE;
+  }
+
+  private static Effects effects(Map<?, ?> row, int flags, String where) {
+    if ((flags & Flag.WRITE.bit()) == 0 || "internal".equals(row.get("group"))) {
+      check(
+          !row.containsKey("event") && !row.containsKey("counts"),
+          where,
+          "only a client's write has 'event' and 'counts'");
+      return Effects.NONE;
+    }
+    String event = text(row, "event", where);
+    Effects.Counts counts = word(Effects.Counts.class, text(row, "counts", where), where);
+    if (event.equals(event.toLowerCase(Locale.ROOT))) {
+      return new Effects(Effects.Rule.NAMED, event, counts);
+    }
+    Effects.Rule rule = word(Effects.Rule.class, event, where);
+    check(rule != Effects.Rule.NAMED, where, "give the event's name in lower case");
+    return new Effects(rule, "", counts);
   }
 
   private static long traitBits(Map<?, ?> row, String where) {

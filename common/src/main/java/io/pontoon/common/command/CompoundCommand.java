@@ -73,6 +73,7 @@ public final class CompoundCommand {
   private final CommandSpec openSession;
   private final CommandSpec outcome;
   private final CommandSpec keepReplies;
+  private final CommandSpec privateSizes;
   private final CommandSpec outcomeOfPart;
   private final CommandSpec upload;
 
@@ -109,6 +110,7 @@ public final class CompoundCommand {
     this.openSession = table.internal("open_session");
     this.outcome = table.internal("outcome");
     this.keepReplies = table.internal("keep_replies");
+    this.privateSizes = table.internal("private_sizes");
     this.outcomeOfPart = table.internal("outcome_of_part");
     this.upload = table.internal("upload");
   }
@@ -152,11 +154,6 @@ public final class CompoundCommand {
   /** The row for a command that may wait. */
   public CommandSpec block() {
     return block;
-  }
-
-  /** The row for a group's part of reads over several. */
-  public CommandSpec snapshotRead() {
-    return snapshotRead;
   }
 
   /** The row for a trial run of planned commands. */
@@ -428,7 +425,7 @@ public final class CompoundCommand {
   /** The others begin with an id, and {@code unblock} and {@code late} have nothing else. */
   private void checkIds(CommandSpec spec, Args args) {
     boolean sound = spec.accepts(args.count());
-    if (spec.name().equals("debug_object")) { // a key alone
+    if (spec.name().equals("debug_object") || spec == privateSizes) { // a key, or names
       requireSound(sound, spec);
       return;
     }

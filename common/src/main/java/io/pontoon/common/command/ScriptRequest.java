@@ -44,8 +44,11 @@ public final class ScriptRequest {
    */
   public static final int WHOLE_GROUP = 32;
 
-  /** A shard channel lives in the group of its slot. */
-  public static final int SHARD_SLOTS = 64;
+  /**
+   * The script follows cluster version 7: a shard channel lives in the group of its slot, {@code
+   * server} is a name for {@code redis}, and no key expires between two slices.
+   */
+  public static final int VERSION_7 = 64;
 
   private static final int HEADER = 41;
 

@@ -50,6 +50,8 @@ public enum Trait {
   TO_OTHER_DATABASE,
   /** Its argument is a pattern of keys, and its reply an array of keys. */
   LISTS_KEYS,
+  /** Emits no {@code keymiss} event for a key that does not exist. */
+  NO_KEY_MISS,
   /** Always pops from the head of a list. */
   POPS_LEFT,
   /** Its arguments after the keys name the ends of lists: LEFT or RIGHT. */

@@ -6,7 +6,9 @@ import static io.pontoon.common.config.ValueKind.size;
 
 import io.pontoon.common.config.choice.Switch;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that limit users and client addresses, which routers and the client ports of nodes
@@ -19,7 +21,8 @@ public final class LimitConfig {
       Setting<Long> bytes,
       Setting<Integer> connections,
       Setting<Long> output,
-      Setting<Integer> time) {
+      Setting<Integer> time,
+      @Nullable Setting<Long> memory) {
     /** Their values in {@code config}. */
     public Quota in(RouterConfig config) {
       return new Quota(
@@ -27,11 +30,15 @@ public final class LimitConfig {
           config.get(bytes),
           config.get(connections),
           config.get(output),
-          config.get(time));
+          config.get(time),
+          memory == null ? 0 : config.get(memory));
     }
 
     private List<Setting<? extends Number>> all() {
-      return List.of(commands, bytes, connections, output, time);
+      return Stream.<Setting<? extends Number>>of(
+              commands, bytes, connections, output, time, memory)
+          .filter(Objects::nonNull)
+          .toList();
     }
 
     /** The one whose name ends in this word; null when there is none. */
@@ -43,8 +50,16 @@ public final class LimitConfig {
     }
   }
 
-  public static final Rows USER = rows("user");
-  public static final Rows ADDRESS = rows("address");
+  public static final Rows USER =
+      rows(
+          "user",
+          Setting.of(
+              "limit.user.memory",
+              size("0", "1024gb"),
+              "0",
+              "memory of one user's private keyspace in the whole cluster, above which its writes"
+                  + " get OOM; 0: no limit"));
+  public static final Rows ADDRESS = rows("address", null);
 
   public static final Setting<Integer> BURST =
       Setting.of(
@@ -81,7 +96,7 @@ public final class LimitConfig {
 
   private LimitConfig() {}
 
-  private static Rows rows(String who) {
+  private static Rows rows(String who, @Nullable Setting<Long> memory) {
     String prefix = "limit." + who + ".";
     return new Rows(
         Setting.of(
@@ -109,6 +124,7 @@ public final class LimitConfig {
             prefix + "time",
             duration("0", "24d"),
             "0",
-            "how long one of its commands may block or run a script; 0: no limit"));
+            "how long one of its commands may block or run a script; 0: no limit"),
+        memory);
   }
 }

@@ -314,6 +314,12 @@ public final class NodeConfig {
   public static final Setting<String> METRICS_BIND =
       Setting.of(
           "metrics.bind", host(), "127.0.0.1", "the address to listen on for HTTP (/metrics)");
+  public static final Setting<Switch> METRICS_JMX =
+      Setting.of(
+          "metrics.jmx",
+          choice(Switch.class, Switch.SYNONYMS),
+          "off",
+          "whether to show the metrics as JMX MBeans too; this opens no port");
   public static final Setting<Integer> METRICS_PORT =
       Setting.of(
           "metrics.port",
@@ -345,7 +351,6 @@ public final class NodeConfig {
 
   public static final Schema SCHEMA =
       new Schema(
-              "Settings of a node",
               List.of(
                   NODE_ID,
                   NODE_HOST,
@@ -397,6 +402,7 @@ public final class NodeConfig {
                   WARM_UP_MAX,
                   METRICS_BIND,
                   METRICS_PORT,
+                  METRICS_JMX,
                   METRICS_GROUPS_MAX,
                   FAULT_COMMAND,
                   FAULT_FILE))

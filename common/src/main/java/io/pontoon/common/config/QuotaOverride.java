@@ -50,7 +50,8 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
         figures.getOrDefault("bytes", usual.bytes()),
         figures.getOrDefault("connections", usual.connections()),
         figures.getOrDefault("output", usual.output()),
-        figures.getOrDefault("time", usual.timeMillis()));
+        figures.getOrDefault("time", usual.timeMillis()),
+        figures.getOrDefault("memory", usual.memory()));
   }
 
   private static List<QuotaOverride> parseAll(String text) {
@@ -76,6 +77,9 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
     if (who.startsWith(USER) && who.length() > USER.length()) {
       return new QuotaOverride(who.substring(USER.length()), null, figures);
     }
+    if (figures.containsKey("memory")) {
+      throw new ValueKind.Refused("in '" + text + "', memory= applies only to a user");
+    }
     if (who.startsWith(ADDRESS)) {
       return new QuotaOverride(null, network(who.substring(ADDRESS.length())), figures);
     }
@@ -87,7 +91,7 @@ public record QuotaOverride(String user, Network network, Map<String, Long> figu
     Setting<? extends Number> row = LimitConfig.USER.find(parts[0]);
     if (row == null || parts.length < 2) {
       throw new ValueKind.Refused(
-          "'" + word + "' is none of commands=, bytes=, connections=, output= and time=");
+          "'" + word + "' is none of commands=, bytes=, connections=, output=, time= and memory=");
     }
     try {
       figures.put(parts[0], row.kind().reader().apply(parts[1]).longValue());

@@ -14,6 +14,7 @@ import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.config.choice.FsyncPolicy;
 import io.pontoon.common.config.choice.ReadLevel;
+import io.pontoon.common.config.choice.Switch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -199,6 +200,12 @@ public final class RouterConfig {
   public static final Setting<String> METRICS_BIND =
       Setting.of(
           "metrics.bind", host(), "127.0.0.1", "the address to listen on for HTTP (/metrics)");
+  public static final Setting<Switch> METRICS_JMX =
+      Setting.of(
+          "metrics.jmx",
+          choice(Switch.class, Switch.SYNONYMS),
+          "off",
+          "whether to show the metrics as JMX MBeans too; this opens no port");
   public static final Setting<Integer> METRICS_PORT =
       Setting.of(
           "metrics.port",
@@ -248,7 +255,6 @@ public final class RouterConfig {
 
   public static final Schema SCHEMA =
       new Schema(
-              "Settings of a router",
               List.of(
                   BIND,
                   PORT,
@@ -281,6 +287,7 @@ public final class RouterConfig {
                   BACKUP_DIR,
                   METRICS_BIND,
                   METRICS_PORT,
+                  METRICS_JMX,
                   HTTP_API,
                   HTTP_HOSTS,
                   HTTP_IDLE_TIMEOUT))

@@ -11,19 +11,17 @@ import java.util.stream.Stream;
  * All settings of one kind of process, in the order in which help and docs show them. Immutable.
  */
 public final class Schema {
-  private final String title;
   private final List<Setting<?>> settings;
   private final Map<String, Setting<?>> byName = new TreeMap<>();
 
   private final List<Alias> aliases;
   private final List<Setting<?>> converted = new ArrayList<>();
 
-  Schema(String title, List<Setting<?>> settings) {
-    this(title, settings, List.of());
+  Schema(List<Setting<?>> settings) {
+    this(settings, List.of());
   }
 
-  private Schema(String title, List<Setting<?>> settings, List<Alias> aliases) {
-    this.title = title;
+  private Schema(List<Setting<?>> settings, List<Alias> aliases) {
     this.settings = List.copyOf(settings);
     this.aliases = aliases;
     settings.forEach(setting -> add(setting.name(), setting));
@@ -39,12 +37,12 @@ public final class Schema {
 
   /** These settings, and then those. */
   Schema and(List<Setting<?>> more) {
-    return new Schema(title, Stream.concat(settings.stream(), more.stream()).toList(), aliases);
+    return new Schema(Stream.concat(settings.stream(), more.stream()).toList(), aliases);
   }
 
   /** These settings with these other names. */
   Schema with(List<Alias> names) {
-    return new Schema(title, settings, names);
+    return new Schema(settings, names);
   }
 
   public List<Alias> aliases() {
@@ -119,55 +117,5 @@ public final class Schema {
         .or(() -> Spelling.nearest(name, others))
         .map(known -> "did you mean '" + known + "'?")
         .orElse("'pontoon " + (ofNode ? "node" : "router") + " --help' lists all settings");
-  }
-
-  /** For {@code --help}: two lines a setting. */
-  public String help() {
-    StringBuilder text = new StringBuilder();
-    for (Setting<?> setting : settings) {
-      text.append("  ").append(setting.flag()).append("=").append(setting.defaultText());
-      text.append("\n      ")
-          .append(setting.meaning())
-          .append(" (")
-          .append(setting.kind().allowed())
-          .append(unit(setting))
-          .append(")\n");
-    }
-    return text.toString();
-  }
-
-  /** For the docs: one table in Markdown. */
-  public String markdown() {
-    StringBuilder text =
-        new StringBuilder("## ")
-            .append(title)
-            .append("\n\n| setting | default | allowed | meaning |\n| --- | --- | --- | --- |\n");
-    for (Setting<?> setting : settings) {
-      text.append("| `")
-          .append(setting.name())
-          .append("` | ")
-          .append(setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`");
-      text.append(" | ")
-          .append(setting.kind().allowed())
-          .append(unit(setting))
-          .append(" | ")
-          .append(setting.meaning())
-          .append(" |\n");
-    }
-    return text.append(aliasTable()).toString();
-  }
-
-  private String aliasTable() {
-    StringBuilder text = new StringBuilder("\n| alias | variable | sets |\n| --- | --- | --- |\n");
-    for (Alias alias : aliases) {
-      String variable = alias.variable().isEmpty() ? "" : "`" + alias.variable() + "`";
-      String target = alias.conversion() == null ? "`" + alias.target() + "`" : alias.target();
-      text.append("| `" + alias.name() + "` | " + variable + " | " + target + " |\n");
-    }
-    return text.toString();
-  }
-
-  private static String unit(Setting<?> setting) {
-    return setting.kind().unit().isEmpty() ? "" : "; a bare number is " + setting.kind().unit();
   }
 }

@@ -71,8 +71,4 @@ final class Values {
     }
     return (T) value;
   }
-
-  Schema schema() {
-    return schema;
-  }
 }

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** One counter of the registry: the sum of the counters that threads hold, one each. */
+/** A Dropwizard counter whose count also includes the single-writer counters of the data path. */
 final class CounterSum extends Counter {
   private final List<SingleWriterCounter> counters = new CopyOnWriteArrayList<>();
 
@@ -16,20 +16,10 @@ final class CounterSum extends Counter {
 
   @Override
   public long getCount() {
-    long sum = 0;
+    long sum = super.getCount();
     for (SingleWriterCounter singleWriterCounter : counters) {
       sum += singleWriterCounter.value();
     }
     return sum;
-  }
-
-  @Override
-  public void inc(long n) {
-    throw new UnsupportedOperationException("count on a counter of your own");
-  }
-
-  @Override
-  public void dec(long n) {
-    throw new UnsupportedOperationException("a counter only grows");
   }
 }

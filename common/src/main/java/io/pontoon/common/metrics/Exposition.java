@@ -1,5 +1,6 @@
 package io.pontoon.common.metrics;
 
+import com.codahale.metrics.Counting;
 import com.codahale.metrics.Metric;
 import io.pontoon.common.metrics.MetricName.Kind;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -134,23 +135,34 @@ final class Exposition {
       case SUMMARY -> {
         SummarySnapshot.Builder summary =
             SummarySnapshot.builder().name(name.text()).help(name.help());
-        each(name, sources, (metric, labels) -> summary.dataPoint(summary(metric, labels)));
+        sources.forEach(source -> summaries(name, source, summary));
         yield summary.build();
       }
     };
   }
 
   private static double count(Metric counter) {
-    return counter instanceof CounterSum sum ? sum.getCount() : number(counter);
+    return counter instanceof Counting sum ? sum.getCount() : number(counter);
   }
 
-  private static SummarySnapshot.SummaryDataPointSnapshot summary(Metric metric, Labels labels) {
-    var kept = (Metrics.CountAndSeconds) ((com.codahale.metrics.Gauge<?>) metric).getValue();
-    return SummarySnapshot.SummaryDataPointSnapshot.builder()
-        .count(kept.count())
-        .sum(kept.seconds())
-        .labels(labels)
-        .build();
+  private static void summaries(MetricName name, Metrics source, SummarySnapshot.Builder to) {
+    for (Metrics.Series series : source.series().values()) {
+      Metric seconds =
+          series.name() == name ? source.registry().getMetrics().get(series.key()) : null;
+      if (seconds != null) {
+        to.dataPoint(
+            SummarySnapshot.SummaryDataPointSnapshot.builder()
+                .count((long) number(source.registry().getMetrics().get(series.countKey())))
+                .sum(number(seconds))
+                .labels(labels(source, series))
+                .build());
+      }
+    }
+  }
+
+  private static Labels labels(Metrics source, Metrics.Series series) {
+    Labels own = own(source);
+    return series.label().isEmpty() ? own : labels(own, series.name(), series.label());
   }
 
   private static double number(Metric gauge) {
@@ -197,9 +209,7 @@ final class Exposition {
         Metric metric =
             series.name() == name ? source.registry().getMetrics().get(series.key()) : null;
         if (metric != null) {
-          Labels labels = own(source);
-          point.add(
-              metric, series.label().isEmpty() ? labels : labels(labels, name, series.label()));
+          point.add(metric, labels(source, series));
         }
       }
     }

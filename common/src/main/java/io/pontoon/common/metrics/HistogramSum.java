@@ -6,80 +6,86 @@ import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.WeightedSnapshot;
 import com.codahale.metrics.WeightedSnapshot.WeightedSample;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
- * One histogram of the registry: the sum of the histograms that threads hold, one each. Counts
- * since the start; nothing decays.
+ * A Dropwizard histogram that any thread may update, and that also includes the single-writer
+ * histograms of the data path. Counts since the start; nothing decays.
  */
 final class HistogramSum extends Histogram {
-  private final List<SingleWriterHistogram> cells;
+  private final Buckets buckets;
 
   HistogramSum() {
-    this(new CopyOnWriteArrayList<>());
+    this(new Buckets());
   }
 
-  private HistogramSum(List<SingleWriterHistogram> cells) {
-    super(new Cells(cells));
-    this.cells = cells;
+  private HistogramSum(Buckets buckets) {
+    super(buckets);
+    this.buckets = buckets;
   }
 
   SingleWriterHistogram newSingleWriterHistogram() {
     SingleWriterHistogram singleWriterHistogram = new SingleWriterHistogram();
-    cells.add(singleWriterHistogram);
+    buckets.cells.add(singleWriterHistogram);
     return singleWriterHistogram;
   }
 
   @Override
-  public void update(long value) {
-    throw new UnsupportedOperationException("record in a histogram of your own");
-  }
-
-  @Override
   public long getCount() {
-    long count = 0;
-    for (long bucket : counts()) {
-      count += bucket;
-    }
-    return count;
+    return buckets.count();
   }
 
   long sum() {
-    long sum = 0;
-    for (SingleWriterHistogram cell : cells) {
+    long sum = buckets.sharedSum.sum();
+    for (SingleWriterHistogram cell : buckets.cells) {
       sum += cell.sum();
     }
     return sum;
   }
 
   long[] counts() {
-    return total(cells);
+    return buckets.counts();
   }
 
-  private static long[] total(List<SingleWriterHistogram> cells) {
-    long[] total = new long[SingleWriterHistogram.BUCKETS];
-    for (SingleWriterHistogram cell : cells) {
-      cell.addTo(total);
-    }
-    return total;
-  }
-
-  /** What Dropwizard asks for quantiles. */
-  private record Cells(List<SingleWriterHistogram> cells) implements Reservoir {
-    @Override
-    public int size() {
-      return SingleWriterHistogram.BUCKETS;
-    }
+  /** Dropwizard's reservoirs keep samples, but Prometheus needs an exact count for each bucket. */
+  private static final class Buckets implements Reservoir {
+    private final List<SingleWriterHistogram> cells = new CopyOnWriteArrayList<>();
+    private final Map<Integer, Long> shared = new ConcurrentHashMap<>();
+    private final LongAdder sharedSum = new LongAdder();
 
     @Override
     public void update(long value) {
-      throw new UnsupportedOperationException("record in a histogram of your own");
+      long counted = Math.max(0, value);
+      shared.merge(SingleWriterHistogram.bucket(counted), 1L, Long::sum);
+      sharedSum.add(counted);
+    }
+
+    long[] counts() {
+      long[] total = new long[SingleWriterHistogram.BUCKETS];
+      shared.forEach((bucket, count) -> total[bucket] = count);
+      for (SingleWriterHistogram cell : cells) {
+        cell.addTo(total);
+      }
+      return total;
+    }
+
+    long count() {
+      return Arrays.stream(counts()).sum();
+    }
+
+    @Override
+    public int size() {
+      return Math.clamp(count(), 0, Integer.MAX_VALUE);
     }
 
     @Override
     public Snapshot getSnapshot() {
-      long[] total = total(cells);
+      long[] total = counts();
       List<WeightedSample> samples = new ArrayList<>();
       for (int i = 0; i < total.length; i++) {
         if (total[i] > 0) {

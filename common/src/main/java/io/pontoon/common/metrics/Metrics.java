@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * What one node, router or process measures. Instruments are asked for at the start, from any
- * thread; each that is handed out is for one writing thread and is summed with the others of its
- * series. The Dropwizard registry holds the sums.
+ * thread. The data path gets single-writer instruments, which the Dropwizard registry sums for each
+ * series; rare events are counted by Dropwizard's own counter.
  */
 public final class Metrics {
   /**
@@ -26,6 +26,11 @@ public final class Metrics {
   record Series(MetricName name, String label) {
     String key() {
       return label.isEmpty() ? name.text() : name.text() + "." + label;
+    }
+
+    /** The key of a summary's second gauge; {@link #key} has its sum. */
+    String countKey() {
+      return key() + ".count";
     }
   }
 
@@ -85,6 +90,11 @@ public final class Metrics {
     return ((CounterSum) registry.counter(key, CounterSum::new)).newSingleWriterCounter();
   }
 
+  /** The series' Dropwizard counter, which any thread may increment. Not for the data path. */
+  public Counter sharedCounter(MetricName name, String label) {
+    return registry.counter(declare(name, label, Kind.COUNT), CounterSum::new);
+  }
+
   /** A counter that is also exported under a name that an earlier release used. */
   public SingleWriterCounter counter(MetricName name, MetricName former) {
     CounterSum sum = (CounterSum) registry.counter(declare(name, "", Kind.COUNT), CounterSum::new);
@@ -123,16 +133,11 @@ public final class Metrics {
     replace(key, (Gauge<Double>) value::getAsDouble);
   }
 
-  /** How often something happened, and how many seconds it took in all. */
-  record CountAndSeconds(long count, double seconds) {}
-
   /** Durations of which something else keeps the number and the sum, in seconds. */
   public void summary(MetricName name, String label, LongSupplier count, DoubleSupplier seconds) {
     String key = declare(name, label, Kind.SUMMARY);
-    replace(
-        key,
-        (Gauge<CountAndSeconds>)
-            () -> new CountAndSeconds(count.getAsLong(), seconds.getAsDouble()));
+    replace(new Series(name, label).countKey(), (Gauge<Long>) count::getAsLong);
+    replace(key, (Gauge<Double>) seconds::getAsDouble);
   }
 
   /** Registers a key only once, so that threads may set its gauge at once, or during a scrape. */

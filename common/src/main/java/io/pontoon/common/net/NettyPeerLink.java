@@ -23,6 +23,9 @@ final class NettyPeerLink implements PeerLink {
   private static final long RETRY_FIRST_MILLIS = 20;
   private static final long RETRY_MAX_MILLIS = 500;
 
+  /** A refused connection is cheap to repeat, and a restarted node may be needed for a majority. */
+  private static final long RETRY_REFUSED_MILLIS = 100;
+
   private final EventLoop loop;
   private final PeerTarget target;
   private final HostLookup lookup;
@@ -137,7 +140,7 @@ final class NettyPeerLink implements PeerLink {
     }
     InetSocketAddress next = target.next();
     if (next == null) {
-      again();
+      again(RETRY_MAX_MILLIS);
       return;
     }
     String host = next.getHostString();
@@ -165,7 +168,7 @@ final class NettyPeerLink implements PeerLink {
     foundHost = place.getHostString();
     found = addresses;
     if (addresses.length == 0) {
-      again();
+      again(RETRY_MAX_MILLIS);
     } else if (!closed) {
       InetAddress next = addresses[Math.floorMod(attempts++, addresses.length)];
       open(new InetSocketAddress(next, place.getPort()));
@@ -184,14 +187,14 @@ final class NettyPeerLink implements PeerLink {
               if (foundPlain && !closed) {
                 open(resolved);
               } else {
-                again();
+                again(attempt.isSuccess() ? RETRY_MAX_MILLIS : RETRY_REFUSED_MILLIS);
               }
             });
   }
 
-  private void again() {
+  private void again(long maxMillis) {
     if (!closed && !loop.isShuttingDown()) {
-      loop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
+      loop.schedule(this::connect, Math.min(retryMillis, maxMillis), TimeUnit.MILLISECONDS);
       retryMillis = Math.min(retryMillis * 2, RETRY_MAX_MILLIS);
     }
   }

@@ -1,6 +1,7 @@
 package io.pontoon.common.rdb;
 
 import java.util.Arrays;
+import java.util.StringTokenizer;
 
 /**
  * Bytes in RDB's form, from an array or piece by piece from a source of any length. Lengths that
@@ -39,6 +40,7 @@ public final class RdbInput {
   private long tooLong;
   private long unpackedLeft;
   private int version = RdbVersion.REDIS_8_8;
+  private StringTokenizer activeTimes;
   private boolean isRestricted;
 
   /**
@@ -109,11 +111,6 @@ public final class RdbInput {
   /** Whether nothing more comes. Waits for a source. */
   public boolean isAtEnd() {
     return at == end && !fill();
-  }
-
-  /** Whether the next byte is here already, so that nobody has to wait for it. */
-  public boolean hasNext() {
-    return at < end;
   }
 
   private boolean fill() {
@@ -274,5 +271,16 @@ public final class RdbInput {
 
   static byte[] digits(long number) {
     return Long.toString(number).getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
+  }
+
+  /** Sets the {@link RdbWriter#ACTIVE_TIMES} of the next stream. */
+  void activeTimes(String times) {
+    activeTimes = times.isEmpty() ? null : new StringTokenizer(times, " ");
+  }
+
+  /** When the next consumer was last active, if the dump has said so; else {@code seenAt}. */
+  long nextActiveTime(long seenAt) {
+    String time = activeTimes != null && activeTimes.hasMoreTokens() ? activeTimes.nextToken() : "";
+    return time.matches("-1|[0-9]{1,18}") ? Long.parseLong(time) : seenAt;
   }
 }

@@ -119,7 +119,12 @@ public final class RdbReader {
       case FREQUENCY -> in.readByte();
       case AUX -> {
         String name = new String(in.readString(), StandardCharsets.UTF_8);
-        to.about(name, new String(in.readString(), StandardCharsets.UTF_8));
+        String value = new String(in.readString(), StandardCharsets.UTF_8);
+        if (name.equals(RdbWriter.ACTIVE_TIMES)) {
+          in.activeTimes(value);
+        } else {
+          to.about(name, value);
+        }
       }
       case SIZES -> {
         in.readLength();
@@ -164,6 +169,7 @@ public final class RdbReader {
       String name = new String(key, 0, Math.min(key.length, 100), StandardCharsets.UTF_8);
       throw new RdbException("key '" + name + "': " + damaged.getMessage());
     }
+    in.activeTimes("");
     if (skipped != null) {
       to.untold(skipped);
     }

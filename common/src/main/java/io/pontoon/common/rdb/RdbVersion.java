@@ -9,6 +9,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RdbVersion {
   static final int REDIS_7_0 = 10;
+  static final int REDIS_7_2 = 11;
+
   static final int REDIS_7_4 = 12;
   static final int REDIS_8_8 = 14;
   static final int VALKEY_9 = 80;

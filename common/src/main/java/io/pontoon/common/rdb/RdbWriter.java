@@ -18,6 +18,12 @@ public final class RdbWriter {
     void write(byte[] from, int offset, int count);
   }
 
+  /**
+   * Names the field in front of a stream that lists when its consumers were last active. The form
+   * that Redis 7.0 loads has no place for that, and servers ignore unknown fields.
+   */
+  public static final String ACTIVE_TIMES = "pontoon-active-times";
+
   private static final int AUX = 250;
   private static final int EXPIRE_MILLIS = 252;
   private static final int DATABASE = 254;

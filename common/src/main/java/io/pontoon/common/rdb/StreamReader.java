@@ -135,7 +135,7 @@ final class StreamReader {
       byte[] name = in.readString();
       long seenAt = in.readLittleEndian(8);
       boolean tells = form >= ValueForm.STREAM_LISTPACKS_3;
-      to.consumer(name, seenAt, tells ? in.readLittleEndian(8) : seenAt);
+      to.consumer(name, seenAt, tells ? in.readLittleEndian(8) : in.nextActiveTime(seenAt));
       for (long owned = in.readLength(); owned > 0; owned--) {
         byte[] id = in.readBytes(16);
         to.owned(bigEndian(id, 0), bigEndian(id, 8));

@@ -1,5 +1,8 @@
 package io.pontoon.common.ring;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -12,6 +15,9 @@ public final class Slots {
 
   private static final int POLYNOMIAL = 0x1021;
   private static final int STRIDE = 8;
+  private static final long ONES = 0x0101010101010101L;
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final char[] TABLE = table();
 
   private Slots() {}
@@ -77,6 +83,14 @@ public final class Slots {
 
   static int indexOf(byte[] bytes, int from, int end, char wanted) {
     int at = from;
+    // Eight bytes at a time: the subtraction borrows first at a byte that equals the wanted one.
+    for (long pattern = wanted * ONES; at <= end - Long.BYTES; at += Long.BYTES) {
+      long word = (long) LONGS.get(bytes, at) ^ pattern;
+      long found = (word - ONES) & ~word & (ONES << 7);
+      if (found != 0) {
+        return at + Long.numberOfTrailingZeros(found) / Byte.SIZE;
+      }
+    }
     while (at < end && bytes[at] != wanted) {
       at++;
     }

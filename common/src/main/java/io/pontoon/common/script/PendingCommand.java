@@ -12,13 +12,23 @@ import io.pontoon.common.lua.vm.Values;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.topology.ClusterVersion;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 
 /** The command of the latest {@code redis.call} or {@code redis.pcall}. */
 final class PendingCommand {
   private static final int STEPS_PER_COMMAND = 20;
-  private static final int INITIAL_BYTES = 128;
+  private static final int INITIAL_BYTES = 256;
+  private static final int INITIAL_WORDS = 16;
+
+  /** The rows by their usual spellings. A script's constant keeps its hash code between calls. */
+  private static final Map<String, CommandSpec> BY_NAME = byName();
 
   final Args args = new Args();
+  private String[] texts = new String[INITIAL_WORDS];
 
   /** Null when the command is unknown. */
   CommandSpec spec;
@@ -70,9 +80,10 @@ final class PendingCommand {
     }
     Meter meter = words.meter();
     meter.charge(STEPS_PER_COMMAND + words.count());
-    String[] texts = new String[words.count()];
+    int count = words.count();
+    texts = count > texts.length ? new String[2 * count] : texts;
     long size = 0;
-    for (int i = 0; i < texts.length; i++) {
+    for (int i = 0; i < count; i++) {
       Object word = words.get(i + 1);
       if (!Values.isText(word)) {
         return "Lua redis lib command arguments must be strings or integers";
@@ -81,7 +92,7 @@ final class PendingCommand {
       size += texts[i].length();
     }
     meter.allocate(size);
-    fill(texts, (int) size);
+    fill(count, (int) size);
     return null;
   }
 
@@ -95,17 +106,28 @@ final class PendingCommand {
   }
 
   @SuppressWarnings("deprecation") // This getBytes takes each character as one byte, which it is.
-  private void fill(String[] texts, int size) {
+  private void fill(int count, int size) {
     byte[] bytes =
         args.array().length > size ? args.array() : new byte[Math.max(size, INITIAL_BYTES)];
     args.reset(bytes);
-    for (int i = 0, at = 0; i < texts.length; at += texts[i++].length()) {
+    for (int i = 0, at = 0; i < count; at += texts[i++].length()) {
       texts[i].getBytes(0, texts[i].length(), bytes, at);
       if (i > 0) {
         args.add(at, texts[i].length());
       }
     }
-    CommandSpec named = CommandTable.standard().find(bytes, 0, texts[0].length());
+    CommandSpec named = BY_NAME.get(texts[0]);
+    named = named != null ? named : CommandTable.standard().find(bytes, 0, texts[0].length());
+    Arrays.fill(texts, 0, count, null); // The meter no longer counts these strings.
     spec = named == null || named.clusterVersion() > clusterVersion ? null : named.refine(args);
+  }
+
+  private static Map<String, CommandSpec> byName() {
+    Map<String, CommandSpec> rows = new LinkedHashMap<>();
+    for (CommandSpec row : CommandTable.standard().all()) {
+      rows.put(row.name(), row);
+      rows.put(row.name().toUpperCase(Locale.ROOT), row);
+    }
+    return Collections.unmodifiableMap(rows);
   }
 }

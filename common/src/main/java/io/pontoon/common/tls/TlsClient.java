@@ -100,4 +100,9 @@ public final class TlsClient {
         cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     return text.substring(0, Math.min(text.length(), REASON_MAX)).replaceAll("\\p{Cntrl}", " ");
   }
+
+  /** For a client that makes its own handshake, and checks the host's name itself. */
+  public SSLContext context() {
+    return context;
+  }
 }

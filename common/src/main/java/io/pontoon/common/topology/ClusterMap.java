@@ -7,6 +7,7 @@ import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -177,78 +178,68 @@ public record ClusterMap(
 
   /** The next map, whose members may say and write more. */
   public ClusterMap upgraded(int to) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        to,
-        settings,
-        users,
-        rules);
+    return edit(epoch + 1, map -> map.version = to);
   }
 
   /** The same as the first map of a cluster that an earlier build could have founded. */
   public ClusterMap founded(int at) {
-    return new ClusterMap(
-        epoch,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        at,
-        settings,
-        users,
-        rules);
+    return edit(epoch, map -> map.version = at);
   }
 
   /** The same as the first map of a cluster that starts with these prefix rules. */
   public ClusterMap founded(PrefixRules initial) {
-    return with(epoch, slotsEpoch, ClusterRules.initial(initial), settings);
+    return edit(epoch, map -> map.rules = ClusterRules.initial(initial));
   }
 
   /** The same as the first map of a cluster that starts with these settings. */
   public ClusterMap founded(ClusterSettings initial) {
-    return with(epoch, slotsEpoch, rules, initial);
+    return edit(epoch, map -> map.settings = initial);
   }
 
   /** The next map. If it has other rules, keys have changed their slots. */
   public ClusterMap withRules(ClusterRules changed) {
-    return with(
+    return edit(
         epoch + 1,
-        changed.revision() == rules.revision() ? slotsEpoch : epoch + 1,
-        changed,
-        settings);
+        map -> {
+          map.rules = changed;
+          map.slotsEpoch = changed.revision() == rules.revision() ? slotsEpoch : epoch + 1;
+        });
   }
 
-  private ClusterMap with(
-      long newEpoch, long newSlotsEpoch, ClusterRules changed, ClusterSettings newSettings) {
+  /** The components that differ between maps of one cluster, initially those of this map. */
+  private final class Draft {
+    long clusterId = clusterId();
+    Ring ring = ring();
+    List<NodeInfo> nodes = nodes();
+    List<GroupInfo> groups = groups();
+    SlotOwners slots = slots();
+    List<SlotMove> moves = moves();
+    long slotsEpoch = slotsEpoch();
+    int nextGroup = nextGroup();
+    int version = version();
+    ClusterSettings settings = settings();
+    Users users = users();
+    ClusterRules rules = rules();
+  }
+
+  private ClusterMap edit(long newEpoch, Consumer<Draft> change) {
+    Draft map = new Draft();
+    change.accept(map);
     return new ClusterMap(
         newEpoch,
         cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        newSlotsEpoch,
-        nextGroup,
-        version,
-        newSettings,
-        users,
-        changed);
+        map.clusterId,
+        map.ring,
+        map.nodes,
+        map.groups,
+        map.slots,
+        map.moves,
+        map.slotsEpoch,
+        map.nextGroup,
+        map.version,
+        map.settings,
+        map.users,
+        map.rules);
   }
 
   /** The slot in which a key is stored. */
@@ -287,26 +278,17 @@ public record ClusterMap(
   }
 
   private ClusterMap next(List<NodeInfo> changedNodes, List<GroupInfo> changedGroups, Ring given) {
-    int next = Math.max(nextGroup, changedGroups.getLast().id() + 1);
-    Ring changed = given;
-    if (!ring.manualLeaders.isEmpty() && !replicaSets(groups).equals(replicaSets(changedGroups))) {
-      changed = changed.withManualLeaders(List.of()); // a new layout needs balanced leaders
-    }
-    return new ClusterMap(
+    // A new layout needs balanced leaders.
+    boolean keepsLeaders =
+        ring.manualLeaders.isEmpty() || replicaSets(groups).equals(replicaSets(changedGroups));
+    return edit(
         epoch + 1,
-        cluster,
-        clusterId,
-        changed,
-        changedNodes,
-        changedGroups,
-        slots,
-        moves,
-        slotsEpoch,
-        next,
-        version,
-        settings,
-        users,
-        rules);
+        map -> {
+          map.ring = keepsLeaders ? given : given.withManualLeaders(List.of());
+          map.nodes = changedNodes;
+          map.groups = changedGroups;
+          map.nextGroup = Math.max(nextGroup, changedGroups.getLast().id() + 1);
+        });
   }
 
   /** The loop spares the usual change of one group's replicas two lists of all groups. */
@@ -327,118 +309,40 @@ public record ClusterMap(
 
   /** The next map, with other settings. */
   public ClusterMap configured(ClusterSettings changed) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        version,
-        changed,
-        users,
-        rules);
+    return edit(epoch + 1, map -> map.settings = changed);
   }
 
   /** The next map, with other users. */
   public ClusterMap withUsers(Users changed) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        version,
-        settings,
-        changed,
-        rules);
+    return edit(epoch + 1, map -> map.users = changed);
   }
 
   /** The next map, with another ring. */
   public ClusterMap next(Ring changed) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        clusterId,
-        changed,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        version,
-        settings,
-        users,
-        rules);
+    return edit(epoch + 1, map -> map.ring = changed);
   }
 
   /** The next map, of the cluster that has this id. */
   public ClusterMap next(long drawnId) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        drawnId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        moves,
-        slotsEpoch,
-        nextGroup,
-        version,
-        settings,
-        users,
-        rules);
+    return edit(epoch + 1, map -> map.clusterId = drawnId);
   }
 
   /** The next map, in which other slots are under way. */
   public ClusterMap moving(List<SlotMove> changed) {
-    return new ClusterMap(
-        epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        changed,
-        slotsEpoch,
-        nextGroup,
-        version,
-        settings,
-        users,
-        rules);
+    return edit(epoch + 1, map -> map.moves = changed);
   }
 
   /** The next map, in which a slot has arrived at a group, and is not under way any more. */
   public ClusterMap moved(int slot, int owner) {
     List<SlotMove> left = new ArrayList<>(moves);
     left.removeIf(move -> move.slot() == slot);
-    return new ClusterMap(
+    return edit(
         epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots.with(owner, slot),
-        left,
-        epoch + 1,
-        nextGroup,
-        version,
-        settings,
-        users,
-        rules);
+        map -> {
+          map.slots = slots.with(owner, slot);
+          map.moves = left;
+          map.slotsEpoch = epoch + 1;
+        });
   }
 
   /** The same map as the one that follows {@code before}: several changes make one epoch. */
@@ -448,21 +352,12 @@ public record ClusterMap(
       long id = Math.min(move.id(), before.epoch + 1);
       numbered.add(new SlotMove(move.slot(), move.from(), move.to(), id));
     }
-    return new ClusterMap(
+    return edit(
         before.epoch + 1,
-        cluster,
-        clusterId,
-        ring,
-        nodes,
-        groups,
-        slots,
-        numbered,
-        slotsEpoch == before.slotsEpoch ? slotsEpoch : before.epoch + 1,
-        nextGroup,
-        version,
-        settings,
-        users,
-        rules);
+        map -> {
+          map.moves = numbered;
+          map.slotsEpoch = slotsEpoch == before.slotsEpoch ? slotsEpoch : before.epoch + 1;
+        });
   }
 
   /** Whether nodes and replicas are the same as in another map: only slots have moved. */

@@ -127,6 +127,12 @@ public final class ClusterVersion {
   /** From here on all leaders keep the short leases that let a lost one be replaced early. */
   public static final int SHORT_LEASES = 7;
 
+  /** From here on the settings hold the key that signs outcome tokens. */
+  public static final int SIGNED_OUTCOMES = 7;
+
+  /** From here on groups report the memory of private keyspaces. */
+  public static final int KEYSPACE_SIZES = 7;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -104,6 +104,11 @@ class CommandTableTest {
         "\"NONE\"; \"SUM\"; clash",
         "ONE_GROUP; EVERY_GROUP; clash",
         "\"since\": \"1.0.0\"; \"sins\": \"1.0.0\"; unknown field",
+        "\"readonly\"]; \"write\"]; 'event' is missing",
+        "\"readonly\"]; \"write\"], \"event\": \"get\"; 'counts' is missing",
+        "\"readonly\"]; \"write\"], \"event\": \"ODD\", \"counts\": \"NONE\"; unknown rule",
+        "\"readonly\"]; \"write\"], \"event\": \"get\", \"counts\": \"ALL\"; unknown counts",
+        "\"NONE\"; \"NONE\", \"event\": \"get\"; only a client's write",
       })
   void aBadRowIsRefusedWithItsName(String sound, String broken, String complaint) {
     assertEquals(1, CommandTable.parse(ROW).all().size());

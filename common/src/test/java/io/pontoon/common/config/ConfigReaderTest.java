@@ -190,18 +190,6 @@ class ConfigReaderTest {
   }
 
   @Test
-  void helpAndDocsTellEverySetting() {
-    for (Schema schema : List.of(NodeConfig.SCHEMA, RouterConfig.SCHEMA)) {
-      for (Setting<?> setting : schema.settings()) {
-        assertTrue(
-            schema.help().contains("--" + setting.name() + "=" + setting.defaultText() + "\n"),
-            setting.name());
-        assertTrue(schema.markdown().contains("| `" + setting.name() + "` |"), setting.name());
-      }
-    }
-  }
-
-  @Test
   void nestingWithoutEndIsRefusedBeforeItOverflowsTheStack() {
     for (String level : List.of("[", "{a: ", "- ")) {
       String said =

@@ -15,7 +15,7 @@ class QuotaOverrideTest {
     QuotaOverride own =
         LimitConfig.OVERRIDES.parse("user:alice bytes=1kb  time=2s connections=0", "flag").get(0);
     assertEquals("alice", own.user());
-    assertEquals(new Quota(1, 1024, 0, 4, 2_000), own.over(new Quota(1, 2, 3, 4, 5)));
+    assertEquals(new Quota(1, 1024, 0, 4, 2_000, 0), own.over(new Quota(1, 2, 3, 4, 5, 0)));
   }
 
   @ParameterizedTest
@@ -38,6 +38,6 @@ class QuotaOverrideTest {
   void aNodeHandsItsLimitsToItsClientPorts() throws StartupException {
     NodeConfig node = NodeConfig.read(null, Map.of(), Map.of("limit.address.connections", "7"));
     RouterConfig ports = node.ofClientPort();
-    assertEquals(new Quota(0, 0, 7, 0, 0), LimitConfig.ADDRESS.in(ports));
+    assertEquals(new Quota(0, 0, 7, 0, 0, 0), LimitConfig.ADDRESS.in(ports));
   }
 }

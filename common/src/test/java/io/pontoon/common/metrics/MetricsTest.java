@@ -49,6 +49,22 @@ class MetricsTest {
   }
 
   @Test
+  void dropwizardsOwnMethodsAddToTheSingleWriterInstruments() {
+    Metrics router = new Metrics(MetricName.Of.ROUTER, "1");
+    router.counter(MetricName.COMMANDS, "get").add(2);
+    router.sharedCounter(MetricName.COMMANDS, "get").inc(5);
+    assertEquals(7, router.count(MetricName.COMMANDS, "get"));
+
+    HistogramSum histogram = new HistogramSum();
+    histogram.newSingleWriterHistogram().record(3);
+    IntStream.range(0, 1_000).parallel().forEach(i -> histogram.update(10));
+    assertEquals(1_001, histogram.getCount());
+    assertEquals(10_003, histogram.sum());
+    assertEquals(3, histogram.getSnapshot().getMin());
+    assertEquals(10, histogram.getSnapshot().getMax());
+  }
+
+  @Test
   void quantilesComeFromTheRegistryToo() {
     Metrics metrics = new Metrics(MetricName.Of.NODE, "1");
     SingleWriterHistogram singleWriterHistogram = metrics.histogram(MetricName.WAL_FSYNC);

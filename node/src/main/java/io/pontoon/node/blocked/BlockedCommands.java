@@ -715,9 +715,9 @@ public final class BlockedCommands {
       RouterLoop loop = loops.get(from.nextVarint());
       List<ByteBuffer> keys = new ArrayList<>();
       for (int j = from.nextLength(); j > 0; j--) {
-        keys.add(ByteBuffer.wrap(sized(encoded, from)));
+        keys.add(ByteBuffer.wrap(from.nextSized()));
       }
-      byte[] waits = sized(encoded, from);
+      byte[] waits = from.nextSized();
       int state = from.nextByte();
       Command command = new Command(id, loop, List.copyOf(keys), waits, state == REVISED);
       if (command.revised) {
@@ -728,22 +728,16 @@ public final class BlockedCommands {
         state = from.nextByte();
       }
       if (state == TURN) {
-        command.turn = sized(encoded, from);
+        command.turn = from.nextSized();
       } else if (state == REPLIED) {
-        command.reply = sized(encoded, from);
+        command.reply = from.nextSized();
         command.charge = command.waitsForLock() ? (int) from.nextVarint() : command.reply.length;
         command.repliedAt = from.nextVarint();
       }
       put(command);
     }
     while (from.hasMore()) {
-      deferred.add(ByteBuffer.wrap(sized(encoded, from)));
+      deferred.add(ByteBuffer.wrap(from.nextSized()));
     }
-  }
-
-  private static byte[] sized(byte[] encoded, ByteReader from) {
-    int length = from.nextLength();
-    int at = from.skip(length);
-    return java.util.Arrays.copyOfRange(encoded, at, at + length);
   }
 }

@@ -27,7 +27,7 @@ public final class Binder {
 
   public void bind(CommandSpec spec, CommandFunction function) {
     if (byId[spec.id()] != null) {
-      throw new IllegalStateException("command '" + spec.name() + "' is bound twice");
+      throw new IllegalStateException("command " + spec.quoted() + " is bound twice");
     }
     byId[spec.id()] = function;
   }
@@ -36,7 +36,7 @@ public final class Binder {
     for (CommandSpec spec : table.rows()) {
       if (spec.route() != Route.ROUTER && byId[spec.id()] == null) {
         throw new IllegalStateException(
-            "command '" + spec.name() + "' is in the table but nothing carries it out");
+            "command " + spec.quoted() + " is in the table but nothing carries it out");
       }
     }
     return byId;

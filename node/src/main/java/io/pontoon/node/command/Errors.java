@@ -26,6 +26,6 @@ public final class Errors {
   }
 
   public static String expireTime(Execution x) {
-    return "ERR invalid expire time in '" + x.spec().name() + "' command";
+    return "ERR invalid expire time in " + x.spec().quoted() + " command";
   }
 }

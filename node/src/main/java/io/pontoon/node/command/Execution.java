@@ -124,6 +124,7 @@ public final class Execution {
     this.seed = seed;
     lookedAt = 0;
     keyspace.clock(now);
+    transactions.locks().at(now);
     result.reset(replyStart);
     changes.reset();
     blocking.reset();
@@ -311,7 +312,7 @@ public final class Execution {
    */
   public void unixAhead(long millis) {
     unixAhead = millis;
-    keyspace.unixAhead(millis);
+    keyspace.expiry().unixAhead(millis);
   }
 
   /** The log's time at a Unix time that is not negative. */
@@ -401,7 +402,7 @@ public final class Execution {
   public long use(int i) {
     long entry = find(i);
     if (entry != Keyspace.ABSENT) {
-      keyspace.touch(entry, now);
+      keyspace.use().touch(entry, now);
     }
     return entry;
   }

@@ -91,7 +91,7 @@ public final class KeyChanges {
 
   /** Fails the snapshot reads and the watches that have seen the key. */
   private void invalidateReads(byte[] key, int offset, int length) {
-    transactions.rest().changed(key, offset, length);
+    transactions.keyChanged(key, offset, length);
     if (!watches.isEmpty()) {
       watches.changed(key, offset, length);
     }
@@ -134,7 +134,7 @@ public final class KeyChanges {
     }
     x.events.invalidateAll();
     allChanged = true;
-    transactions.rest().allChanged();
+    transactions.allKeysChanged();
     for (ByteBuffer key : watches.all()) {
       if (isAffected.test(key)) {
         watches.changed(key.array(), 0, key.limit());
@@ -195,8 +195,8 @@ public final class KeyChanges {
     long entry =
         keyspace.find(key, offset, length, Long.MIN_VALUE); // sees a key whose time is up too
     if (entry == Keyspace.ABSENT
-        || keyspace.expireAt(entry) == Keyspace.NO_EXPIRY
-        || keyspace.expireAt(entry) >= keyspace.expiryTime(now)) {
+        || keyspace.expiry().expireAt(entry) == Keyspace.NO_EXPIRY
+        || keyspace.expiry().expireAt(entry) >= keyspace.expiry().expiryTime(now)) {
       return false;
     }
     keyspace.remove(entry);
@@ -210,7 +210,7 @@ public final class KeyChanges {
   private static int sweepFields(
       Keyspace keyspace, byte[] key, int offset, int length, long now, int most) {
     long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
-    return entry == Keyspace.ABSENT ? 0 : keyspace.removeExpiredFields(entry, now, most);
+    return entry == Keyspace.ABSENT ? 0 : keyspace.expiry().removeExpiredFields(entry, now, most);
   }
 
   /** The bits of {@link EventClass} that somebody wants of this command. */
@@ -278,7 +278,7 @@ public final class KeyChanges {
 
   /** A key whose time is up already is removed instead: nobody could see it any more. */
   public void put(int key, byte[] value, int offset, int length, long expireAt) {
-    if (keyspace.hasPassed(expireAt, x.now)) {
+    if (keyspace.expiry().hasPassed(expireAt, x.now)) {
       remove(key);
     } else {
       keyspace.putString(
@@ -302,10 +302,10 @@ public final class KeyChanges {
 
   /** Changes the expiry of the key's live entry; a time that has passed removes it. */
   public void expire(int key, long entry, long expireAt) {
-    if (keyspace.hasPassed(expireAt, x.now)) {
+    if (keyspace.expiry().hasPassed(expireAt, x.now)) {
       keyspace.remove(entry);
     } else {
-      keyspace.setExpireAt(entry, expireAt);
+      keyspace.expiry().setExpireAt(entry, expireAt);
     }
     changed(key);
   }

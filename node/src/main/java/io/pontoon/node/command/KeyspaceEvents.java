@@ -1,7 +1,9 @@
 package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Effects;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
@@ -14,10 +16,10 @@ import java.util.stream.IntStream;
 
 /**
  * The keyspace events of one command, by Redis's names and in its order:
- * https://redis.io/docs/latest/develop/pubsub/keyspace-notifications/. Most follow from the
- * command, the keys that it has changed, and whether these exist before and after. The few that do
- * not are named by the command itself, with {@link KeyChanges#event}. Exists only while somebody
- * listens, so that commands cost nothing more otherwise.
+ * https://redis.io/docs/latest/develop/pubsub/keyspace-notifications/. Most follow from the row's
+ * {@link Effects}, the keys that it has changed, and whether these exist before and after. The few
+ * that do not are named by the command itself, with {@link KeyChanges#event}. Exists only while
+ * somebody listens, so that commands cost nothing more otherwise.
  */
 public final class KeyspaceEvents {
   /** A key that the command may write. */
@@ -34,6 +36,7 @@ public final class KeyspaceEvents {
   private record Named(String event, int argument) {}
 
   private final Execution x;
+  private final Effects effects;
 
   /** By argument. */
   private final SortedMap<Integer, Key> keys = new TreeMap<>();
@@ -47,6 +50,7 @@ public final class KeyspaceEvents {
 
   private KeyspaceEvents(Execution x) {
     this.x = x;
+    this.effects = x.spec().effects();
   }
 
   /** Carries out a command, and adds its events to those of {@code x}. */
@@ -68,10 +72,7 @@ public final class KeyspaceEvents {
   }
 
   private static void addMisses(Execution x) {
-    String name = x.spec().name();
-    if (EventClass.MISS.isIn(x.changes.eventClasses())
-        && !name.startsWith("object")
-        && !name.startsWith("memory")) {
+    if (EventClass.MISS.isIn(x.changes.eventClasses()) && !x.spec().has(Trait.NO_KEY_MISS)) {
       KeyCursor cursor = new KeyCursor();
       for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
         byte[] key = x.args.bytes(cursor.index());
@@ -130,70 +131,32 @@ public final class KeyspaceEvents {
 
   private void after() {
     if (!changed.isEmpty() || destination != null) {
-      switch (x.spec().name()) {
-        case "rename", "renamenx" -> moved("rename", key(1));
-        case "move" -> moved("move", destination);
-        case "copy" -> replaced("copy_to", destination);
-        case "restore" -> replaced("restore", key(0));
-        case "lmove", "blmove" -> pushedAndPopped(x.args.is(3, "LEFT"), x.args.is(2, "LEFT"));
-        case "rpoplpush", "brpoplpush" -> pushedAndPopped(true, false);
-        case "smove" -> {
+      switch (effects.rule()) {
+        case NAMED -> allModified(effects.event());
+        case BY_HANDLER -> allModified(null);
+        case SET, SET_WITH_OPTIONS -> changed.forEach(argument -> set(key(argument)));
+        case SET_PAIRS_WITH_OPTIONS -> changed.forEach(argument -> setWithOthers(key(argument)));
+        case LIFETIME -> changed.forEach(argument -> expiryChanged(key(argument)));
+        case RENAME -> moved("rename", key(1));
+        case MOVE -> moved("move", destination);
+        case COPY -> replaced("copy_to", destination);
+        case RESTORE -> replaced("restore", key(0));
+        case MOVE_ELEMENT -> pushedAndPopped(x.spec().has(Trait.NAMES_ENDS));
+        case MOVE_MEMBER -> {
           modified("srem", key(0));
           addIfNew(key(1));
         }
-        case "set", "setex", "psetex", "setnx", "getset", "mset", "msetnx" ->
-            changed.forEach(argument -> set(key(argument)));
-        case "msetex" -> changed.forEach(argument -> setWithOthers(key(argument)));
-        case "del",
-            "delex",
-            "delifeq",
-            "unlink",
-            "delete",
-            "getdel",
-            "getex",
-            "persist",
-            "expire",
-            "pexpire",
-            "expireat",
-            "pexpireat" ->
-            changed.forEach(argument -> expiryChanged(key(argument)));
-        default -> changed.forEach(argument -> modified(name(), key(argument)));
+        case POP_LIST -> allModified(x.args.is(keys.lastKey() + 1, "LEFT") ? "lpop" : "rpop");
+        case POP_SORTED_SET ->
+            allModified(x.args.is(keys.lastKey() + 1, "MIN") ? "zpopmin" : "zpopmax");
       }
     }
     addNamed();
   }
 
-  /** The event of a command that changes one key; null when the command names its own. */
-  private String name() {
-    String command = x.spec().name();
-    return switch (command) {
-      case "incr", "decr", "decrby" -> "incrby";
-      case "bitop" -> "set";
-      case "pfmerge" -> "pfadd";
-      case "xdelex", "xackdel" -> "xdel";
-      case "hmset", "hsetnx", "hsetex" -> "hset";
-      case "lpushx", "rpushx" -> command.substring(0, command.length() - 1);
-      case "blpop", "brpop", "bzpopmin", "bzpopmax" -> command.substring(1);
-      case "lmpop", "blmpop" -> x.args.is(keys.lastKey() + 1, "LEFT") ? "lpop" : "rpop";
-      case "zmpop", "bzmpop" -> x.args.is(keys.lastKey() + 1, "MIN") ? "zpopmin" : "zpopmax";
-      case "sort" -> "sortstore";
-      case "georadius", "georadiusbymember" -> "georadiusstore";
-      case "bitfield",
-          "increx",
-          "zadd",
-          "zincrby",
-          "geoadd",
-          "xgroup|create",
-          "hexpire",
-          "hpexpire",
-          "hexpireat",
-          "hpexpireat",
-          "hpersist",
-          "hgetex",
-          "hgetdel" ->
-          null;
-      default -> command;
-    };
+  /** {@code event} is null when the handler names its own. */
+  private void allModified(String event) {
+    changed.forEach(argument -> modified(event, key(argument)));
   }
 
   private EventClass eventClass() {
@@ -204,7 +167,7 @@ public final class KeyspaceEvents {
       case "hash" -> EventClass.HASH;
       case "sorted-set", "geo" -> EventClass.SORTED_SET;
       case "stream" -> EventClass.STREAM;
-      default -> x.spec().name().equals("sort") ? EventClass.LIST : EventClass.GENERIC;
+      default -> effects.event().equals("sortstore") ? EventClass.LIST : EventClass.GENERIC;
     };
   }
 
@@ -247,7 +210,7 @@ public final class KeyspaceEvents {
   }
 
   private boolean keepsExpiry() {
-    return x.spec().name().equals("set") && hasKeepTtl(2);
+    return effects.rule() == Effects.Rule.SET_WITH_OPTIONS && hasKeepTtl(2);
   }
 
   private boolean hasKeepTtl(int from) {
@@ -273,9 +236,9 @@ public final class KeyspaceEvents {
     add(EventClass.GENERIC, exists(key) ? event : "del", key);
   }
 
-  private void pushedAndPopped(boolean toLeft, boolean fromLeft) {
-    modified(toLeft ? "lpush" : "rpush", key(1));
-    modified(fromLeft ? "lpop" : "rpop", key(0));
+  private void pushedAndPopped(boolean namesEnds) {
+    modified(!namesEnds || x.args.is(3, "LEFT") ? "lpush" : "rpush", key(1));
+    modified(namesEnds && x.args.is(2, "LEFT") ? "lpop" : "rpop", key(0));
   }
 
   private void addIfNew(Key key) {
@@ -309,6 +272,6 @@ public final class KeyspaceEvents {
   }
 
   private boolean expires(Key key) {
-    return x.keyspace.expireAt(entry(key)) != Keyspace.NO_EXPIRY;
+    return x.keyspace.expiry().expireAt(entry(key)) != Keyspace.NO_EXPIRY;
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.node.controller;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.net.PeerChannel;
@@ -8,6 +9,7 @@ import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.SlotUsage;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -95,7 +98,9 @@ public final class Controller {
   private LoadReports reports = new LoadReports(null);
   private SilentZones silentZones;
   private final PlacementStatus status = new PlacementStatus();
-  private final LoadTimers timers = new LoadTimers();
+  private final LoadTimers timers;
+  private final MoveWindow moveWindow = new MoveWindow();
+  private String outcomeKey = "";
   private ClusterMap planned;
   private long plannedAt;
 
@@ -124,6 +129,7 @@ public final class Controller {
     this.alive = alive;
     this.clusterId = clusterId;
     this.around = around;
+    this.timers = new LoadTimers(placementLimits.thresholds().afterMillis());
     this.pins = new PinControl(true, clock::monotonicNanos);
     this.silentZones = new SilentZones(placementLimits.deadAfterMillis(), 0);
   }
@@ -157,6 +163,11 @@ public final class Controller {
   /** Whether slots that are used together are pinned automatically; before the first tick. */
   public void automaticPins(boolean on) {
     pins = new PinControl(on, clock::monotonicNanos);
+  }
+
+  /** Sets the secret that signs outcome tokens if the cluster has none; before the first tick. */
+  public void outcomeKey(String drawn) {
+    outcomeKey = drawn;
   }
 
   /** Sets {@code rebalance.slots-per-second}; before the first tick. */
@@ -198,9 +209,8 @@ public final class Controller {
         slotsPerSecond > 0 ? slotsPerSecond : (int) active * SLOTS_PER_NODE_SECOND);
     silentZones.postpone(map, deadSince, now);
     reports.tick(map, this::deadMillis, now);
-    if (map.clusterId() == 0) {
-      around.request(new MapChange.Named(clusterId));
-    }
+    moveWindow.tick(now, (int) active, map.moves().size(), reports.showClients());
+    requestMissingValues(map);
     timers.tick(map, now);
     pins.tick(map.ring().pins(), () -> pendingChanges.on(map, now)).forEach(this::requestPin);
     boolean nothingNew =
@@ -216,12 +226,25 @@ public final class Controller {
     answer(map);
   }
 
+  private void requestMissingValues(ClusterMap map) {
+    if (map.clusterId() == 0) {
+      around.request(new MapChange.Named(clusterId));
+    }
+    if (map.version() >= ClusterVersion.SIGNED_OUTCOMES
+        && map.settings().outcomeKey().isEmpty()
+        && !outcomeKey.isEmpty()) {
+      around.request(
+          new MapChange.Configured(
+              0, new TreeMap<>(Map.of(ClusterSettings.OUTCOME_KEY, outcomeKey))));
+    }
+  }
+
   private void plan(ClusterMap map) {
     ClusterMap expected = pendingChanges.on(map, now);
     if (!expected.ring().wanted().equals(map.ring().wanted())) {
       timers.clear(); // slots are about to move
     }
-    Plan decided = planner.decide(expected, this::deadMillis, load(expected), placementLimits);
+    Plan decided = planner.decide(expected, this::deadMillis, load(expected), limits());
     List<MapChange> plan = decided.changes();
     status.planned(decided, now);
     timers.overloaded(decided.overloaded());
@@ -236,6 +259,10 @@ public final class Controller {
     planned = map;
     plannedAt = now;
     settled = plan.isEmpty() && pendingChanges.isEmpty() && deadSince.isEmpty();
+  }
+
+  private PlacementLimits limits() {
+    return placementLimits.withSlotMovesAtMost(moveWindow.size());
   }
 
   private void requestPin(MapChange change) {
@@ -277,7 +304,7 @@ public final class Controller {
     }
     boolean onlySlots =
         planned != null && map.hasSamePlaces(planned) && map.ring().equals(planned.ring());
-    boolean room = map.moves().size() <= placementLimits.slotMoves() / 2;
+    boolean room = map.moves().size() <= limits().slotMoves() / 2;
     // A plan is also empty when no more slots may leave their groups at a time.
     boolean arrivals = onlySlots && 2 * map.moves().size() < planned.moves().size();
     if (!onlySlots || ready.isEmpty() && (!settled || arrivals) && room) {
@@ -387,6 +414,7 @@ public final class Controller {
   public void arrived(SlotMove move, long bytes, int keys) {
     if (leads() && arrived.add(move.id() << 14 | move.slot())) {
       rebalanceProgress.arrived(bytes, keys);
+      moveWindow.arrived();
       if (arrived.size() > 100_000) {
         arrived.pollFirst();
       }

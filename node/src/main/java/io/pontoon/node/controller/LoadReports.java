@@ -28,6 +28,7 @@ final class LoadReports {
   private final TreeMap<Integer, Long> askedSince = new TreeMap<>();
   private final TreeMap<Integer, Long> groupBytes = new TreeMap<>();
   private boolean groupsCounted;
+  private boolean hasWork;
   private boolean polling;
   private long polledAt;
   private long now;
@@ -86,16 +87,28 @@ final class LoadReports {
 
   /** The size of a group's largest replica; 0 if none has been reported. */
   long bytes(int group) {
-    if (!groupsCounted) {
-      groupsCounted = true;
-      groupBytes.clear();
-      for (Received received : latest.values()) {
-        received
-            .report
-            .groups()
-            .forEach(each -> groupBytes.merge(each.id(), each.bytes(), Math::max));
+    countGroups();
+    return groupBytes.getOrDefault(group, 0L);
+  }
+
+  /** Whether some group has served commands in the last seconds. */
+  boolean showClients() {
+    countGroups();
+    return hasWork;
+  }
+
+  private void countGroups() {
+    if (groupsCounted) {
+      return;
+    }
+    groupsCounted = true;
+    groupBytes.clear();
+    hasWork = false;
+    for (Received received : latest.values()) {
+      for (LoadReport.Group group : received.report.groups()) {
+        groupBytes.merge(group.id(), group.bytes(), Math::max);
+        hasWork |= group.work() > 0;
       }
     }
-    return groupBytes.getOrDefault(group, 0L);
   }
 }

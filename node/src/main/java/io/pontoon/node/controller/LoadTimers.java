@@ -1,33 +1,52 @@
 package io.pontoon.node.controller;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.SlotOwners;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long overloads have lasted, and how long no slot has moved. A slot that moves
- * changes the groups' loads, so it restarts all timers. Used on the controller's thread.
+ * changes the groups' loads, so it restarts all timers. Pins restart them only now and then: an
+ * application that keeps creating queues would otherwise prevent every split and all balancing.
+ * Used on the controller's thread.
  */
 @NullMarked
 final class LoadTimers {
   private static final long MILLI = 1_000_000;
 
+  /** Pins restart the timers at most once in this multiple of the delay of load balancing. */
+  private static final int PIN_INTERVAL = 8;
+
   private final TreeMap<Integer, Long> overloadedSince = new TreeMap<>();
+  private final long pinIntervalNanos;
+  private @Nullable SlotOwners wanted;
   private boolean atRest;
   private long restSince;
+  private long ignorePinsUntil = Long.MIN_VALUE;
   private long slotsEpoch;
   private long now;
+
+  LoadTimers(long afterMillis) {
+    pinIntervalNanos = PIN_INTERVAL * afterMillis * MILLI;
+  }
 
   void tick(ClusterMap map, long nanos) {
     now = nanos;
     boolean arrived = map.moves().isEmpty() && map.slots().equals(map.ring().targets());
-    if (!arrived || !atRest || map.slotsEpoch() != slotsEpoch) {
-      overloadedSince.clear();
-      restSince = now;
+    atRest &= map.ring().wanted().equals(wanted);
+    if (atRest && (!arrived || map.slotsEpoch() != slotsEpoch) && now >= ignorePinsUntil) {
+      ignorePinsUntil = now + pinIntervalNanos;
+      atRest = false;
     }
-    atRest = arrived;
+    if (!atRest) {
+      clear();
+      atRest = arrived;
+    }
+    wanted = map.ring().wanted();
     slotsEpoch = map.slotsEpoch();
   }
 

@@ -57,7 +57,7 @@ final class RebalanceProgress {
   String migrations(ClusterMap map) {
     return text(map)
         + "\ntotal_migrations:"
-        + (moved + map.moves().size())
+        + started(map)
         + "\nsuccessful:"
         + moved
         + "\nfailed:0\nkeys_migrated:"
@@ -86,8 +86,12 @@ final class RebalanceProgress {
         + "\neta_seconds:"
         + (waiting == 0 ? 0 : eta)
         + "\nmigrations_started:"
-        + (moved + map.moves().size())
+        + started(map)
         + "\nstatus:"
         + state;
+  }
+
+  private long started(ClusterMap map) {
+    return moved + map.moves().size();
   }
 }

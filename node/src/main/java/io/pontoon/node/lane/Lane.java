@@ -180,7 +180,7 @@ public final class Lane implements ReplicaHost {
   }
 
   /** Makes sure that a cycle follows. Any thread. */
-  public void wake() {
+  void wake() {
     inbox.wake();
   }
 

@@ -109,7 +109,7 @@ public final class LaneFrames {
   /** A group's replica; null when there is none here, or when it is quarantined. */
   private Replica serving(int group) {
     Replica replica = replicas.find(group);
-    return replica == null || quarantine.halts(lane, replica) ? null : replica;
+    return replica == null || QuarantineHalt.halts(quarantine, lane, replica) ? null : replica;
   }
 
   private void deliver(Replica replica, Message message) {

@@ -1,11 +1,11 @@
 package io.pontoon.node.lane;
 
+import com.codahale.metrics.Counter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.Frame;
@@ -99,7 +99,7 @@ public final class NodeHeartbeat {
   private final Quarantine quarantine;
   private ClusterMap followed;
   private final SingleWriterHistogram roundTrip;
-  private final SingleWriterCounter mismatches;
+  private final Counter mismatches;
   private final ChecksumComparison checksums = new ChecksumComparison();
   private final FailureDetector failureDetector;
   private final PeerPauses pauses = new PeerPauses();
@@ -150,7 +150,7 @@ public final class NodeHeartbeat {
     this.links = links;
     this.metrics = metrics;
     this.roundTrip = metrics.histogram(MetricName.HEARTBEAT_ROUND_TRIP);
-    this.mismatches = metrics.counter(MetricName.CHECKSUM_MISMATCHES);
+    this.mismatches = metrics.sharedCounter(MetricName.CHECKSUM_MISMATCHES, "");
     this.failureDetector = new FailureDetector(settings.silence());
     this.leases = new HeartbeatLeases(settings);
     this.guard = new ClockGuard(settings.run(), settings.driftPercent());
@@ -372,7 +372,7 @@ public final class NodeHeartbeat {
 
   private void compare(int node, GroupChecksum told) {
     if (checksums.differs(told)) {
-      mismatches.increment();
+      mismatches.inc();
       log.error(
           "the replicas of group {} here and on node {} have different data at index {}: do not"
               + " stop them, keep a copy of both data directories, and report a bug",

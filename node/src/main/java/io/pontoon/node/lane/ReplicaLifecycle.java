@@ -73,13 +73,13 @@ final class ReplicaLifecycle {
       end(replica);
     } else if (replica != null) {
       replica.info(group);
-      parts.nodeMessageHandler().quarantine().halts(lane, replica);
+      QuarantineHalt.halts(parts.nodeMessageHandler().quarantine(), lane, replica);
     } else if (here != null && hosts && !leaving.contains(group.id())) {
       log.info("group {}: replica {} was created on this node", group.id(), here.id());
       belongs(group.id(), here.id());
       Replica begun = parts.opener().begin(group, lane);
       lane.add(begun);
-      parts.nodeMessageHandler().quarantine().halts(lane, begun);
+      QuarantineHalt.halts(parts.nodeMessageHandler().quarantine(), lane, begun);
     }
   }
 

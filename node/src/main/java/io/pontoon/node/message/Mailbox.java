@@ -66,10 +66,6 @@ public final class Mailbox {
     return id;
   }
 
-  public Interest interest() {
-    return interest;
-  }
-
   /** The position that the next notice will have. */
   public long end() {
     return start + items.size();

@@ -52,7 +52,7 @@ public final class RuleSurvey implements AutoCloseable {
     byte[] name = new byte[keyspace.keyLength(entry)];
     keyspace.readKey(entry, name, 0);
     if (keyspace.rules().slot(name) != next.slot(name)
-        && names.add(ByteBuffer.wrap(keyspace.storedName(name)))) {
+        && names.add(ByteBuffer.wrap(keyspace.databases().storedName(name)))) {
       nameBytes += name.length;
     }
   }
@@ -60,7 +60,7 @@ public final class RuleSurvey implements AutoCloseable {
   /** Scans about this many further keys. Returns whether the survey is complete. */
   public boolean advance(int keys) {
     if (!scanned && !overflowed && keys > 0) {
-      cursor = keyspace.scan(cursor, keys, this::note);
+      cursor = keyspace.walk().scan(cursor, keys, this::note);
       scanned = cursor == 0;
     }
     if (!overflowed && (names.size() > NAMES_MAX || nameBytes > NAME_BYTES_MAX)) {
@@ -72,7 +72,7 @@ public final class RuleSurvey implements AutoCloseable {
 
   @SuppressWarnings("ByteBufferBackingArray") // names wrap whole arrays
   private byte[] visible(ByteBuffer stored) {
-    return keyspace.visibleName(stored.array());
+    return keyspace.databases().visibleName(stored.array());
   }
 
   private long find(ByteBuffer stored) {
@@ -99,7 +99,7 @@ public final class RuleSurvey implements AutoCloseable {
   /** The size of these keys and their values, about. */
   public long bytes() {
     dropRemoved();
-    return names.stream().mapToLong(name -> keyspace.usedBytes(find(name), SAMPLES)).sum();
+    return names.stream().mapToLong(name -> keyspace.memory().usedBytes(find(name), SAMPLES)).sum();
   }
 
   @Override

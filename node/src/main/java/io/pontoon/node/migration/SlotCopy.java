@@ -32,6 +32,9 @@ public final class SlotCopy implements KeyChangeListener {
 
   private static final long AGAIN_NANOS = 300_000_000;
 
+  /** A large piece is waited for longer: many share the destination's log. */
+  private static final long AGAIN_NANOS_PER_BYTE = 10_000;
+
   /** What is to be done now. */
   public sealed interface Step {
     /** Nothing, before something is heard or time has passed. */
@@ -77,6 +80,7 @@ public final class SlotCopy implements KeyChangeListener {
   private SlotChange.Piece pending;
   private boolean sent;
   private long actedAt;
+  private long patience;
   private boolean arrived;
   private boolean told;
   private long bytes;
@@ -99,7 +103,7 @@ public final class SlotCopy implements KeyChangeListener {
 
   /** What is to be done at {@code now}; {@code stamp}: the time of the source's state. */
   public Step next(long now, long stamp) {
-    boolean late = now - actedAt > AGAIN_NANOS;
+    boolean late = now - actedAt > AGAIN_NANOS + (pending == null ? 0 : patience);
     if (arrived) {
       if (told && !late) {
         return WAIT;
@@ -109,7 +113,9 @@ public final class SlotCopy implements KeyChangeListener {
       return new Step.Arrived(move, bytes);
     }
     if (pending == null && mayGoOn()) {
+      long before = bytes;
       pending = piece(stamp);
+      patience = Math.min(bytes - before, PIECE_BYTES) * AGAIN_NANOS_PER_BYTE;
       sent = false;
     }
     if (pending != null) {
@@ -187,11 +193,13 @@ public final class SlotCopy implements KeyChangeListener {
     while (todo.isEmpty() && !allNamed) {
       Keyspace keyspace = slots.keyspace();
       cursor =
-          keyspace.scanEntries(
-              move.slot(),
-              cursor,
-              NAMES,
-              entry -> todo.add(ByteBuffer.wrap(SlotKeyCodec.name(keyspace, entry))));
+          keyspace
+              .walk()
+              .scanEntries(
+                  move.slot(),
+                  cursor,
+                  NAMES,
+                  entry -> todo.add(ByteBuffer.wrap(SlotKeyCodec.name(keyspace, entry))));
       allNamed = cursor == 0;
     }
     return !todo.isEmpty();
@@ -293,12 +301,12 @@ public final class SlotCopy implements KeyChangeListener {
 
   /** Keys of the slot at the source. */
   public int slotKeys() {
-    return slots.keyspace().slotSize(move.slot());
+    return slots.keyspace().walk().slotSize(move.slot());
   }
 
   /** The share of the slot's entries that this attempt has sent; 100 once the slot has arrived. */
   public int percent() {
-    long entries = Math.max(1, slots.keyspace().slotEntries(move.slot()));
+    long entries = Math.max(1, slots.keyspace().walk().slotEntries(move.slot()));
     return arrived ? 100 : (int) Math.min(99, 100 * entriesSent / entries);
   }
 
@@ -309,6 +317,6 @@ public final class SlotCopy implements KeyChangeListener {
 
   /** Keys, and pages of large values, that the destination does not have yet, about. */
   public long left() {
-    return arrived ? 0 : allNamed ? todo.size() : slots.keyspace().slotEntries(move.slot());
+    return arrived ? 0 : allNamed ? todo.size() : slots.keyspace().walk().slotEntries(move.slot());
   }
 }

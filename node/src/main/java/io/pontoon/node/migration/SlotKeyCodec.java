@@ -68,7 +68,7 @@ final class SlotKeyCodec {
    */
   int set(Keyspace keyspace, long entry, byte[] name, int most) {
     begin(SET, keyspace.type(entry).code(), name);
-    bytes.putVarint(keyspace.dueAt(entry) + 1);
+    bytes.putVarint(keyspace.expiry().dueAt(entry) + 1);
     return value(keyspace, entry, 0, most);
   }
 

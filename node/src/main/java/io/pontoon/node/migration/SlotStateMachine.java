@@ -9,6 +9,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.EntryListener;
+import io.pontoon.node.store.index.EntryVisitor;
 
 /**
  * The slots of one group and the keys in them: carries out what the log says of slots, and says
@@ -94,7 +95,9 @@ public final class SlotStateMachine {
 
   /** Whether no slot is leaving or arriving, and nothing is left over of one. Not for the log. */
   public boolean isAtRest() {
-    return table.outgoing().isEmpty() && table.incoming().isEmpty() && keyspace.nextHidden(0) < 0;
+    return table.outgoing().isEmpty()
+        && table.incoming().isEmpty()
+        && keyspace.hidden().next(0) < 0;
   }
 
   /**
@@ -138,12 +141,12 @@ public final class SlotStateMachine {
 
   /** Frees some pages of large values that are gone, of slots that this group holds. */
   public void freePages() {
-    keyspace.freePages(PAGES_AT_ONCE, table::holds);
+    keyspace.memory().freePages(PAGES_AT_ONCE, table::holds);
   }
 
   /** Whether {@link #freePages} would free any. */
   public boolean hasPagesToFree() {
-    return keyspace.hasPagesToFree(table::holds);
+    return keyspace.memory().hasPagesToFree(table::holds);
   }
 
   /** Carries out what the log says. Returns the time before which nothing here may be any more. */
@@ -164,7 +167,7 @@ public final class SlotStateMachine {
       case SlotChange.Clear c -> {
         if (isLeftOver(c.slot())) {
           SlotKeyCodec.read(c.keys(), c.slot(), keyspace.rules(), keyspace);
-          keyspace.hide(c.slot(), keyspace.slotEntries(c.slot()) > 0);
+          keyspace.hidden().set(c.slot(), keyspace.walk().slotEntries(c.slot()) > 0);
         }
       }
     }
@@ -182,10 +185,10 @@ public final class SlotStateMachine {
    * them must be named by the leader.
    */
   private void empty(int slot) {
-    if (keyspace.slotEntries(slot) <= CLEAR_AT_ONCE) {
-      keyspace.clearSlot(slot, CLEAR_AT_ONCE + 1);
+    if (keyspace.walk().slotEntries(slot) <= CLEAR_AT_ONCE) {
+      keyspace.walk().clearSlot(slot, CLEAR_AT_ONCE + 1);
     }
-    keyspace.hide(slot, keyspace.slotEntries(slot) > 0);
+    keyspace.hidden().set(slot, keyspace.walk().slotEntries(slot) > 0);
   }
 
   private long piece(SlotChange.Piece piece, long now) {
@@ -198,7 +201,7 @@ public final class SlotStateMachine {
       // is asked to begin again, until enough of it has gone by nextClear.
       empty(slot);
       mailboxes.slotGone(slot);
-      if (keyspace.slotEntries(slot) > 0) {
+      if (keyspace.walk().slotEntries(slot) > 0) {
         table.breakOff(slot);
         return Long.MIN_VALUE;
       }
@@ -210,7 +213,7 @@ public final class SlotStateMachine {
     } else {
       mailboxes.takeSubscriptions(slot, piece.mailboxes());
     }
-    keyspace.hide(slot, !piece.last());
+    keyspace.hidden().set(slot, !piece.last());
     return piece.last() ? piece.stamp() : Long.MIN_VALUE;
   }
 
@@ -230,18 +233,18 @@ public final class SlotStateMachine {
 
   /** The next bit of what is left over of a slot; null when there is none. */
   public SlotChange.Clear nextClear() {
-    int slot = keyspace.nextHidden(0);
+    int slot = keyspace.hidden().next(0);
     while (slot >= 0 && !isLeftOver(slot)) {
-      slot = keyspace.nextHidden(slot + 1);
+      slot = keyspace.hidden().next(slot + 1);
     }
     if (slot < 0) {
       return null;
     }
     SlotKeyCodec keys = new SlotKeyCodec();
-    Keyspace.EntryVisitor naming = entry -> keys.gone(SlotKeyCodec.name(keyspace, entry));
+    EntryVisitor naming = entry -> keys.gone(SlotKeyCodec.name(keyspace, entry));
     long cursor = 0;
     do { // a step may find nothing: the first one never gets as far as the pages
-      cursor = keyspace.scanEntries(slot, cursor, CLEAR_AT_ONCE / 4, naming);
+      cursor = keyspace.walk().scanEntries(slot, cursor, CLEAR_AT_ONCE / 4, naming);
     } while (cursor != 0 && keys.length() == 0);
     // Without keys too, when the sweep has taken the last of them: then the slot is done with.
     return new SlotChange.Clear(slot, keys.take());
@@ -250,7 +253,7 @@ public final class SlotStateMachine {
   /** After a snapshot was loaded: what is not held must not be seen. */
   public void loaded() {
     for (int slot = 0; slot < Slots.COUNT; slot++) {
-      keyspace.hide(slot, !table.isVisible(slot) && keyspace.slotEntries(slot) > 0);
+      keyspace.hidden().set(slot, !table.isVisible(slot) && keyspace.walk().slotEntries(slot) > 0);
     }
   }
 }

@@ -150,7 +150,7 @@ final class GroupLoads {
 
   /**
    * The nodes whose load is nearly all in one slot. No move relieves them, so their overload is not
-   * timed: it would be ripe the moment that some other traffic appears.
+   * timed: its delay would have passed as soon as some other traffic appears.
    */
   private BitSet busyWithOneSlot() {
     BitSet nodes = new BitSet();

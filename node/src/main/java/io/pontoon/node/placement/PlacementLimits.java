@@ -74,4 +74,18 @@ public record PlacementLimits(
         UNLIMITED,
         Thresholds.DEFAULT);
   }
+
+  /** These limits, with no more than {@code most} concurrent slot moves in the cluster. */
+  public PlacementLimits withSlotMovesAtMost(int most) {
+    return new PlacementLimits(
+        deadAfterMillis,
+        replicaMoves,
+        replicaMovesPerNode,
+        leadMoves,
+        Math.min(slotMoves, most),
+        slotMovesPerGroup,
+        removeAfterMillis,
+        slotMovesPerNode,
+        thresholds);
+  }
 }

@@ -12,8 +12,9 @@ import java.util.Arrays;
  * none left. A pause holds all slots back, those of groups that leave as well: whoever asked for it
  * wants quiet.
  *
- * <p>Those from which the fewest are under way are asked first, so that all take part. A slot sets
- * out only when both groups have a leader and enough voters to go on.
+ * <p>Those from which the fewest are under way are asked first, so that all take part. Each sends a
+ * run of slots to one group, because their entries then share messages and syncs. A slot sets out
+ * only when both groups have a leader and enough voters to go on.
  */
 final class SlotRebalancer {
   /**
@@ -23,6 +24,9 @@ final class SlotRebalancer {
   private static final int BYTES_OF_WEIGHT = 32 << 10;
 
   private static final int WEIGHT_MAX = 4;
+
+  /** A group fills its limit in this many turns. */
+  private static final int TURNS = 3;
 
   private final PlanBuilder planBuilder;
   private final ClusterLayout clusterLayout;
@@ -103,21 +107,20 @@ final class SlotRebalancer {
     for (int i = 0; i < slots.length; i++) {
       ends[owner(slots[i])] = i + 1;
     }
-    for (int level = 0; level < planBuilder.placementLimits.slotMovesPerGroup(); level++) {
+    int groupMax = planBuilder.placementLimits.slotMovesPerGroup();
+    int run = Math.max(1, groupMax / TURNS);
+    for (int level = 0; level < groupMax; level += run) {
       for (int g = 0; g < ends.length; g++) {
-        if (sending[g] != level || next[g] >= ends[g] || !hasRoom(nodeSending, g)) {
-          continue;
-        }
-        while (next[g] < ends[g] && !admit(g, clusterLayout.group(desired[slots[next[g]]]))) {
-          next[g]++;
-        }
-        if (next[g] < ends[g]) {
-          int slot = slots[next[g]++];
-          int from = clusterLayout.groupId(g);
-          planBuilder.depart(slot, from, desired[slot]);
-          sending[g]++;
-          receiving[clusterLayout.group(desired[slot])]++;
-          count(g, clusterLayout.group(desired[slot]));
+        int most = Math.min(groupMax, level + run);
+        for (; next[g] < ends[g] && sending[g] < most && hasRoom(nodeSending, g); next[g]++) {
+          int slot = slots[next[g]];
+          int to = clusterLayout.group(desired[slot]);
+          if (admit(g, to)) {
+            planBuilder.depart(slot, clusterLayout.groupId(g), desired[slot]);
+            sending[g]++;
+            receiving[to]++;
+            count(g, to);
+          }
         }
       }
     }
@@ -160,7 +163,7 @@ final class SlotRebalancer {
     return clusterLayout.group(clusterLayout.map.slots().of(slot));
   }
 
-  /** The slots that can set out, each owner's together: pinned ones first, then in order. */
+  /** The slots that can set out, each owner's together: pinned ones first, then by target. */
   private int[] inOrderOfOwner(int[] desired) {
     boolean[] underWay = new boolean[SlotOwners.SLOTS];
     for (SlotMove move : clusterLayout.map.moves()) {
@@ -177,13 +180,13 @@ final class SlotRebalancer {
       int to = clusterLayout.group(desired[slot]);
       if (!underWay[slot] && from >= 0 && to >= 0 && from != to && able[from] && able[to]) {
         boolean pinned = clusterLayout.map.ring().pins().anchorOf(slot) != Pins.NO_ANCHOR;
-        keys[count++] = (long) from << 33 | (pinned ? 0 : 1L << 32) | slot;
+        keys[count++] = (long) from << 33 | (pinned ? 0 : 1L << 32) | (long) to << 16 | slot;
       }
     }
     Arrays.sort(keys, 0, count);
     int[] slots = new int[count];
     for (int i = 0; i < count; i++) {
-      slots[i] = (int) keys[i];
+      slots[i] = (int) keys[i] & 0xffff;
     }
     return slots;
   }

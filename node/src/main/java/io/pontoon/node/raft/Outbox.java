@@ -76,10 +76,6 @@ final class Outbox {
     dirty = true;
   }
 
-  boolean waitsForDisk() {
-    return !thenSend.isEmpty();
-  }
-
   List<Message> takeSend() {
     return drain(send);
   }

@@ -30,7 +30,6 @@ final class RaftLog {
   private long bytes;
 
   private long snapshot;
-  private long snapshotTerm;
   private long unsnapshottedBytes;
   private long uncommittedBytes;
 
@@ -99,7 +98,6 @@ final class RaftLog {
     floor = index;
     floorTerm = term;
     snapshot = index;
-    snapshotTerm = term;
     last = index;
     handed = index;
     durable = index;
@@ -158,7 +156,6 @@ final class RaftLog {
       unsnapshottedBytes -= ring[at(i)].cost();
     }
     snapshot = index;
-    snapshotTerm = term;
     configHistory.forgetBefore(index);
     trim();
   }
@@ -412,10 +409,6 @@ final class RaftLog {
 
   long snapshot() {
     return snapshot;
-  }
-
-  long snapshotTerm() {
-    return snapshotTerm;
   }
 
   long bytes() {

@@ -107,7 +107,7 @@ public final class OfflineReplica implements AutoCloseable {
     SlotOwnership ownership = ownership();
     BitSet slots = new BitSet();
     for (int slot = 0; slot < Slots.COUNT; slot++) {
-      boolean used = ownership.since(slot) > 0 || machine.keyspace().slotEntries(slot) > 0;
+      boolean used = ownership.since(slot) > 0 || machine.keyspace().walk().slotEntries(slot) > 0;
       slots.set(slot, (ownership.holds(slot) && used) || ownership.outgoing().containsKey(slot));
     }
     return slots;

@@ -35,6 +35,9 @@ public final class SlotMigrations implements KeyChangeListener {
   /** The same for a refused FLUSHALL or DBSIZE, which would otherwise wait for the last slot. */
   private static final long ALL_KEYS_PAUSE_NANOS = 500_000_000;
 
+  /** A resent piece is not proposed again this soon; under load the copies would fill the log. */
+  private static final long PROPOSED_NANOS = 3_000_000_000L;
+
   private static final int HOPS_MAX = 3;
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -45,8 +48,10 @@ public final class SlotMigrations implements KeyChangeListener {
   /** Slots that this group is giving away, by slot. */
   private final TreeMap<Integer, Giving> giving = new TreeMap<>();
 
-  /** The nodes whose pieces were proposed but are not applied yet, by slot. */
-  private final TreeMap<Integer, Integer> sources = new TreeMap<>();
+  /** The pieces that were proposed but are not applied yet, by slot. */
+  private final TreeMap<Integer, Proposed> sources = new TreeMap<>();
+
+  private record Proposed(int source, long attempt, int number, long at) {}
 
   private Set<SlotMove> moves = Set.of();
   private ClusterMap map;
@@ -305,11 +310,22 @@ public final class SlotMigrations implements KeyChangeListener {
     }
   }
 
-  private void propose(SlotChange change) {
+  /** Returns false if the log has no room for it now. */
+  private boolean propose(SlotChange change) {
     byte[] bytes = change.encode();
-    if (proposals.mayAdd(bytes.length)) {
+    boolean fits = proposals.mayAdd(bytes.length);
+    if (fits) {
       proposals.addSlot(bytes);
     }
+    return fits;
+  }
+
+  private boolean isProposed(SlotChange.Piece piece) {
+    Proposed last = sources.get(piece.slot());
+    return last != null
+        && last.attempt == piece.attempt()
+        && last.number == piece.number()
+        && replica.now() - last.at < PROPOSED_NANOS;
   }
 
   /** A piece of a slot arrived from another group's leader, on node {@code source}. */
@@ -332,11 +348,13 @@ public final class SlotMigrations implements KeyChangeListener {
                     || in.attempt() == piece.attempt() && in.next() != piece.number());
     if (settled) {
       reply(slots, source, piece);
-    } else {
+    } else if (!isProposed(piece)) {
       SlotStateMachine.check(
           piece, replica.rules().isBehind() ? map.rules().current() : slots.keyspace().rules());
-      sources.put(piece.slot(), source);
-      propose(piece);
+      if (propose(piece)) {
+        sources.put(
+            piece.slot(), new Proposed(source, piece.attempt(), piece.number(), replica.now()));
+      }
       // An attempt fails while much is left of the one before, and the next follows at once: each
       // takes some of that away.
       SlotChange.Clear clear = piece.number() == 0 ? slots.nextClear() : null;
@@ -401,9 +419,9 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
       case SlotChange.Piece piece -> {
-        Integer source = sources.remove(piece.slot());
-        if (source != null) {
-          reply(slots(), source, piece);
+        Proposed proposed = sources.remove(piece.slot());
+        if (proposed != null) {
+          reply(slots(), proposed.source, piece);
         }
       }
       case SlotChange.Gone gone -> goneAt = Long.MIN_VALUE;

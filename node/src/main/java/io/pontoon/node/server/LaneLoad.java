@@ -126,7 +126,7 @@ final class LaneLoad {
   private static List<Integer> sizeQuantiles(SlotStateMachine slots, Pins pins) {
     TreeMap<Integer, Long> entries = new TreeMap<>();
     for (int slot = 0; slot < Slots.COUNT; slot++) {
-      long count = slots.keyspace().slotEntries(slot);
+      long count = slots.keyspace().walk().slotEntries(slot);
       if (count > 0) {
         entries.merge(position(slot, pins), count, Long::sum);
       }

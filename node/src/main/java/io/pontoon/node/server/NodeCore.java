@@ -293,6 +293,8 @@ public final class NodeCore {
             membership::isAlive,
             ports.randomness().nextLong() | 1,
             around);
+    controller.outcomeKey(
+        "%016x%016x".formatted(ports.randomness().nextLong(), ports.randomness().nextLong()));
     controller.automaticPins(config.get(PlacementConfig.PINS) == PlacementConfig.PinMode.AUTO);
     controller.slotsPerSecond(config.get(PlacementConfig.SLOTS_PER_SECOND));
     controller.zoneDeadAfter(config.get(PlacementConfig.ZONE_DEAD_AFTER));

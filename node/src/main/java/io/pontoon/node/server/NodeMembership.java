@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import com.codahale.metrics.Counter;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.membership.GossipNetwork;
@@ -9,7 +10,6 @@ import io.pontoon.common.membership.MembershipSettings;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
@@ -48,9 +48,7 @@ final class NodeMembership {
       NodeConfig config, NodePorts ports, Metrics metrics, Predicate<PeerChannel> trusted) {
     this.config = config;
     this.ports = ports;
-    ThreadLocal<SingleWriterCounter> dropped =
-        ThreadLocal.withInitial(() -> metrics.counter(MetricName.GOSSIP_DROPPED));
-    dropped.get(); // shown from the beginning
+    Counter dropped = metrics.sharedCounter(MetricName.GOSSIP_DROPPED, "");
     this.network =
         new GossipNetwork(
             ports.network(),
@@ -58,7 +56,7 @@ final class NodeMembership {
             config.get(NodeConfig.NODE_ID),
             config.get(NodeConfig.CLUSTER_NAME),
             trusted,
-            () -> dropped.get().increment());
+            dropped::inc);
     this.finder = new NodeFinder(config.clusterNodes(), this::members);
     for (Member.State state : Member.State.values()) {
       metrics.gauge(

@@ -2,13 +2,14 @@ package io.pontoon.node.store;
 
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.memory.CellArena;
 
 /**
- * The digest of a keyspace as it was at the call of {@link Keyspace#digestWalk}, taken piece by
- * piece while writes go on. It walks the entries in their order, as {@link SnapshotCursor} does,
- * but keeps nothing: a write to an entry that it has not come to yet adds the old form first, and
+ * The digest of a keyspace as it was at the call of {@link Views#digestWalk}, taken piece by piece
+ * while writes go on. It walks the entries in their order, as {@link SnapshotCursor} does, but
+ * keeps nothing: a write to an entry that it has not come to yet adds the old form first, and
  * leaves a mark on the new one, by which it is passed over later. Marks stand ahead of the walk
  * only; a walk that has come to the end has wiped them all.
  *
@@ -30,7 +31,7 @@ public final class DigestWalk {
   private final Views views;
   private final CellArena arena;
   private final KeyIndex index;
-  private final Keyspace.EntryVisitor visitor = this::visit;
+  private final EntryVisitor visitor = this::visit;
   private long position;
   private long high;
   private long low;

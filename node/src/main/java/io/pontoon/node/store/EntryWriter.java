@@ -49,6 +49,9 @@ public final class EntryWriter {
   /** Null when nothing is to be undone. */
   private UndoJournal journal;
 
+  /** Null until a router asks for the size of a private keyspace. */
+  private PrivateKeyspaceSizes privateSizes;
+
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic = new Traffic();
@@ -108,6 +111,13 @@ public final class EntryWriter {
 
   Traffic traffic() {
     return traffic;
+  }
+
+  PrivateKeyspaceSizes privateSizes() {
+    if (privateSizes == null) {
+      privateSizes = new PrivateKeyspaceSizes(arena);
+    }
+    return privateSizes;
   }
 
   DatabaseSizes databases() {
@@ -212,7 +222,9 @@ public final class EntryWriter {
     Cell.valueLength(cell, newLength);
     traffic.grow(newLength - length);
     NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
-    made(grown, slot, hash);
+    if (grown == entry) { // A copy has been announced, with its new length.
+      made(grown, slot, hash);
+    }
     return grown;
   }
 
@@ -375,6 +387,9 @@ public final class EntryWriter {
     if (walk != null) {
       walk.leaving(entry, slot, hash);
     }
+    if (privateSizes != null) {
+      privateSizes.changed(entry, slot, keyEntry, -1);
+    }
     if (journal != null && count == ALL) {
       journal.changing(arena.address(entry), hash);
     } else if (journal != null) {
@@ -392,6 +407,9 @@ public final class EntryWriter {
   private void made(long entry, int slot, long hash) {
     if (walk != null) {
       walk.made(entry, slot, hash);
+    }
+    if (privateSizes != null) {
+      privateSizes.changed(entry, slot, keyEntry, 1);
     }
   }
 

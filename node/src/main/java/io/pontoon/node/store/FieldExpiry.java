@@ -73,7 +73,7 @@ public final class FieldExpiry {
 
   /** When the key of a hash expires. */
   long expireAt(long hash) {
-    return isKept(hash) ? NativeMemory.getLong(keyExpiryAt(hash)) : keyspace.dueAt(hash);
+    return isKept(hash) ? NativeMemory.getLong(keyExpiryAt(hash)) : keyspace.expiry().dueAt(hash);
   }
 
   /** Sets when the key of a hash with the longer head expires; returns its handle. */
@@ -87,7 +87,7 @@ public final class FieldExpiry {
   long begin(long hash, long chance) {
     boolean paged = isPaged(hash);
     buffer.clear();
-    buffer.addNumber(keyspace.dueAt(hash), KEY_EXPIRY);
+    buffer.addNumber(keyspace.expiry().dueAt(hash), KEY_EXPIRY);
     if (paged) {
       buffer.addNumber(beginTimes(hash, chance), 8);
     }
@@ -219,7 +219,7 @@ public final class FieldExpiry {
   }
 
   private long due(long hash, long time) {
-    return keyspace.dueAt(hash) == time ? hash : keyspace.writer().setExpireAt(hash, time);
+    return keyspace.expiry().dueAt(hash) == time ? hash : keyspace.writer().setExpireAt(hash, time);
   }
 
   /** Sees to it that a hash is due in time; returns its handle. */

@@ -128,7 +128,7 @@ public final class Hashes {
 
   /** The number of fields. */
   public long size(long hash) {
-    long due = keyspace.dueAt(hash);
+    long due = keyspace.expiry().dueAt(hash);
     boolean mayHide = expiry != null && due != Keyspace.NO_EXPIRY && due < now;
     return mayHide && expiry.isKept(hash) ? held(hash) - expiry.over(hash, now) : held(hash);
   }

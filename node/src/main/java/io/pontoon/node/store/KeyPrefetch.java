@@ -32,7 +32,9 @@ public final class KeyPrefetch {
   }
 
   /** Loads what was added. Results are stored only so that the compiler keeps the loads. */
-  void load(KeyIndex index, CellArena arena) {
+  public void load() {
+    KeyIndex index = keyspace.index();
+    CellArena arena = keyspace.arena();
     for (int i = 0; i < count; i++) {
       found[i] = index.table(slots[i], hashes[i]);
     }

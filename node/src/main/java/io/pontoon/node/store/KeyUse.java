@@ -19,6 +19,7 @@ public final class KeyUse {
 
   private static final int MINUTES = 0xffff;
 
+  private final Keyspace keyspace;
   private boolean counts;
   private boolean ignores;
   private long logFactor = 10;
@@ -27,10 +28,12 @@ public final class KeyUse {
   private long chance;
 
   /** {@code counts}: how often, and not only when. */
-  KeyUse(boolean counts) {
+  KeyUse(Keyspace keyspace, boolean counts) {
+    this.keyspace = keyspace;
     this.counts = counts;
   }
 
+  /** Whether it knows the {@link #frequency} of keys, and then not their {@link #idleSeconds}. */
   public boolean counts() {
     return counts;
   }
@@ -45,13 +48,43 @@ public final class KeyUse {
     decayMinutes = (int) settings.number("lfu-decay-time");
   }
 
-  /** Whether uses go unnoticed from now on. */
+  /** Whether {@link #touch} does nothing from now on: {@code CLIENT NO-TOUCH}. */
   public void ignores(boolean on) {
     ignores = on;
   }
 
   void clock(long now) {
     seconds = (int) (now / 1000);
+  }
+
+  /**
+   * Notes that an entry was used at {@code now} (ms since 1970). Of this replica only: in no
+   * snapshot, in no digest.
+   */
+  public void touch(long entry, long now) {
+    clock(now);
+    long cell = keyspace.cell(entry);
+    Cell.access(cell, again(Cell.access(cell)));
+  }
+
+  /**
+   * Seconds since an entry was last used; as in Redis the clock behind it comes round every 194
+   * days.
+   */
+  public long idleSeconds(long entry, long now) {
+    clock(now);
+    return idle(Cell.access(keyspace.cell(entry)));
+  }
+
+  /** How often an entry is used, on Redis's scale from 0 to 255. Of this replica only. */
+  public int frequency(long entry, long now) {
+    clock(now);
+    return count(Cell.access(keyspace.cell(entry)));
+  }
+
+  /** Sets how often an entry counts as used. */
+  public void frequency(long entry, int count) {
+    Cell.access(keyspace.cell(entry), bits(count));
   }
 
   /** Of an entry made now. */

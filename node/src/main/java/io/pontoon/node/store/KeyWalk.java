@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.memory.KeyHash;
@@ -12,27 +13,34 @@ public final class KeyWalk {
   private static final int WHOLE_SLOT_KEYS = 512;
 
   private final Keyspace keyspace;
+  private final HiddenSlots hidden;
 
-  KeyWalk(Keyspace keyspace) {
+  KeyWalk(Keyspace keyspace, HiddenSlots hidden) {
+    this.hidden = hidden;
     this.keyspace = keyspace;
   }
 
-  /** See {@link Keyspace#scan}. */
-  public long scan(
-      KeyIndex index, HiddenSlots hidden, long cursor, int count, Keyspace.EntryVisitor visitor) {
+  /**
+   * Visits entries from {@code cursor} (0 to begin), about {@code count} of them; answers the
+   * cursor to go on from, 0 at the end. A key that is there during the whole scan is visited at
+   * least once, whatever comes and goes meanwhile. A cursor fits in 48 bits; one that was never
+   * answered does no harm.
+   */
+  public long scan(long cursor, int count, EntryVisitor visitor) {
     if (cursor < 0 || cursor >= KeyIndex.KEYS_END) {
       return 0;
     }
-    long position = hidden.isEmpty() ? cursor : behindHidden(hidden, cursor);
+    long position = hidden.isEmpty() ? cursor : behindHidden(cursor);
     if (hidden.isEmpty()) {
-      position = index.walk().scan(position, KeyIndex.KEYS_END, count, visitor);
+      position = keyspace.index().walk().scan(position, KeyIndex.KEYS_END, count, visitor);
     } else {
       int[] visited = new int[1];
       while (position < KeyIndex.KEYS_END && visited[0] < Math.max(1, count)) {
         int next = hidden.next((int) (position >>> KeyIndex.HASH_BITS));
         long end = next < 0 ? KeyIndex.KEYS_END : KeyIndex.position(next, 0);
         long reached =
-            index
+            keyspace
+                .index()
                 .walk()
                 .scan(
                     position,
@@ -42,61 +50,68 @@ public final class KeyWalk {
                       visited[0]++;
                       visitor.visit(entry);
                     });
-        position = reached < end ? reached : behindHidden(hidden, end);
+        position = reached < end ? reached : behindHidden(end);
       }
     }
     return position >= KeyIndex.KEYS_END ? 0 : position;
   }
 
-  /** See {@link Keyspace#alignScan}. */
-  long align(KeyIndex index, long cursor, long step, Keyspace.EntryVisitor visitor) {
-    boolean isSmall = index.slotSize((int) (cursor >>> KeyIndex.HASH_BITS)) <= WHOLE_SLOT_KEYS;
+  /**
+   * Continues from a cursor that {@link #scan} has just returned to the next multiple of {@code
+   * step}, a power of two below 2^34. In a small slot it continues to the slot's end, since only
+   * the order of slots is the same on all replicas. Returns that cursor, or 0 at the end.
+   */
+  public long alignScan(long cursor, long step, EntryVisitor visitor) {
+    boolean isSmall =
+        keyspace.index().slotSize((int) (cursor >>> KeyIndex.HASH_BITS)) <= WHOLE_SLOT_KEYS;
     long unit = isSmall ? 1L << KeyIndex.HASH_BITS : step;
     long aligned = Math.ceilDiv(cursor, unit) * unit;
-    index.walk().visitRange(cursor, aligned, visitor);
+    keyspace.index().walk().visitRange(cursor, aligned, visitor);
     return aligned >= KeyIndex.KEYS_END ? 0 : aligned;
   }
 
   /** The position, or where the next slot begins that is not hidden. */
-  private static long behindHidden(HiddenSlots hidden, long position) {
+  private long behindHidden(long position) {
     int slot = (int) (position >>> KeyIndex.HASH_BITS);
     return hidden.contains(slot) ? KeyIndex.position(hidden.nextVisible(slot), 0) : position;
   }
 
-  /** See {@link Keyspace#scanSlot}. */
-  long scanSlot(KeyIndex index, int slot, long cursor, int count, Keyspace.EntryVisitor visitor) {
+  /** As {@link #scan}, within one slot: 0 begins, and 0 is answered at its end. */
+  public long scanSlot(int slot, long cursor, int count, EntryVisitor visitor) {
     long from = Math.max(cursor, KeyIndex.position(slot, 0));
     long end = KeyIndex.position(slot, -1) + 1;
-    if (from >= end || index.slotSize(slot) == 0) {
+    if (from >= end || keyspace.index().slotSize(slot) == 0) {
       return 0;
     }
-    long position = index.walk().scan(from, end, count, visitor);
+    long position = keyspace.index().walk().scan(from, end, count, visitor);
     return position >= end ? 0 : position;
   }
 
-  /** See {@link Keyspace#scanEntries}. */
-  public long scanEntries(
-      KeyIndex index, int slot, long cursor, int count, Keyspace.EntryVisitor visitor) {
+  /** As {@link #scanSlot}, the slot's pages too. */
+  public long scanEntries(int slot, long cursor, int count, EntryVisitor visitor) {
     if (cursor < KeyIndex.KEYS_END) {
-      long next = scanSlot(index, slot, cursor, count, visitor);
-      return next == 0 && index.slotSize(Pages.part(slot)) > 0
+      long next = scanSlot(slot, cursor, count, visitor);
+      return next == 0 && keyspace.index().slotSize(Pages.part(slot)) > 0
           ? KeyIndex.position(Pages.part(slot), 0)
           : next;
     }
-    return scanSlot(index, Pages.part(slot), cursor, count, visitor);
+    return scanSlot(Pages.part(slot), cursor, count, visitor);
   }
 
-  /** See {@link Keyspace#clearSlot}. */
+  /**
+   * Removes up to {@code max} keys and pages of a slot; returns how many: fewer than {@code max}
+   * means that the slot is empty now.
+   */
   public int clearSlot(int slot, int max) {
     long[] batch = new long[Math.clamp(max, 1, 256)];
     int removed = 0;
-    while (removed < max && keyspace.slotEntries(slot) > 0) {
+    while (removed < max && slotEntries(slot) > 0) {
       int wanted = Math.min(batch.length, max - removed);
       int[] found = new int[1];
       long cursor = 0;
       do {
         cursor =
-            keyspace.scanEntries(
+            scanEntries(
                 slot,
                 cursor,
                 wanted,
@@ -115,22 +130,28 @@ public final class KeyWalk {
     return removed;
   }
 
-  /** See {@link Keyspace#pick}. */
-  long pick(KeyIndex index, HiddenSlots hidden, int database, long random, long now) {
+  /**
+   * A live entry of a numbered database chosen by {@code random}, each about as likely; {@link
+   * Keyspace#ABSENT} when there is none. Alike only on the same replica.
+   */
+  public long pick(int database, long random, long now) {
+    if (keyspace.databases().size(database) == 0) {
+      return Keyspace.ABSENT;
+    }
     long chance = random;
     for (int i = 0; i < PICKS_BY_CHANCE; i++) {
-      long entry = index.sample(chance = KeyHash.mix(chance + i));
+      long entry = keyspace.index().sample(chance = KeyHash.mix(chance + i));
       if (entry != Keyspace.ABSENT
-          && keyspace.database(entry) == database
-          && isSeen(hidden, entry)
-          && keyspace.isAlive(entry, now)) {
+          && keyspace.databases().of(entry) == database
+          && isSeen(entry)
+          && keyspace.expiry().isAlive(entry, now)) {
         return entry;
       }
     }
-    return firstAlive(index, hidden, database, now);
+    return firstAlive(database, now);
   }
 
-  private boolean isSeen(HiddenSlots hidden, long entry) {
+  private boolean isSeen(long entry) {
     if (hidden.isEmpty()) {
       return true;
     }
@@ -139,11 +160,12 @@ public final class KeyWalk {
     return !hidden.contains(keyspace.rules().slot(key));
   }
 
-  private long firstAlive(KeyIndex index, HiddenSlots hidden, int database, long now) {
+  private long firstAlive(int database, long now) {
     long[] found = new long[1];
     for (long position = 0; position < KeyIndex.KEYS_END && found[0] == Keyspace.ABSENT; ) {
       position =
-          index
+          keyspace
+              .index()
               .walk()
               .scan(
                   position,
@@ -151,13 +173,38 @@ public final class KeyWalk {
                   64,
                   entry -> {
                     if (found[0] == Keyspace.ABSENT
-                        && keyspace.database(entry) == database
-                        && isSeen(hidden, entry)
-                        && keyspace.isAlive(entry, now)) {
+                        && keyspace.databases().of(entry) == database
+                        && isSeen(entry)
+                        && keyspace.expiry().isAlive(entry, now)) {
                       found[0] = entry;
                     }
                   });
     }
     return found[0];
+  }
+
+  /** As {@link #scan}, but it ends before {@code endSlot}. No slot on the way may be hidden. */
+  public long scanTo(int endSlot, long cursor, int count, EntryVisitor visitor) {
+    long end = KeyIndex.position(endSlot, 0);
+    long position = keyspace.index().walk().scan(cursor, end, count, visitor);
+    return position >= end ? 0 : position;
+  }
+
+  /**
+   * An entry chosen by {@code random}, each about as likely, of any database and whether it is
+   * alive or hidden; {@link Keyspace#ABSENT} now and then, and when there is none. Quick.
+   */
+  public long sample(long random) {
+    return keyspace.index().size() == 0 ? Keyspace.ABSENT : keyspace.index().sample(random);
+  }
+
+  /** Keys held of one slot, clients' sessions not counted. */
+  public int slotSize(int slot) {
+    return keyspace.index().slotSize(slot) - keyspace.writer().databases().sessions(slot);
+  }
+
+  /** Keys and pages held of one slot. */
+  public int slotEntries(int slot) {
+    return keyspace.index().slotSize(slot) + keyspace.index().slotSize(Pages.part(slot));
   }
 }

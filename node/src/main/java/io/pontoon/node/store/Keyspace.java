@@ -1,7 +1,6 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.command.option.ClusterSettings;
-import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.encoding.EncodingLimits;
@@ -9,8 +8,6 @@ import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.EntryListener;
-import io.pontoon.node.store.index.ExpiryPause;
-import io.pontoon.node.store.index.ExpiryScan;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.Traffic;
@@ -21,8 +18,6 @@ import io.pontoon.node.store.memory.NativeBytes;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
 import io.pontoon.node.store.memory.SizeClasses;
-import java.util.function.IntPredicate;
-import java.util.function.LongPredicate;
 
 /**
  * The keys of one group. Entries are named by handles ({@code long}), so that a look-up allocates
@@ -36,10 +31,10 @@ import java.util.function.LongPredicate;
  * say so.
  *
  * <p><b>When memory ends.</b> A write that was committed must be applied, so it may not be refused
- * here: the leader refuses writes <em>before</em> the log by {@link #usedBytes} against its limit.
- * If the system itself refuses memory all the same, {@link OutOfMemoryError} is thrown and the
- * keyspace is not to be used any more: the process ends and begins again from snapshot and log,
- * with nothing lost and no replica different.
+ * here: the leader refuses writes <em>before</em> the log by {@link KeyspaceMemory#usedBytes}
+ * against its limit. If the system itself refuses memory all the same, {@link OutOfMemoryError} is
+ * thrown and the keyspace is not to be used any more: the process ends and begins again from
+ * snapshot and log, with nothing lost and no replica different.
  *
  * <p>Not thread-safe: owned by one lane.
  */
@@ -48,64 +43,19 @@ public final class Keyspace implements AutoCloseable {
   public static final long ABSENT = 0;
 
   /** The expiry of a key that never expires. */
-  public static final long NO_EXPIRY = -1;
+  public static final long NO_EXPIRY = Cell.NO_EXPIRY;
 
   static final int HEAP_COPY_MAX = 1 << 20;
-
-  /** Is told entries one by one; must not change the keyspace. */
-  @FunctionalInterface
-  public interface EntryVisitor {
-    void visit(long entry);
-  }
-
-  /** Chooses which entries of a snapshot are loaded, for who cannot hold them all. */
-  public interface Selection {
-    Selection ALL =
-        new Selection() {
-          @Override
-          public boolean takes(ValueType type, int slot, boolean paged, int length) {
-            return true;
-          }
-
-          @Override
-          public void loaded(ValueType type, byte[] name, int offset, int length) {
-            // all stay
-          }
-        };
-
-    /**
-     * Whether an entry is loaded.
-     *
-     * @param paged whether it is a key whose value may lie in pages, which are entries of the same
-     *     slot
-     * @param length of the entry's own value
-     */
-    boolean takes(ValueType type, int slot, boolean paged, int length);
-
-    /** An entry is there, as a whole; it may be removed at once. */
-    void loaded(ValueType type, byte[] name, int offset, int length);
-  }
 
   /** Volatile because any thread may call {@link #fresh}. */
   private volatile long seed;
 
-  private DatabaseMap databases = DatabaseMap.IDENTITY;
+  private DatabaseMap databaseMap = DatabaseMap.IDENTITY;
   private PrefixRules rules = PrefixRules.NONE;
   private CellArena arena = new CellArena();
   private KeyIndex index;
   private EntryWriter writer;
   private EntryListener listener;
-  private final UndoJournal journal = new UndoJournal();
-
-  /** For changes that stay undoable over several log entries; see {@link #resume}. */
-  private final UndoJournal openJournal = new UndoJournal();
-
-  private boolean isUndoable;
-
-  /** The journal that is in use while {@link #isUndoable}. */
-  private UndoJournal current = journal;
-
-  private LongPredicate spared = id -> false;
   final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
@@ -115,19 +65,17 @@ public final class Keyspace implements AutoCloseable {
   private final WholeValues wholeValues = new WholeValues(this);
   private final ValueCopies copies = new ValueCopies(this);
   private final KeyPrefetch prefetch = new KeyPrefetch(this);
-  private final KeyWalk walk = new KeyWalk(this);
-  private ExpiryScan expiryScan;
-  private ExpiryScan evictionScan;
+  private final HiddenSlots hidden = new HiddenSlots();
+  private final KeyWalk walk = new KeyWalk(this, hidden);
+  private final Databases databases = new Databases(this);
+  private final Journals journals = new Journals(this);
+  private final KeyspaceMemory memory = new KeyspaceMemory(this);
+  private final Views views = new Views();
+  private final SnapshotLoader loader = new SnapshotLoader(this);
   private final KeyUse use;
-  private boolean expiresActively = true;
-  private ExpiryPause pause = new ExpiryPause();
+  private final KeyExpiry expiry;
   private long time = Long.MIN_VALUE;
   private EncodingLimits encodings = EncodingLimits.DEFAULTS;
-  private long expirySeen = Long.MIN_VALUE;
-  private final HiddenSlots hidden = new HiddenSlots();
-
-  private final Views views = new Views();
-  private SnapshotFormat.Loader loader;
 
   public Keyspace() {
     this(0x2545F4914F6CDD1DL);
@@ -144,8 +92,9 @@ public final class Keyspace implements AutoCloseable {
   /** {@code countsUse}: it remembers how often a key is used, and not when it was last. */
   public Keyspace(long seed, boolean countsUse) {
     this.seed = seed;
-    this.use = new KeyUse(countsUse);
+    this.use = new KeyUse(this, countsUse);
     beginEmpty();
+    this.expiry = new KeyExpiry(this);
   }
 
   /** An empty one that places its keys alike. */
@@ -169,24 +118,8 @@ public final class Keyspace implements AutoCloseable {
   public void configure(ClusterSettings settings) {
     encodings = EncodingLimits.of(settings);
     use.configure(settings);
-    expiresActively = settings.text("active-expire").equals("yes");
-    pause.until(settings.number("expiry-paused-until"));
-    hashes.clock(pause.expiryTime(time));
-  }
-
-  /** Sets how far Unix time is ahead of the log's time, in ms; before {@link #clock}. */
-  public void unixAhead(long millis) {
-    pause.unixAhead(millis);
-  }
-
-  /** The time that deadlines are compared with: {@code now}, unless expiry is paused. */
-  public long expiryTime(long now) {
-    return pause.expiryTime(now);
-  }
-
-  /** Whether a key or field that is given this deadline at {@code now} is removed instead. */
-  public boolean hasPassed(long expireAt, long now) {
-    return expireAt != NO_EXPIRY && expireAt <= (pause.covers(now) ? 0 : now);
+    expiry.configure(settings);
+    hashes.clock(expiry.expiryTime(time));
   }
 
   /** The prefix rules by which keys are stored in slots. */
@@ -204,13 +137,8 @@ public final class Keyspace implements AutoCloseable {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
     scratch.rules = rules;
-    scratch.pause = pause.copy();
+    scratch.expiry.pauseLike(expiry);
     return scratch;
-  }
-
-  /** Whether {@link #touch} does nothing from now on: {@code CLIENT NO-TOUCH}. */
-  public void noTouch(boolean on) {
-    use.ignores(on);
   }
 
   public EncodingLimits encodings() {
@@ -221,8 +149,6 @@ public final class Keyspace implements AutoCloseable {
     index = new KeyIndex(arena, seed);
     writer = new EntryWriter(arena, index, use, this::rules);
     writer.toldTo(listener);
-    expiryScan = new ExpiryScan(index);
-    evictionScan = new ExpiryScan(index);
     views.begin(arena, index, writer);
   }
 
@@ -237,46 +163,7 @@ public final class Keyspace implements AutoCloseable {
     if (!Cell.expiring(cell) || Cell.expireAt(cell) >= now) {
       return entry;
     }
-    return isAliveWhenDue(entry, now) ? entry : ABSENT;
-  }
-
-  /** Whether the entry is a hash with fields that expire. */
-  public boolean hasFieldsThatExpire(long entry) {
-    return type(entry) == ValueType.HASH && hashes.hasExpiry(entry);
-  }
-
-  /** Whether an entry is alive that is {@link #dueAt due}: a hash is while it has fields. */
-  private boolean isAliveWhenDue(long entry, long now) {
-    if (pause.covers(now)) {
-      return true;
-    }
-    expirySeen = Math.max(expirySeen, pause.lastMillisecond());
-    if (!hasFieldsThatExpire(entry)) {
-      expirySeen = Math.max(expirySeen, Cell.expireAt(cell(entry)));
-      return false;
-    }
-    long expireAt = hashes.expiry().expireAt(entry);
-    if (expireAt != NO_EXPIRY && expireAt < now) {
-      expirySeen = Math.max(expirySeen, expireAt);
-      return false;
-    }
-    if (hidden.contains(writer.slotOf(entry))) {
-      return true; // its pages may not be here yet
-    }
-    expirySeen = Math.max(expirySeen, hashes.expiry().lastOver(entry, now));
-    return !hashes.isOver(entry, now);
-  }
-
-  /**
-   * The latest expiry because of which {@link #find} has not seen a key, or not all fields of one,
-   * since {@link #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
-   */
-  public long expirySeen() {
-    return expirySeen;
-  }
-
-  public void forgetExpirySeen() {
-    expirySeen = Long.MIN_VALUE;
+    return expiry.isAliveWhenDue(entry, now) ? entry : ABSENT;
   }
 
   public ValueType type(long entry) {
@@ -312,26 +199,63 @@ public final class Keyspace implements AutoCloseable {
     return wholeValues;
   }
 
-  /** Collects the keys for {@link #loadPrefetched}. */
   public KeyPrefetch prefetch() {
     return prefetch;
   }
 
-  public void loadPrefetched() {
-    prefetch.load(index, arena);
+  public PrivateKeyspaceSizes privateSizes() {
+    return writer.privateSizes();
   }
 
   public ValueCopies copies() {
     return copies;
   }
 
+  public KeyExpiry expiry() {
+    return expiry;
+  }
+
+  public Databases databases() {
+    return databases;
+  }
+
+  public Journals journals() {
+    return journals;
+  }
+
+  public KeyWalk walk() {
+    return walk;
+  }
+
+  public HiddenSlots hidden() {
+    return hidden;
+  }
+
+  public KeyUse use() {
+    return use;
+  }
+
+  public KeyspaceMemory memory() {
+    return memory;
+  }
+
+  public Views views() {
+    return views;
+  }
+
+  public SnapshotLoader loader() {
+    return loader;
+  }
+
   public int keyLength(long entry) {
-    return isRenamed(entry) ? visibleName(entry).length : Cell.keyLength(cell(entry));
+    return databases.isRenamed(entry)
+        ? databases.visibleName(entry).length
+        : Cell.keyLength(cell(entry));
   }
 
   public void readKey(long entry, byte[] to, int at) {
-    if (isRenamed(entry)) {
-      byte[] name = visibleName(entry);
+    if (databases.isRenamed(entry)) {
+      byte[] name = databases.visibleName(entry);
       System.arraycopy(name, 0, to, at, name.length);
       return;
     }
@@ -339,53 +263,12 @@ public final class Keyspace implements AutoCloseable {
     NativeMemory.copyOut(Cell.keyAt(cell), to, at, Cell.keyLength(cell));
   }
 
-  private boolean isRenamed(long entry) {
-    return !databases.isIdentity()
-        && type(entry).isKey()
-        && database(entry) != writer.databases().of(cell(entry));
+  DatabaseMap databaseMap() {
+    return databaseMap;
   }
 
-  private byte[] visibleName(long entry) {
-    long cell = cell(entry);
-    byte[] stored = new byte[Cell.keyLength(cell)];
-    NativeMemory.copyOut(Cell.keyAt(cell), stored, 0, stored.length);
-    return databases.visibleName(stored, 0, stored.length);
-  }
-
-  /** The name under which a key is stored, which {@link #swapDatabases} does not change. */
-  public byte[] storedName(byte[] name) {
-    return databases.storedName(name, 0, name.length);
-  }
-
-  /** The present name of the key that is stored under this one. */
-  public byte[] visibleName(byte[] stored) {
-    return databases.visibleName(stored, 0, stored.length);
-  }
-
-  /** Exchanges the keys of two databases in constant time. */
-  public void swapDatabases(int one, int other) {
-    if (isUndoable) {
-      current.swapping(databases);
-    }
-    databases = databases.swapped(one, other);
-  }
-
-  /** The effect of all {@link #swapDatabases} calls, for snapshots; no bytes when there is none. */
-  public byte[] writeDatabases() {
-    return databases.write();
-  }
-
-  /** Restores what {@link #writeDatabases} wrote, before the snapshot's keys are loaded. */
-  public void readDatabases(byte[] written) {
-    databases = DatabaseMap.read(written);
-  }
-
-  DatabaseMap databases() {
-    return databases;
-  }
-
-  void databases(DatabaseMap earlier) {
-    databases = earlier;
+  void databaseMap(DatabaseMap earlier) {
+    databaseMap = earlier;
   }
 
   /** As {@link EntryWriter#put}, with the name that commands use. */
@@ -399,8 +282,8 @@ public final class Keyspace implements AutoCloseable {
       int from,
       int count,
       long due) {
-    if (databases.renames(key, offset, length) && type.isKey()) {
-      byte[] name = databases.storedName(key, offset, length);
+    if (databaseMap.renames(key, offset, length) && type.isKey()) {
+      byte[] name = databaseMap.storedName(key, offset, length);
       return writer.put(type, part, name, 0, name.length, value, from, count, due);
     }
     return writer.put(type, part, key, offset, length, value, from, count, due);
@@ -408,12 +291,6 @@ public final class Keyspace implements AutoCloseable {
 
   public int valueLength(long entry) {
     return Cell.valueLength(cell(entry));
-  }
-
-  /** A rough size of a value with all its pages, found without looking at them. */
-  public long roughBytes(long entry) {
-    long pages = Pages.isPaged(this, entry) ? Pages.bound(this, entry) : 0;
-    return valueLength(entry) + pages * NativeMemory.PAGE;
   }
 
   /** Copies {@code count} bytes of a string value, from byte {@code from} on. */
@@ -437,19 +314,6 @@ public final class Keyspace implements AutoCloseable {
       return copy;
     }
     return new NativeBytes(arena.lend(entry), Cell.valueAt(cell) + from, count);
-  }
-
-  /** When the key expires (ms since 1970), or {@link #NO_EXPIRY}. */
-  public long expireAt(long entry) {
-    return type(entry) == ValueType.HASH ? hashes.expiry().expireAt(entry) : dueAt(entry);
-  }
-
-  /**
-   * When the key expires, or the first field of a hash if that is earlier; {@link #NO_EXPIRY} if
-   * neither does.
-   */
-  public long dueAt(long entry) {
-    return Cell.expireAt(cell(entry));
   }
 
   /** Sets a key to a string, whatever it held before. The bytes are copied. */
@@ -484,8 +348,8 @@ public final class Keyspace implements AutoCloseable {
     int slot = rules.slot(key, 0, key.length);
     detachPages(slot, key, 0, key.length);
     int storedLength =
-        databases.renames(key, 0, key.length)
-            ? databases.storedName(key, 0, key.length).length
+        databaseMap.renames(key, 0, key.length)
+            ? databaseMap.storedName(key, 0, key.length).length
             : key.length;
     long before = Cell.size(storedLength, length, true) - length;
     if (length > HEAP_COPY_MAX
@@ -538,96 +402,15 @@ public final class Keyspace implements AutoCloseable {
     writer.pages().discard(this, draft, type);
   }
 
-  /**
-   * Frees up to so many pages of large values whose keys are gone. Replicas that hold the same free
-   * the same.
-   *
-   * @param slots whose pages may be freed
-   */
-  public void freePages(int most, IntPredicate slots) {
-    writer.pages().free(most, slots, spared);
-  }
-
-  /** Whether {@link #freePages} would find any. */
-  public boolean hasPagesToFree(IntPredicate slots) {
-    return writer.pages().hasDetached(slots, spared);
-  }
-
-  /**
-   * Pages with these ids are not freed yet, see {@link StagedValues}. Must follow from replicated
-   * state alone.
-   */
-  public void sparePages(LongPredicate ids) {
-    spared = ids;
-  }
-
   /** From now on changes of entries are told, also those of pages; null: nobody listens. */
   public void listen(EntryListener listening) {
     listener = listening;
     writer.toldTo(listening);
   }
 
-  /**
-   * From now on all changes can be undone, until {@link #undo} or {@link #keep}. {@link #clear}
-   * cannot be undone.
-   */
-  public void begin() {
-    isUndoable = true;
-    current = journal;
-    writer.keepsIn(journal);
-  }
-
   /** Begins at zero again after {@link #clear}. */
   public Traffic traffic() {
     return writer.traffic();
-  }
-
-  /** Whether {@link #undo} may follow. */
-  public boolean isUndoable() {
-    return isUndoable;
-  }
-
-  /** Undoes everything since {@link #begin}. */
-  public void undo() {
-    writer.keepsIn(null);
-    journal.undo(this);
-    keep();
-  }
-
-  /** What has changed since {@link #begin} stays. */
-  public void keep() {
-    journal.clear();
-    isUndoable = false;
-    writer.keepsIn(null);
-  }
-
-  /**
-   * As {@link #begin} until {@link #suspend}, and adds to the changes made between earlier such
-   * pairs. They stay undoable until {@link #endSuspended}. Meanwhile nobody else may change their
-   * keys for good, no page may be freed, and no snapshot may begin.
-   */
-  public void resume() {
-    isUndoable = true;
-    current = openJournal;
-    writer.keepsIn(openJournal);
-  }
-
-  public void suspend() {
-    isUndoable = false;
-    writer.keepsIn(null);
-  }
-
-  /** The memory that {@link #endSuspended} will free. */
-  public long suspendedBytes() {
-    return openJournal.bytes();
-  }
-
-  /** Keeps or undoes all changes that were made after a {@link #resume}. */
-  public void endSuspended(boolean keep) {
-    if (!keep) {
-      openJournal.undo(this);
-    }
-    openJournal.clear();
   }
 
   // Entries as they lie in snapshots and travel between groups: keys and pages alike, each by
@@ -637,7 +420,7 @@ public final class Keyspace implements AutoCloseable {
    * Makes an entry, or gives it another value. Pages of the value that it had before stay as they
    * are.
    *
-   * @param dueAt see {@link #dueAt}
+   * @param dueAt see {@link KeyExpiry#dueAt}
    */
   public void putEntry(
       ValueType type,
@@ -667,8 +450,8 @@ public final class Keyspace implements AutoCloseable {
    * The entry of this name, or {@link #ABSENT}. Any type of key finds the key, whatever it holds.
    */
   public long findEntry(ValueType type, byte[] key, int offset, int length) {
-    if (databases.renames(key, offset, length) && type.isKey()) {
-      byte[] name = databases.storedName(key, offset, length);
+    if (databaseMap.renames(key, offset, length) && type.isKey()) {
+      byte[] name = databaseMap.storedName(key, offset, length);
       return findStored(type, name, 0, name.length);
     }
     return findStored(type, key, offset, length);
@@ -708,16 +491,6 @@ public final class Keyspace implements AutoCloseable {
     return type.isKey() ? slot : Pages.part(slot);
   }
 
-  /** Keys and pages held of one slot. */
-  public int slotEntries(int slot) {
-    return index.slotSize(slot) + index.slotSize(Pages.part(slot));
-  }
-
-  /** As {@link #scanSlot}, the slot's pages too. */
-  public long scanEntries(int slot, long cursor, int count, EntryVisitor visitor) {
-    return walk.scanEntries(index, slot, cursor, count, visitor);
-  }
-
   /**
    * Lengthens a string in place with zero bytes, keeping its expiry; returns its handle, which may
    * be a new one.
@@ -734,25 +507,6 @@ public final class Keyspace implements AutoCloseable {
   public long writeValue(long entry, int from, byte[] bytes, int offset, int count) {
     checkWithin(cell(entry), from, count);
     return writer.writeValue(entry, from, bytes, offset, count);
-  }
-
-  /** Returns the entry's handle, which may be a new one. */
-  public long setExpireAt(long entry, long expireAt) {
-    assert arena.holds(entry);
-    return hasFieldsThatExpire(entry)
-        ? hashes.expiry().expireAt(entry, expireAt)
-        : writer.setExpireAt(entry, expireAt);
-  }
-
-  /**
-   * Removes fields of a hash that have expired at {@code now}, about so many; returns how many. The
-   * key goes with its last field.
-   */
-  public int removeExpiredFields(long entry, long now, int most) {
-    long due = dueAt(entry);
-    return due == NO_EXPIRY || due >= expiryTime(now) || !hasFieldsThatExpire(entry)
-        ? 0
-        : hashes.removeOver(entry, now, most);
   }
 
   /** Removes a key and what it holds. */
@@ -777,64 +531,10 @@ public final class Keyspace implements AutoCloseable {
     return index.size() - hidden.keys(index);
   }
 
-  /** As {@link #size}, of one numbered database. */
-  public long size(int database) {
-    if (databases.stored(database) != 0) {
-      return writer.databases().size(databases.stored(database), hidden);
-    }
-    long size = size();
-    for (int other = 1; other < Database.ALL; other++) {
-      size -= writer.databases().size(other, hidden);
-    }
-    return size;
-  }
-
-  /** As {@link #expiring}, of one numbered database. */
-  public long expiring(int database) {
-    if (databases.stored(database) != 0) {
-      return writer.databases().expiring(databases.stored(database));
-    }
-    long expiring = expiring();
-    for (int other = 1; other < Database.ALL; other++) {
-      expiring -= writer.databases().expiring(other);
-    }
-    return expiring;
-  }
-
-  /** The numbered database of a key. */
-  public int database(long entry) {
-    return databases.visible(writer.databases().of(cell(entry)));
-  }
-
   /**
-   * Whether the keys of a slot are not seen by what goes through all keys: they are not here yet.
+   * Removes all keys. Quick: the memory goes back to the system by and by, see {@link
+   * KeyspaceMemory#tidy}.
    */
-  public void hide(int slot, boolean hide) {
-    hidden.set(slot, hide);
-  }
-
-  /** The first hidden slot from here on; -1 when there is none. */
-  public int nextHidden(int slot) {
-    return hidden.next(slot);
-  }
-
-  /** Keys that have an expiry, or fields with one. */
-  public long expiring() {
-    return index.expiring();
-  }
-
-  /** By how many bytes the heap buffers that commands reuse have grown. */
-  public long bufferBytes() {
-    return buffers.grownBytes() + writer.grownBytes();
-  }
-
-  /** Frees those buffers; between commands only. */
-  public void shrinkBuffers() {
-    buffers.shrink();
-    writer.shrink();
-  }
-
-  /** Removes all keys. Quick: the memory goes back to the system by and by, see {@link #tidy}. */
   public void clear() {
     if (views.clear()) {
       arena = new CellArena();
@@ -842,100 +542,9 @@ public final class Keyspace implements AutoCloseable {
       arena.clear();
     }
     hidden.clear();
-    databases = DatabaseMap.IDENTITY;
+    databaseMap = DatabaseMap.IDENTITY;
     beginEmpty();
-  }
-
-  /**
-   * Visits entries from {@code cursor} (0 to begin), about {@code count} of them; answers the
-   * cursor to go on from, 0 at the end. A key that is there during the whole scan is visited at
-   * least once, whatever comes and goes meanwhile. A cursor fits in 48 bits; one that was never
-   * answered does no harm.
-   */
-  public long scan(long cursor, int count, EntryVisitor visitor) {
-    return walk.scan(index, hidden, cursor, count, visitor);
-  }
-
-  /** As {@link #scan}, but it ends before {@code endSlot}. No slot on the way may be hidden. */
-  public long scanTo(int endSlot, long cursor, int count, EntryVisitor visitor) {
-    long end = KeyIndex.position(endSlot, 0);
-    long position = index.walk().scan(cursor, end, count, visitor);
-    return position >= end ? 0 : position;
-  }
-
-  /**
-   * Continues from a cursor that {@link #scan} has just returned to the next multiple of {@code
-   * step}, a power of two below 2^34. In a small slot it continues to the slot's end, since only
-   * the order of slots is the same on all replicas. Returns that cursor, or 0 at the end.
-   */
-  public long alignScan(long cursor, long step, EntryVisitor visitor) {
-    return walk.align(index, cursor, step, visitor);
-  }
-
-  /** As {@link #scan}, within one slot: 0 begins, and 0 is answered at its end. */
-  public long scanSlot(int slot, long cursor, int count, EntryVisitor visitor) {
-    return walk.scanSlot(index, slot, cursor, count, visitor);
-  }
-
-  /** Keys held of one slot, clients' sessions not counted. */
-  public int slotSize(int slot) {
-    return index.slotSize(slot) - writer.databases().sessions(slot);
-  }
-
-  /**
-   * Removes up to {@code max} keys and pages of a slot; returns how many: fewer than {@code max}
-   * means that the slot is empty now.
-   */
-  public int clearSlot(int slot, int max) {
-    return walk.clearSlot(slot, max);
-  }
-
-  /**
-   * Whether an entry that a scan visits is alive at {@code now}; if not, {@link #expirySeen} tells,
-   * as it does for {@link #find}.
-   */
-  public boolean isAlive(long entry, long now) {
-    long cell = cell(entry);
-    return !Cell.expiring(cell) || Cell.expireAt(cell) >= now || isAliveWhenDue(entry, now);
-  }
-
-  /**
-   * A live entry of a numbered database chosen by {@code random}, each about as likely; {@link
-   * #ABSENT} when there is none. Alike only on the same replica.
-   */
-  public long pick(int database, long random, long now) {
-    return size(database) == 0 ? ABSENT : walk.pick(index, hidden, database, random, now);
-  }
-
-  /**
-   * An entry chosen by {@code random}, each about as likely, of any database and whether it is
-   * alive or hidden; {@link #ABSENT} now and then, and when there is none. Quick.
-   */
-  public long sample(long random) {
-    return index.size() == 0 ? ABSENT : index.sample(random);
-  }
-
-  /**
-   * Visits entries that will expire, or have fields that will, at most about {@code max} and after
-   * looking at a bounded number of others; the next call goes on behind them.
-   */
-  public void sampleExpiring(int max, EntryVisitor visitor) {
-    evictionScan.expired(Long.MAX_VALUE - 1, max, visitor);
-  }
-
-  /**
-   * Visits entries that are {@link #dueAt due} at {@code now}, at most about {@code max} and after
-   * looking at a bounded number of others; the next call goes on behind them. Costs one comparison
-   * when nothing is due. They stay until removed, so a caller must bear to be told of one again.
-   * Returns how many it visited.
-   */
-  public int expired(long now, int max, EntryVisitor visitor) {
-    return expiresActively && !pause.covers(now) ? expiryScan.expired(now, max, visitor) : 0;
-  }
-
-  /** A time before which no key and no field expires, {@link Long#MAX_VALUE} when none does. */
-  public long nextExpiryHint() {
-    return index.expiry().earliest();
+    expiry.cleared();
   }
 
   /**
@@ -944,68 +553,8 @@ public final class Keyspace implements AutoCloseable {
    */
   public void clock(long now) {
     time = now;
-    hashes.clock(pause.expiryTime(now));
+    hashes.clock(expiry.expiryTime(now));
     use.clock(now);
-  }
-
-  /**
-   * Notes that an entry was used at {@code now} (ms since 1970). Of this replica only: in no
-   * snapshot, in no digest.
-   */
-  public void touch(long entry, long now) {
-    use.clock(now);
-    long cell = cell(entry);
-    Cell.access(cell, use.again(Cell.access(cell)));
-  }
-
-  /**
-   * Seconds since an entry was last used; as in Redis the clock behind it comes round every 194
-   * days.
-   */
-  public long idleSeconds(long entry, long now) {
-    use.clock(now);
-    return use.idle(Cell.access(cell(entry)));
-  }
-
-  /** Whether it knows the {@link #frequency} of keys, and then not their {@link #idleSeconds}. */
-  public boolean countsUse() {
-    return use.counts();
-  }
-
-  /** How often an entry is used, on Redis's scale from 0 to 255. Of this replica only. */
-  public int frequency(long entry, long now) {
-    use.clock(now);
-    return use.count(Cell.access(cell(entry)));
-  }
-
-  /** Sets how often an entry counts as used. */
-  public void frequency(long entry, int count) {
-    Cell.access(cell(entry), use.bits(count));
-  }
-
-  /**
-   * Bytes of keys, values, tables and what is held for a snapshot, with what rounding up adds, and
-   * the index's arrays on the heap. At once.
-   */
-  public long usedBytes() {
-    return arena.usedBytes() + index.heapBytes();
-  }
-
-  /**
-   * Bytes that a key takes with its value, without its place in the index and without spare room.
-   * The same on all replicas, since a script may act on it.
-   *
-   * @param samples so many pages of a large value are looked at, and the others taken to be alike;
-   *     0 for all
-   */
-  public long usedBytes(long entry, long samples) {
-    long pages = Pages.isPaged(this, entry) ? writer.pages().bytes(this, entry, samples) : 0;
-    return Cell.leastCapacity(cell(entry)) + pages;
-  }
-
-  /** Bytes of cells alone: 0 when nothing is held. */
-  long cellBytes() {
-    return arena.usedBytes();
   }
 
   /** Entries of the fullest table. Reads all of them: for tests. */
@@ -1014,19 +563,11 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * Bytes that the process holds for it, the gaps between cells included: at the most this is
-   * resident.
-   */
-  public long residentBytes() {
-    return arena.residentBound() + index.heapBytes();
-  }
-
-  /**
    * What the keyspace holds, in 128 bits. Reads everything: for tests and tools. A running node
-   * goes by a {@link #digestWalk}.
+   * goes by a {@link Views#digestWalk}.
    */
   public Digest digest() {
-    byte[] swaps = databases.write();
+    byte[] swaps = databaseMap.write();
     Digest[] sum = {
       swaps.length == 0 ? Digest.EMPTY : new Digest(KeyHash.of(swaps, 0, swaps.length, 0), 0)
     };
@@ -1035,75 +576,12 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /**
-   * Begins to take the digest of the present content, while the writer goes on. At most one at a
-   * time.
-   *
-   * @throws IllegalStateException when the one before has not come to its end
-   */
-  public DigestWalk digestWalk() {
-    return views.digestWalk();
-  }
-
-  /**
-   * Begins a snapshot of the present content, at once; the writer goes on while its blocks are
-   * taken. At most one at a time.
-   *
-   * @throws IllegalStateException when the one before is not closed
-   */
-  public SnapshotCursor snapshot() {
-    return views.snapshot();
-  }
-
-  /**
-   * Puts the entries of one block of a snapshot into the keyspace. All blocks are loaded in their
-   * order into an empty keyspace, then {@link #loadEnded}.
-   *
-   * @throws IllegalArgumentException when the bytes are not such a block; the keyspace holds a part
-   *     of it then and must be cleared
-   */
-  public void load(byte[] block, int offset, int length) {
-    load(block, offset, length, Selection.ALL);
-  }
-
-  /** As {@link #load(byte[], int, int)}; {@code selection}: the same for all blocks. */
-  public void load(byte[] block, int offset, int length, Selection selection) {
-    if (loader == null) {
-      loader = new SnapshotFormat.Loader(this, selection);
-    }
-    loader.load(block, offset, length);
-  }
-
-  public void load(byte[] block) {
-    load(block, 0, block.length);
-  }
-
-  /**
-   * @throws IllegalArgumentException when the blocks ended within a value
-   */
-  public void loadEnded() {
-    boolean torn = loader != null && loader.midValue();
-    loader = null;
-    if (torn) {
-      throw new IllegalArgumentException("damaged snapshot: its last value is not whole");
-    }
-  }
-
-  /**
-   * Gives up to some MiB of idle memory back to the system; returns whether there is more. For the
-   * lane's tick.
-   */
-  public boolean tidy() {
-    return arena.tidy();
-  }
-
-  /**
    * Frees all memory, which nobody else would; nothing may be called afterwards. A snapshot under
    * way is closed too.
    */
   @Override
   public void close() {
-    journal.close();
-    openJournal.close();
+    journals.close();
     views.close();
     arena.close();
   }
@@ -1117,7 +595,15 @@ public final class Keyspace implements AutoCloseable {
     return writer;
   }
 
-  private long cell(long entry) {
+  KeyIndex index() {
+    return index;
+  }
+
+  CellArena arena() {
+    return arena;
+  }
+
+  long cell(long entry) {
     assert arena.holds(entry) : "no such entry";
     return arena.address(entry);
   }

@@ -8,11 +8,11 @@ import io.pontoon.node.store.memory.CellArena;
 import java.util.Arrays;
 
 /**
- * The content of a keyspace as it was at the call of {@link Keyspace#snapshot}, handed out in
- * blocks while writes go on. It walks the entries in their order; a write to an entry that it has
- * not come to yet leaves the old cell to it instead of freeing it (so what a snapshot costs is the
- * old form of what was written meanwhile, see {@link #heldBytes}), and puts its mark on the new
- * one, which is passed over later.
+ * The content of a keyspace as it was at the call of {@link Views#snapshot}, handed out in blocks
+ * while writes go on. It walks the entries in their order; a write to an entry that it has not come
+ * to yet leaves the old cell to it instead of freeing it (so what a snapshot costs is the old form
+ * of what was written meanwhile, see {@link #heldBytes}), and puts its mark on the new one, which
+ * is passed over later.
  *
  * <p>The form of the blocks is told in {@link SnapshotFormat}. Not thread-safe: used by the thread
  * that owns the keyspace. Must be closed.
@@ -59,8 +59,8 @@ public final class SnapshotCursor implements AutoCloseable {
   }
 
   /**
-   * Bytes of cells kept only for this snapshot: they are in {@link Keyspace#usedBytes} too, and go
-   * as blocks are taken.
+   * Bytes of cells kept only for this snapshot: they are in {@link KeyspaceMemory#usedBytes} too,
+   * and go as blocks are taken.
    */
   public long heldBytes() {
     return heldBytes;

@@ -55,7 +55,7 @@ final class SnapshotFormat {
   /** Reads one block into a keyspace. Keeps which value is under way between blocks. */
   static final class Loader {
     private final Keyspace into;
-    private final Keyspace.Selection selection;
+    private final SnapshotLoader.Selection selection;
 
     /**
      * Whether the long value that was begun last is not loaded. Then blocks may be left out that
@@ -68,7 +68,7 @@ final class SnapshotFormat {
     private int longLength;
     private int longFilled;
 
-    Loader(Keyspace into, Keyspace.Selection selection) {
+    Loader(Keyspace into, SnapshotLoader.Selection selection) {
       this.into = into;
       this.selection = selection;
     }
@@ -103,8 +103,8 @@ final class SnapshotFormat {
       int keyLength = in.nextLength();
       int keyAt = in.skip(keyLength);
       byte[] key = block;
-      if (type.isKey() && into.databases().renames(block, keyAt, keyLength)) {
-        key = into.databases().visibleName(block, keyAt, keyLength);
+      if (type.isKey() && into.databaseMap().renames(block, keyAt, keyLength)) {
+        key = into.databaseMap().visibleName(block, keyAt, keyLength);
         keyAt = 0;
         keyLength = key.length;
       }
@@ -139,7 +139,7 @@ final class SnapshotFormat {
 
     private void part(byte[] block, ByteReader in) {
       int count = in.nextLength();
-      if (passesOver || longKey == null && selection != Keyspace.Selection.ALL) {
+      if (passesOver || longKey == null && selection != SnapshotLoader.Selection.ALL) {
         in.skip(count);
         return;
       }

@@ -120,11 +120,6 @@ public final class SortedSets {
     NativeMemory.copyOut(members.memberAt, to, at, members.memberLength);
   }
 
-  /** Whether it is not before these bytes, whatever its score: 0 when it is them. */
-  public int compareTo(byte[] bytes, int offset, int count) {
-    return -KeyHash.compare(bytes, offset, count, members.memberAt, members.memberLength);
-  }
-
   /** Looks for a member. */
   public boolean find(long set, byte[] member, int offset, int count) {
     if (form(set) == PAGED) {

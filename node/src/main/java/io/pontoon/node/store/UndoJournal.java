@@ -205,7 +205,7 @@ final class UndoJournal {
   /** Makes all entries what they were; must not be the writer's journal any more. */
   void undo(Keyspace keyspace) {
     if (databases != null) {
-      keyspace.databases(databases);
+      keyspace.databaseMap(databases);
     }
     byte[] bytes = new byte[0];
     for (long record = last; record != 0; record = NativeMemory.getLong(log + record + PREVIOUS)) {
@@ -226,7 +226,7 @@ final class UndoJournal {
       if (kind == PATCH) {
         keyspace.writeValue(entry, NativeMemory.getInt(at + POSITION), bytes, keyLength, length);
       } else if (kind == SHAPE) {
-        keyspace.setExpireAt(keyspace.writer().shortenString(entry, length), expireAt);
+        keyspace.expiry().setExpireAt(keyspace.writer().shortenString(entry, length), expireAt);
       } else if (entry != Keyspace.ABSENT) {
         keyspace.removeEntry(entry);
       }

@@ -23,7 +23,7 @@ public final class ValueCopies {
     int from = keyspace.writer().slotOf(entry);
     int to = keyspace.rules().slot(key, offset, length);
     ValueType type = keyspace.type(entry);
-    long due = type == ValueType.HASH ? keyspace.dueAt(entry) : expireAt;
+    long due = type == ValueType.HASH ? keyspace.expiry().dueAt(entry) : expireAt;
     long copy = putCopy(entry, type, to, key, offset, length, due);
     if (Pages.isPaged(keyspace, copy)) {
       long id = NativeMemory.getLong(keyspace.valueAddress(copy) + Pages.ID);
@@ -34,8 +34,8 @@ public final class ValueCopies {
         keyspace.hashes().expiry().copy(copy, from, random);
       }
     }
-    if (keyspace.expireAt(copy) != expireAt) {
-      keyspace.setExpireAt(copy, expireAt);
+    if (keyspace.expiry().expireAt(copy) != expireAt) {
+      keyspace.expiry().setExpireAt(copy, expireAt);
     }
   }
 
@@ -48,11 +48,11 @@ public final class ValueCopies {
   public void rename(long entry, byte[] key, int offset, int length, long random) {
     int slot = keyspace.rules().slot(key, offset, length);
     if (Pages.isPaged(keyspace, entry) && keyspace.writer().slotOf(entry) != slot) {
-      copy(entry, key, offset, length, keyspace.expireAt(entry), random);
+      copy(entry, key, offset, length, keyspace.expiry().expireAt(entry), random);
       keyspace.remove(entry);
       return;
     }
-    putCopy(entry, keyspace.type(entry), slot, key, offset, length, keyspace.dueAt(entry));
+    putCopy(entry, keyspace.type(entry), slot, key, offset, length, keyspace.expiry().dueAt(entry));
     keyspace.writer().remove(entry);
   }
 

@@ -45,6 +45,9 @@ public final class Views {
   }
 
   /**
+   * Begins to take the digest of the present content, while the writer goes on. At most one at a
+   * time.
+   *
    * @throws IllegalStateException when the one before has not come to its end
    */
   public DigestWalk digestWalk() {
@@ -64,6 +67,9 @@ public final class Views {
   }
 
   /**
+   * Begins a snapshot of the present content, at once; the writer goes on while its blocks are
+   * taken. At most one at a time.
+   *
    * @throws IllegalStateException when the one before is not closed
    */
   public SnapshotCursor snapshot() {

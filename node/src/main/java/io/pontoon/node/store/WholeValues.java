@@ -60,7 +60,7 @@ public final class WholeValues {
    * As {@link #putWhole}, for a key of this group whose value comes from another one.
    *
    * @param whole is changed, and begins at {@code from}
-   * @param dueAt see {@link Keyspace#dueAt}
+   * @param dueAt see {@link KeyExpiry#dueAt}
    * @param random for the name of a value's pages, which another value may have brought already
    */
   public void takeWhole(
@@ -80,6 +80,6 @@ public final class WholeValues {
 
   /** Whether the times of a hash's fields do not lie with these, so that it cannot travel whole. */
   public boolean hasTimesOfTheirOwn(long entry) {
-    return keyspace.hasFieldsThatExpire(entry) && Pages.isPaged(keyspace, entry);
+    return keyspace.expiry().hasFieldsThatExpire(entry) && Pages.isPaged(keyspace, entry);
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.node.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -37,6 +38,11 @@ public final class LockTable {
     }
   }
 
+  /** Tells whether the open transaction holds a key at a time. It must be deterministic. */
+  public interface Implied {
+    boolean isHeld(byte[] key, int offset, int length, long now);
+  }
+
   /** {@code order}: counts up, so that earlier ones have the smaller number. */
   private record Waiter(long id, long order, LockRequest request) {}
 
@@ -59,6 +65,12 @@ public final class LockTable {
 
   /** Further keys of the open transaction; null without one, and so in every snapshot. */
   private @Nullable HashedKeys hashed;
+
+  /** Keys that the open transaction holds without having asked for them; null if there are none. */
+  private @Nullable Implied implied;
+
+  /** The time of the current command, for {@link #implied}. */
+  private long now;
 
   private boolean everythingHeld;
   private long orders;
@@ -181,13 +193,39 @@ public final class LockTable {
     return hashed == null ? 0 : hashed.size();
   }
 
-  /** Whether {@link #holdToo} has given this key. */
-  public boolean isHeldToo(byte[] key, int offset, int length) {
-    return hashed != null && hashed.contains(LockRequest.name(key, offset, length));
+  /** Gives these keys to the holder of the journal too, until it releases its own. */
+  public void imply(Implied keys) {
+    implied = keys;
   }
 
+  /** Sets the time of the current command. */
+  public void at(long time) {
+    now = time;
+  }
+
+  /** Whether {@link #holdToo} or {@link #imply} has given this key. */
+  public boolean isHeldToo(byte[] key, int offset, int length) {
+    return (hashed != null && hashed.contains(LockRequest.name(key, offset, length)))
+        || (implied != null && implied.isHeld(key, offset, length, now));
+  }
+
+  /** A lock's name stands for its key in every database. */
   private boolean isHeldToo(ByteBuffer name) {
-    return hashed != null && hashed.contains(name);
+    if (hashed != null && hashed.contains(name)) {
+      return true;
+    }
+    if (implied == null) {
+      return false;
+    }
+    byte[] key = new byte[name.remaining()];
+    name.get(name.position(), key);
+    for (int database = 0; database < Database.COUNT; database++) {
+      byte[] named = Database.named(database, key);
+      if (implied.isHeld(named, 0, named.length, now)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Likewise all keys; returns false if there is another holder. */
@@ -199,9 +237,10 @@ public final class LockTable {
   /** Takes back what {@link #hold} gave. */
   void release(long number, LockRequest request) {
     holders.remove(number);
-    if (request.isEverything() || hashed != null && request.hasJournal()) {
+    if (request.isEverything() || (hashed != null || implied != null) && request.hasJournal()) {
       everythingHeld = false;
       hashed = null;
+      implied = null;
       allFreed();
     }
     for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {

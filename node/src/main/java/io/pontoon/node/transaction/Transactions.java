@@ -3,6 +3,7 @@ package io.pontoon.node.transaction;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
+import io.pontoon.node.run.RecentChanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -145,7 +146,7 @@ public final class Transactions {
   private static final int REFUSED = 2;
   private static final int COMMIT_ASKED = 3;
 
-  private final RestTimes rest = new RestTimes();
+  private final RecentChanges recentChanges = new RecentChanges();
   private LockTable locks = new LockTable();
   private final LinkedHashMap<Id, Part> parts = new LinkedHashMap<>();
 
@@ -195,9 +196,18 @@ public final class Transactions {
     this.rules = rules;
   }
 
-  /** For how long keys have not changed, as far as this replica knows. */
-  public RestTimes rest() {
-    return rest;
+  /** Which keys have changed lately at this replica; in no snapshot and no digest. */
+  public RecentChanges recentChanges() {
+    return recentChanges;
+  }
+
+  /** Fails the reads over several groups that have named an earlier log index and this key. */
+  public void keyChanged(byte[] key, int offset, int length) {
+    recentChanges.changed(key, offset, length);
+  }
+
+  public void allKeysChanged() {
+    recentChanges.allChanged();
   }
 
   public LockTable locks() {
@@ -638,7 +648,7 @@ public final class Transactions {
       long stamp = from.nextVarint();
       long entry = from.nextVarint();
       List<Integer> groups = readGroups(from);
-      byte[] reply = readBytes(encoded, from);
+      byte[] reply = from.nextSized();
       replies += reply.length;
       outcomes.put(
           id,
@@ -666,17 +676,11 @@ public final class Transactions {
     return groups;
   }
 
-  private static byte[] readBytes(byte[] encoded, ByteReader from) {
-    int length = from.nextLength();
-    int at = from.skip(length);
-    return java.util.Arrays.copyOfRange(encoded, at, at + length);
-  }
-
   private static Part readPart(byte[] encoded, ByteReader from) {
     Id id = readId(from);
     List<Integer> groups = readGroups(from);
     LockRequest keys = LockRequest.read(encoded, from);
-    byte[] command = readBytes(encoded, from);
+    byte[] command = from.nextSized();
     return new Part(
         id,
         groups,

@@ -56,7 +56,10 @@ class DataCheckTest {
       String filler = "x".repeat(2_000);
       Path wal = cluster.directory(1).resolve("wal");
       // Snapshots cut the log meanwhile; some files of it are needed, and a needle in the newest.
-      for (int i = 0; i < 600 || i < 20_000 && files(wal, ".wal").size() < 4; i++) {
+      Path first = files(wal, ".wal").getFirst();
+      for (int i = 0;
+          i < 600 || i < 20_000 && (files(wal, ".wal").size() < 4 || Files.exists(first));
+          i++) {
         cluster.command("SET", "key" + i % 50, filler + i);
         if (i % 100 == 50) {
           cluster.command("SET", "needle", NEEDLE + i);

@@ -51,8 +51,8 @@ class DatabaseCommandsTest {
     assertEquals("$3 of0", in(3, "get", "a"));
     assertEquals("*1 $3 of3", in(0, "lrange", "b", "0", "-1"));
     assertEquals("$3 of1", in(1, "get", "both"));
-    assertEquals(2, store.keyspace.size(3));
-    assertEquals(2, store.keyspace.size(0));
+    assertEquals(2, store.keyspace.databases().size(3));
+    assertEquals(2, store.keyspace.databases().size(0));
   }
 
   @Test

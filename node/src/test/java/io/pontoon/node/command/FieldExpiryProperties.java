@@ -53,12 +53,12 @@ class FieldExpiryProperties {
     }
     checkSnapshot();
     store.now += 1_000_000;
-    while (store.keyspace.nextExpiryHint() < store.now) {
+    while (store.keyspace.expiry().nextExpiryHint() < store.now) {
       sweep(1000);
     }
     check(names);
     store.run("del", "k0", "k1", "k2");
-    store.keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+    store.keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
     assertEquals(0, store.keyspace.size());
     assertEquals(new Keyspace(1).digest(), store.keyspace.digest(), "no page is left");
   }
@@ -104,17 +104,20 @@ class FieldExpiryProperties {
   /** What the leader finds, and all replicas remove. */
   private void sweep(int most) {
     List<byte[]> due = new ArrayList<>();
-    store.keyspace.expired(
-        store.now - 1,
-        100,
-        entry -> {
-          byte[] key = new byte[store.keyspace.keyLength(entry)];
-          store.keyspace.readKey(entry, key, 0);
-          due.add(key);
-        });
+    store
+        .keyspace
+        .expiry()
+        .expired(
+            store.now - 1,
+            100,
+            entry -> {
+              byte[] key = new byte[store.keyspace.keyLength(entry)];
+              store.keyspace.readKey(entry, key, 0);
+              due.add(key);
+            });
     for (byte[] key : due) {
       long entry = store.keyspace.find(key, 0, key.length, Long.MIN_VALUE);
-      assertTrue(store.keyspace.removeExpiredFields(entry, store.now, most) > 0);
+      assertTrue(store.keyspace.expiry().removeExpiredFields(entry, store.now, most) > 0);
     }
   }
 
@@ -173,11 +176,11 @@ class FieldExpiryProperties {
         Digest before = store.keyspace.digest();
         Map<String, Map<String, Value>> then = new TreeMap<>();
         model.forEach((key, fields) -> then.put(key, new TreeMap<>(fields)));
-        store.keyspace.begin();
+        store.keyspace.journals().begin();
         for (int i = 0; i < 100; i++) {
           change("k0", "f" + random.nextInt(500), 3);
         }
-        store.keyspace.undo();
+        store.keyspace.journals().undo();
         assertEquals(before, store.keyspace.digest());
         model.clear();
         model.putAll(then);
@@ -186,13 +189,13 @@ class FieldExpiryProperties {
   }
 
   private void checkSnapshot() {
-    try (SnapshotCursor snapshot = store.keyspace.snapshot();
+    try (SnapshotCursor snapshot = store.keyspace.views().snapshot();
         Store loaded = new Store()) {
       ByteWriter block = new ByteWriter(1024);
       while (snapshot.next(block, 1000)) {
-        loaded.keyspace.load(block.toBytes());
+        loaded.keyspace.loader().load(block.toBytes());
       }
-      loaded.keyspace.loadEnded();
+      loaded.keyspace.loader().loadEnded();
       loaded.now = store.now;
       assertEquals(store.keyspace.digest(), loaded.keyspace.digest());
       for (String key : List.of("k0", "k1", "k2")) {
@@ -204,7 +207,7 @@ class FieldExpiryProperties {
   }
 
   private static boolean isDue(Store store) {
-    return store.keyspace.nextExpiryHint() < store.now;
+    return store.keyspace.expiry().nextExpiryHint() < store.now;
   }
 
   /** Whatever stands in the place of a large value that has expired, its pages go. */
@@ -222,7 +225,7 @@ class FieldExpiryProperties {
       store.now += 200;
       assertNotEquals("-", store.run(next).substring(0, 1));
       store.run("del", "k");
-      store.keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+      store.keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
       assertEquals(new Keyspace(1).digest(), store.keyspace.digest(), next[0]);
     }
   }

@@ -37,13 +37,13 @@ class HostileCollectionsTest {
       try (Store all = new Store(LIMITS);
           Store sound = new Store(LIMITS)) {
         all.resp3 = tried / INPUTS_A_FILLING % 2 == 1;
-        all.keyspace.load(filling);
-        sound.keyspace.load(filling);
+        all.keyspace.loader().load(filling);
+        sound.keyspace.loader().load(filling);
         for (int i = 0; i < INPUTS_A_FILLING; i++) {
           failed += succeeds(commands.next(), all, sound) ? 0 : 1;
         }
         assertEquals(sound.keyspace.digest(), all.keyspace.digest(), "from input " + tried + " on");
-        assertTrue(all.keyspace.usedBytes() < 16 << 20);
+        assertTrue(all.keyspace.memory().usedBytes() < 16 << 20);
         assertNoPageIsLeaked(all);
       }
     }
@@ -54,7 +54,7 @@ class HostileCollectionsTest {
     try (Store store = new Store(LIMITS)) {
       commands.forEach(store::run);
       ByteWriter block = new ByteWriter(4096);
-      store.keyspace.snapshot().next(block, Integer.MAX_VALUE);
+      store.keyspace.views().snapshot().next(block, Integer.MAX_VALUE);
       return block.toBytes();
     }
   }
@@ -63,7 +63,7 @@ class HostileCollectionsTest {
     for (String key : store.content().keySet()) {
       store.keyspace.remove(key.getBytes(StandardCharsets.ISO_8859_1), 0, key.length());
     }
-    store.keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+    store.keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
     assertEquals(new Digest(0, 0), store.keyspace.digest());
   }
 

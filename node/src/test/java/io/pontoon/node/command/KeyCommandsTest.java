@@ -211,9 +211,9 @@ class KeyCommandsTest {
       store.run("SET", "k", "v", "PX", "10");
       long due = store.now + 10;
       store.now = due + 5;
-      store.keyspace.forgetExpirySeen();
+      store.keyspace.expiry().forgetExpirySeen();
       store.run(read);
-      assertEquals(due, store.keyspace.expirySeen(), read[0]);
+      assertEquals(due, store.keyspace.expiry().expirySeen(), read[0]);
     }
   }
 

@@ -84,10 +84,10 @@ class NewerCommandsTest {
     for (int i = 0; i < 2_000; i++) {
       store.now += 1_000;
       run("XADD s IDMP producer" + i + " i MAXLEN 1 * f v");
-      used = i == 500 ? store.keyspace.usedBytes() : used;
+      used = i == 500 ? store.keyspace.memory().usedBytes() : used;
     }
     assertTrue(run("XINFO STREAM s").contains("pids-tracked :100 $12 iids-tracked :100"));
-    assertTrue(store.keyspace.usedBytes() < 2 * used);
+    assertTrue(store.keyspace.memory().usedBytes() < 2 * used);
   }
 
   @Test

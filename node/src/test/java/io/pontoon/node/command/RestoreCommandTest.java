@@ -298,7 +298,7 @@ class RestoreCommandTest {
         boolean mayBeEmpty = value[0] >= 22 && value[0] <= 25;
         assertTrue(
             store.run("DEL", "k").equals(":1") || mayBeEmpty, HexFormat.of().formatHex(value));
-        store.keyspace.freePages(1_000, slot -> true);
+        store.keyspace.memory().freePages(1_000, slot -> true);
       }
       assertTrue(reply.equals(OK) || reply.startsWith("-ERR "), reply);
       if (i < 5_000 || (DAMAGED - i) % 1_000 == 1) { // it walks all slots, and a change would stay

@@ -37,11 +37,11 @@ public final class Store implements AutoCloseable {
     this(new Limits(1 << 20, 1 << 20, 4 << 20));
   }
 
-  public Store(Limits limits) {
+  Store(Limits limits) {
     this(limits, new Keyspace());
   }
 
-  public Store(Limits limits, Keyspace keyspace) {
+  Store(Limits limits, Keyspace keyspace) {
     this.keyspace = keyspace;
     execution =
         new Execution(
@@ -150,20 +150,22 @@ public final class Store implements AutoCloseable {
     long cursor = 0;
     do {
       cursor =
-          keyspace.scan(
-              cursor,
-              100,
-              entry -> {
-                byte[] key = new byte[keyspace.keyLength(entry)];
-                keyspace.readKey(entry, key, 0);
-                byte[] value = new byte[keyspace.valueLength(entry)];
-                keyspace.readValue(entry, 0, value, 0, value.length);
-                content.put(
-                    new String(key, StandardCharsets.ISO_8859_1),
-                    keyspace.expireAt(entry)
-                        + " "
-                        + new String(value, StandardCharsets.ISO_8859_1));
-              });
+          keyspace
+              .walk()
+              .scan(
+                  cursor,
+                  100,
+                  entry -> {
+                    byte[] key = new byte[keyspace.keyLength(entry)];
+                    keyspace.readKey(entry, key, 0);
+                    byte[] value = new byte[keyspace.valueLength(entry)];
+                    keyspace.readValue(entry, 0, value, 0, value.length);
+                    content.put(
+                        new String(key, StandardCharsets.ISO_8859_1),
+                        keyspace.expiry().expireAt(entry)
+                            + " "
+                            + new String(value, StandardCharsets.ISO_8859_1));
+                  });
     } while (cursor != 0);
     return content;
   }

@@ -47,7 +47,7 @@ class StreamCommandsTest {
     store.now += 2;
     store.run("xadd", "s", "*", "a", "b");
     store.run("del", "s");
-    store.keyspace.freePages(1_000, slot -> true);
+    store.keyspace.memory().freePages(1_000, slot -> true);
     assertEquals(new Digest(0, 0), store.keyspace.digest());
   }
 

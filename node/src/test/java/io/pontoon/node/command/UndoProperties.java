@@ -19,13 +19,13 @@ class UndoProperties {
     Random random = new Random(seed);
     try (Store store = new Store()) {
       change(store, random, random.nextInt(400));
-      store.keyspace.freePages(random.nextInt(20), slot -> true);
+      store.keyspace.memory().freePages(random.nextInt(20), slot -> true);
       Digest before = store.keyspace.digest();
       long keys = store.keyspace.size();
-      store.keyspace.begin();
+      store.keyspace.journals().begin();
       change(store, random, 1 + random.nextInt(400));
-      store.keyspace.freePages(random.nextInt(20), slot -> true);
-      store.keyspace.undo();
+      store.keyspace.memory().freePages(random.nextInt(20), slot -> true);
+      store.keyspace.journals().undo();
       assertEquals(before, store.keyspace.digest());
       assertEquals(keys, store.keyspace.size());
       store.run("set", "new", "x");
@@ -42,16 +42,16 @@ class UndoProperties {
       changeStrings(store, random, length);
       Digest before = store.keyspace.digest();
       for (int slice = 0; slice < 3; slice++) {
-        store.keyspace.resume();
+        store.keyspace.journals().resume();
         changeStrings(store, random, length);
-        store.keyspace.suspend();
+        store.keyspace.journals().suspend();
         Digest between = store.keyspace.digest();
-        store.keyspace.begin();
+        store.keyspace.journals().begin();
         changeStrings(store, random, length);
-        store.keyspace.undo();
+        store.keyspace.journals().undo();
         assertEquals(between, store.keyspace.digest());
       }
-      store.keyspace.endSuspended(false);
+      store.keyspace.journals().endSuspended(false);
       assertEquals(before, store.keyspace.digest());
     }
   }

@@ -24,6 +24,7 @@ public final class CommandLine {
       at += words[i].length() + 1;
     }
     byte[] to = new byte[CommandCodec.sizeBound(args)];
-    return Arrays.copyOf(to, CommandCodec.write(to, 0, TABLE.find(words[0]).id(), 0, args));
+    return Arrays.copyOf(
+        to, CommandCodec.write(to, 0, TABLE.find(words[0]).refine(args).id(), 0, args));
   }
 }

@@ -97,7 +97,7 @@ final class PartCommand {
 
   static byte[] snapshotRead(String... lines) {
     return holding(
-        COMPOUND.snapshotRead(),
+        CommandTable.standard().internal("snapshot_read"),
         new byte[0],
         List.of(),
         Arrays.stream(lines).map(CommandLine::encode).toList());

@@ -221,27 +221,16 @@ class PreparedPartsTest {
   }
 
   @Test
-  void readsOverSeveralGroupsAreToldForHowLongTheirKeysHaveNotChanged() {
-    group.machine.begin(1_000);
+  void theSnapshotReadOfAnEarlierRouterIsAnsweredAndPromisesNoTime() {
     group.write("set k v");
-    group.machine.begin(5_000);
-    group.machine.begin(9_000);
-    assertEquals("*2 :4000 *1 $1 v", group.read(snapshotRead("get k")));
+    assertEquals("*2 :-1 *1 $1 v", group.read(snapshotRead("get k")));
     group.write(prepare(1, 0, "set k w"));
     assertEquals(TwoReplicas.ORDER, group.read(snapshotRead("get other", "get k")));
     group.write(abort(1));
-    assertEquals("*2 :4000 *1 $1 v", group.read(snapshotRead("get k")), "it was only tried");
+    assertEquals("*2 :-1 *1 $1 v", group.read(snapshotRead("get k")), "it was only tried");
     group.write(prepare(2, 0, "set k w"));
     group.end(2, TransactionEnd.COMMIT);
-    assertEquals("*2 :0 *1 $1 w", group.read(snapshotRead("get k")));
-  }
-
-  @Test
-  void aKeyRestsThoughAnotherWithTheSameEndChanges() {
-    group.machine.begin(1_000);
-    group.machine.begin(5_000);
-    group.write("set user:1:balance 7");
-    assertEquals("*2 :4000 *1 $-1", group.read(snapshotRead("get user:2:balance")));
+    assertEquals("*2 :-1 *1 $1 w", group.read(snapshotRead("get k")));
   }
 
   /** Also when the last command before that was one that only tried. */
@@ -425,14 +414,15 @@ class PreparedPartsTest {
 
   @Test
   void replicasStayAlikeWhenALateReplyThatDiffersIsAcknowledged() {
-    group.machine.begin(1_000);
-    group.machine.begin(5_000); // the other replica's keys have not rested
-    group.write(prepare(1, 0, "set k v"));
-    assertEquals(TwoReplicas.WAITS, group.write(snapshotRead("get k")));
+    for (int i = 0; i < 20; i++) {
+      group.write("set k" + i + " v"); // each replica lists them in the order of its own table
+    }
+    group.write(prepare(1, PartHeader.ALL_KEYS, "dbsize"));
+    assertEquals(TwoReplicas.WAITS, group.write("keys *"));
     group.write(abort(1));
     byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(group.waiting).array();
     byte[] unblock = PartCommand.encode(CommandTable.standard().internal("unblock"), id);
-    assertEquals("*2 :4000 *1 $-1", group.write(unblock));
+    assertTrue(group.write(unblock).startsWith("*20 "));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
 import io.pontoon.node.migration.SlotChange;
@@ -45,9 +46,10 @@ class SlicedScriptsTest {
     return "*1 $2 " + new String(refusal.reply(), ISO_8859_1);
   }
 
-  private static byte[] script(String row, String source) {
-    byte[] header =
-        ScriptRequest.header(ScriptRequest.WHOLE_GROUP, Script.sha1(bytes(source)), 0, "");
+  private int flags = ScriptRequest.WHOLE_GROUP | ScriptRequest.VERSION_7;
+
+  private byte[] script(String row, String source) {
+    byte[] header = ScriptRequest.header(flags, Script.sha1(bytes(source)), 0, "");
     return PartCommand.encode(TABLE.internal(row), header, bytes(""), bytes(source), bytes("0"));
   }
 
@@ -128,7 +130,37 @@ class SlicedScriptsTest {
   }
 
   @Test
-  void aKeyExpiresMeanwhileOnlyIfItWasNotUsedYet() {
+  void noKeyExpiresWhileItRuns() {
+    group.write("SET early 1 PX 10");
+    group.write("SET late 1 PX 10");
+    group.write("SET unused 1 PX 10");
+    group.write("SET lasting 1");
+    String exist = "return redis.call('exists', 'early') * 10 + redis.call('exists', 'late')";
+    assertEquals(PAUSED, begin("redis.call('get', 'early')" + NEXT_SLICE + exist));
+    group.now += 100;
+    assertEquals(TwoReplicas.ORDER, group.readAny("GET late"));
+    assertEquals(TwoReplicas.WAITS, group.write("INCR unused"));
+    assertEquals("LOCKED", group.write(PartCommand.prepare(2, 0, "INCR late")));
+    assertEquals(":2", group.write("INCR lasting"));
+    assertEquals("*1 $5 :11", next());
+    commit();
+    assertEquals(":0", group.read("EXISTS early late"));
+    assertEquals("$1 1", group.read("GET unused"));
+    group.restore();
+  }
+
+  @Test
+  void aTransactionWaitsForAKeyOfAnotherDatabaseThatHasExpiredMeanwhile() {
+    String lease = new String(Database.named(5, bytes("lease")), ISO_8859_1);
+    group.write("SET " + lease + " 1 PX 10");
+    assertEquals(PAUSED, begin("redis.call('get', 'a')" + NEXT_SLICE));
+    group.now += 100;
+    assertEquals("LOCKED", group.write(PartCommand.prepare(2, 0, "INCR " + lease)));
+  }
+
+  @Test
+  void beforeVersion7AKeyExpiresMeanwhileIfItWasNotUsedYet() {
+    flags = ScriptRequest.WHOLE_GROUP;
     group.write("SET early 1 PX 10");
     group.write("SET late 1 PX 10");
     String exist = "return redis.call('exists', 'early') * 10 + redis.call('exists', 'late')";

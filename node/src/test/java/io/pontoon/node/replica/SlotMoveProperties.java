@@ -51,7 +51,7 @@ class SlotMoveProperties {
       for (SlotWorld.Group group : closed.groups()) {
         group.cycle();
         assertTrue(group.replicasAgree(), "replicas of group " + group.id + " differ");
-        assertEquals(-1, group.machine.keyspace().nextHidden(0));
+        assertEquals(-1, group.machine.keyspace().hidden().next(0));
       }
       assertTrue(done > 20, "hardly anything was carried out: " + done);
     }

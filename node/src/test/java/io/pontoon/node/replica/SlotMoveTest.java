@@ -194,7 +194,7 @@ class SlotMoveTest {
     world.letters.clear();
     at(taker).replica.slots().follow(old); // as when somebody leads now who has not heard for long
     at(taker).tick(600);
-    assertEquals(1, at(taker).machine.keyspace().slotSize(SLOT));
+    assertEquals(1, at(taker).machine.keyspace().walk().slotSize(SLOT));
     world.settle();
     assertEquals("$1\r\nx", world.read(third, world.map.epoch(), "get {a}1"));
   }
@@ -281,7 +281,7 @@ class SlotMoveTest {
     at(giver).cycle();
     deliver();
     at(taker).cycle();
-    assertEquals(1, at(taker).machine.keyspace().slotSize(SLOT));
+    assertEquals(1, at(taker).machine.keyspace().walk().slotSize(SLOT));
     assertEquals(0, at(taker).machine.keys());
     long now = before + 1;
     assertEquals(":0", world.read(taker, now, "dbsize"));
@@ -356,16 +356,16 @@ class SlotMoveTest {
     world.tell();
     at(giver).cycle();
     assertEquals(0, at(giver).machine.keys());
-    assertTrue(at(giver).machine.keyspace().slotSize(SLOT) > 0);
+    assertTrue(at(giver).machine.keyspace().walk().slotSize(SLOT) > 0);
     for (SlotWorld.Group group : world.groups()) {
       group.wall += 10_000;
     }
     for (int round = 0; round < 100; round++) {
       at(giver).tick(1);
     }
-    assertEquals(0, at(giver).machine.keyspace().slotSize(SLOT));
-    assertEquals(0, at(giver).machine.keyspace().slotSize(later));
-    assertEquals(-1, at(giver).machine.keyspace().nextHidden(0), "nothing is left to be done");
+    assertEquals(0, at(giver).machine.keyspace().walk().slotSize(SLOT));
+    assertEquals(0, at(giver).machine.keyspace().walk().slotSize(later));
+    assertEquals(-1, at(giver).machine.keyspace().hidden().next(0), "nothing is left to be done");
   }
 
   @Test
@@ -377,7 +377,7 @@ class SlotMoveTest {
     }
     world.depart(SLOT, taker);
     at(giver).cycle();
-    while (at(taker).machine.keyspace().slotEntries(SLOT) < 5_000) {
+    while (at(taker).machine.keyspace().walk().slotEntries(SLOT) < 5_000) {
       deliver();
       assertEquals(":1", world.write(giver, before, "zadd {a} 7 " + members++ + page));
     }
@@ -388,8 +388,8 @@ class SlotMoveTest {
       deliverAll();
     }
     assertEquals(":" + members, world.read(taker, world.map.epoch(), "zintercard 2 {a} {a}"));
-    assertEquals(0, at(giver).machine.keyspace().slotEntries(SLOT));
-    assertEquals(-1, at(giver).machine.keyspace().nextHidden(0), "nothing is left to be done");
+    assertEquals(0, at(giver).machine.keyspace().walk().slotEntries(SLOT));
+    assertEquals(-1, at(giver).machine.keyspace().hidden().next(0), "nothing is left to be done");
     assertTrue(at(giver).replicasAgree() && at(taker).replicasAgree());
   }
 
@@ -400,18 +400,18 @@ class SlotMoveTest {
     }
     world.depart(SLOT, taker);
     at(giver).cycle();
-    while (at(taker).machine.keyspace().slotSize(SLOT) < 15_000) {
+    while (at(taker).machine.keyspace().walk().slotSize(SLOT) < 15_000) {
       deliver();
     }
     assertEquals("+OK", world.write(giver, before + 1, "flushall"), "it begins anew");
     world.write(giver, before + 1, "set {a}last x");
     int most = 0;
-    for (int left = at(taker).machine.keyspace().slotSize(SLOT); left > 1; ) {
+    for (int left = at(taker).machine.keyspace().walk().slotSize(SLOT); left > 1; ) {
       if (world.letters.isEmpty()) {
         at(giver).tick(400);
       }
       deliver();
-      int now = at(taker).machine.keyspace().slotSize(SLOT);
+      int now = at(taker).machine.keyspace().walk().slotSize(SLOT);
       most = Math.max(most, left - now);
       assertTrue(now == left || at(taker).replicasAgree(), "each replica has lost the same keys");
       left = now;

@@ -243,7 +243,7 @@ final class SlotWorld implements AutoCloseable {
   }
 
   private boolean isBusy(Group group) {
-    return group.replica.slots().isBusy() || group.machine.keyspace().nextHidden(0) >= 0;
+    return group.replica.slots().isBusy() || group.machine.keyspace().hidden().next(0) >= 0;
   }
 
   /** One command in a session of its own, by a map of this epoch; returns the reply. */

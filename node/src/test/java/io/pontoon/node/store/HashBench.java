@@ -47,8 +47,8 @@ final class HashBench {
         "%d x %d fields: %.1f B a field, %.1f resident; insert %d ns, longest %.2f ms%n",
         bench.keys,
         bench.fields,
-        (double) bench.keyspace.cellBytes() / all,
-        (double) bench.keyspace.residentBytes() / all,
+        (double) bench.keyspace.memory().cellBytes() / all,
+        (double) bench.keyspace.memory().residentBytes() / all,
         filled / all,
         bench.longest / 1e6);
     for (int round = 0; round < 3; round++) {
@@ -66,12 +66,13 @@ final class HashBench {
   private boolean removeExpired() {
     name(key, 4, 0);
     long hash = keyspace.find(key, 0, key.length, 0);
-    return hash != Keyspace.ABSENT && keyspace.removeExpiredFields(hash, Long.MAX_VALUE, 1024) > 0;
+    return hash != Keyspace.ABSENT
+        && keyspace.expiry().removeExpiredFields(hash, Long.MAX_VALUE, 1024) > 0;
   }
 
   /** What a lane does in one go with a large value; the thread's own time counts, not others'. */
   private void longestSteps(PrintStream out) {
-    try (SnapshotCursor snapshot = keyspace.snapshot()) {
+    try (SnapshotCursor snapshot = keyspace.views().snapshot()) {
       ByteWriter block = new ByteWriter(64 << 10);
       out.println("snapshot: " + steps(() -> next(snapshot, block)));
       out.println("write behind it: " + steps(100_000, this::overwrite));
@@ -95,18 +96,21 @@ final class HashBench {
   private boolean move(int slot, long[] cursor, Keyspace to) {
     byte[] name = new byte[64];
     cursor[0] =
-        keyspace.scanEntries(
-            slot,
-            cursor[0],
-            64,
-            entry -> {
-              byte[] content = new byte[keyspace.valueLength(entry)];
-              keyspace.readValue(entry, 0, content, 0, content.length);
-              keyspace.readKey(entry, name, 0);
-              int length = keyspace.keyLength(entry);
-              ValueType type = keyspace.type(entry);
-              to.putEntry(type, name, 0, length, content, 0, content.length, Keyspace.NO_EXPIRY);
-            });
+        keyspace
+            .walk()
+            .scanEntries(
+                slot,
+                cursor[0],
+                64,
+                entry -> {
+                  byte[] content = new byte[keyspace.valueLength(entry)];
+                  keyspace.readValue(entry, 0, content, 0, content.length);
+                  keyspace.readKey(entry, name, 0);
+                  int length = keyspace.keyLength(entry);
+                  ValueType type = keyspace.type(entry);
+                  to.putEntry(
+                      type, name, 0, length, content, 0, content.length, Keyspace.NO_EXPIRY);
+                });
     return cursor[0] != 0;
   }
 
@@ -115,8 +119,8 @@ final class HashBench {
   }
 
   private boolean free() {
-    keyspace.freePages(1024, slot -> true);
-    return keyspace.hasPagesToFree(slot -> true);
+    keyspace.memory().freePages(1024, slot -> true);
+    return keyspace.memory().hasPagesToFree(slot -> true);
   }
 
   private static String steps(int count, Runnable step) {

@@ -120,8 +120,8 @@ class HashesProperties {
       }
     }
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   /** What a snapshot holds, and a digest tells, is what was there when it began. */
@@ -133,20 +133,20 @@ class HashesProperties {
     for (int round = 0; round < 3; round++) {
       Map<String, String> then = all(keyspace, KEY);
       Digest digest = keyspace.digest();
-      DigestWalk walk = keyspace.digestWalk();
-      try (SnapshotCursor snapshot = keyspace.snapshot();
+      DigestWalk walk = keyspace.views().digestWalk();
+      try (SnapshotCursor snapshot = keyspace.views().snapshot();
           Keyspace loaded = new Keyspace(seed)) {
         ByteWriter block = new ByteWriter(1024);
         while (snapshot.next(block, 1 + random.nextInt(5_000))) {
-          loaded.load(block.toBytes());
+          loaded.loader().load(block.toBytes());
           fill(random, names, 1 + names / 50);
           walk.go(random.nextInt(10_000));
           if (random.nextInt(200) == 0) {
             keyspace.remove(KEY, 0, KEY.length);
           }
-          keyspace.freePages(random.nextInt(5), slot -> true);
+          keyspace.memory().freePages(random.nextInt(5), slot -> true);
         }
-        loaded.loadEnded();
+        loaded.loader().loadEnded();
         assertEquals(then, all(loaded, KEY));
         assertEquals(digest, loaded.digest());
       }
@@ -227,9 +227,9 @@ class HashesProperties {
     assertEquals(Keyspace.ABSENT, find(keyspace, KEY));
     assertEquals(1, keyspace.size());
     keyspace.putString(other, 0, other.length, KEY, 0, 3, Keyspace.NO_EXPIRY);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
     keyspace.remove(other, 0, other.length);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   @Test

@@ -19,7 +19,7 @@ class KeyUseTest {
   /** What Redis's documentation says of its scale: 10 after 100 uses, 18 after 1000. */
   @Test
   void theCountGrowsTheMoreRarelyTheHigherItIs() {
-    KeyUse use = new KeyUse(true);
+    KeyUse use = new KeyUse(null, true);
     use.clock(1_000 * MINUTE);
     assertEquals(5, used(use, 0));
     int hundred = used(use, 100);
@@ -31,7 +31,7 @@ class KeyUseTest {
 
   @Test
   void theCountFallsByOneAMinute() {
-    KeyUse use = new KeyUse(true);
+    KeyUse use = new KeyUse(null, true);
     use.clock(65_530 * MINUTE);
     int bits = use.bits(12);
     use.clock(65_540 * MINUTE); // the clock has come round
@@ -42,7 +42,7 @@ class KeyUseTest {
 
   @Test
   void withoutCountsItTellsWhenAKeyWasUsed() {
-    KeyUse use = new KeyUse(false);
+    KeyUse use = new KeyUse(null, false);
     use.clock(100_000);
     int bits = use.first();
     use.clock(107_000);

@@ -77,12 +77,12 @@ class KeyspaceProperties {
         overwrite(key, held, entry);
       } else if (what < 80) {
         long expireAt = anyExpiry();
-        long after = keyspace.setExpireAt(entry, expireAt);
-        assertEquals(expireAt, keyspace.expireAt(after));
+        long after = keyspace.expiry().setExpireAt(entry, expireAt);
+        assertEquals(expireAt, keyspace.expiry().expireAt(after));
         model.put(key, new Held(held.value, expireAt));
       } else if (what < 85) {
-        keyspace.touch(entry, 1_700_000_000_000L);
-        assertEquals(5, keyspace.idleSeconds(entry, 1_700_000_005_000L));
+        keyspace.use().touch(entry, 1_700_000_000_000L);
+        assertEquals(5, keyspace.use().idleSeconds(entry, 1_700_000_005_000L));
       } else {
         keyspace.remove(entry);
         model.remove(key);
@@ -131,21 +131,23 @@ class KeyspaceProperties {
     assertEquals(model.size(), keyspace.size());
     assertEquals(
         model.values().stream().filter(held -> held.expireAt != Keyspace.NO_EXPIRY).count(),
-        keyspace.expiring());
+        keyspace.expiry().expiring());
     Set<String> seen = new HashSet<>();
     long cursor = 0;
     do {
       cursor =
-          keyspace.scan(
-              cursor,
-              7,
-              entry -> {
-                String key = key(keyspace, entry);
-                assertTrue(seen.add(key), "twice though nothing changed");
-                Held held = model.get(key);
-                assertArrayEquals(held.value, value(keyspace, entry));
-                assertEquals(held.expireAt, keyspace.expireAt(entry));
-              });
+          keyspace
+              .walk()
+              .scan(
+                  cursor,
+                  7,
+                  entry -> {
+                    String key = key(keyspace, entry);
+                    assertTrue(seen.add(key), "twice though nothing changed");
+                    Held held = model.get(key);
+                    assertArrayEquals(held.value, value(keyspace, entry));
+                    assertEquals(held.expireAt, keyspace.expiry().expireAt(entry));
+                  });
       assertTrue(cursor >= 0 && cursor < 1L << 48);
     } while (cursor != 0);
     assertEquals(model.keySet(), seen);
@@ -155,13 +157,13 @@ class KeyspaceProperties {
             .filter(at -> at != Keyspace.NO_EXPIRY)
             .min()
             .orElse(Long.MAX_VALUE);
-    assertTrue(keyspace.nextExpiryHint() <= least);
+    assertTrue(keyspace.expiry().nextExpiryHint() <= least);
   }
 
   private static Keyspace load(List<byte[]> blocks) {
     Keyspace loaded = new Keyspace(99);
-    blocks.forEach(loaded::load);
-    loaded.loadEnded();
+    blocks.forEach(loaded.loader()::load);
+    loaded.loader().loadEnded();
     return loaded;
   }
 
@@ -177,7 +179,7 @@ class KeyspaceProperties {
       assertTrue(pair.keyspace.remove(bytes(key), 0, bytes(key).length));
     }
     assertEquals(0, pair.keyspace.size());
-    assertEquals(0, pair.keyspace.cellBytes(), "a cell was lost");
+    assertEquals(0, pair.keyspace.memory().cellBytes(), "a cell was lost");
     pair.keyspace.close();
   }
 
@@ -191,7 +193,7 @@ class KeyspaceProperties {
     for (int round = 0; round < 3; round++) {
       Map<String, Held> then = new TreeMap<>(pair.model);
       Digest digest = pair.keyspace.digest();
-      SnapshotCursor cursor = pair.keyspace.snapshot();
+      SnapshotCursor cursor = pair.keyspace.views().snapshot();
       List<byte[]> blocks = new ArrayList<>();
       ByteWriter block = new ByteWriter(16);
       boolean breakOff = round == 1 && pair.random.nextBoolean();
@@ -235,9 +237,9 @@ class KeyspaceProperties {
     ByteWriter block = new ByteWriter(16);
     for (int round = 0; round < 6; round++) {
       Digest then = pair.keyspace.digest();
-      long before = pair.keyspace.usedBytes();
-      DigestWalk walk = pair.keyspace.digestWalk();
-      assertEquals(before, pair.keyspace.usedBytes());
+      long before = pair.keyspace.memory().usedBytes();
+      DigestWalk walk = pair.keyspace.views().digestWalk();
+      assertEquals(before, pair.keyspace.memory().usedBytes());
       while (walk.go(pair.random.nextInt(1, 20_000)) <= 0 && !walk.complete()) {
         for (int i = pair.random.nextInt(40); i > 0; i--) {
           pair.step();
@@ -245,7 +247,7 @@ class KeyspaceProperties {
         if (cursor == null) {
           if (pair.random.nextInt(4) == 0) {
             ofSnapshot = pair.keyspace.digest();
-            cursor = pair.keyspace.snapshot();
+            cursor = pair.keyspace.views().snapshot();
           }
         } else if (!cursor.next(block, 20_000)) {
           assertEquals(ofSnapshot, cursor.digest(), "no digest is in a snapshot's way");
@@ -260,7 +262,7 @@ class KeyspaceProperties {
     if (cursor != null) {
       cursor.close();
     }
-    DigestWalk abandoned = pair.keyspace.digestWalk();
+    DigestWalk abandoned = pair.keyspace.views().digestWalk();
     pair.keyspace.clear();
     pair.model.clear();
     assertTrue(abandoned.abandoned());
@@ -269,7 +271,7 @@ class KeyspaceProperties {
     for (int i = 0; i < 50; i++) {
       pair.step();
     }
-    DigestWalk last = pair.keyspace.digestWalk();
+    DigestWalk last = pair.keyspace.views().digestWalk();
     last.go(Long.MAX_VALUE);
     assertEquals(pair.keyspace.digest(), last.digest());
     pair.keyspace.close();
@@ -290,7 +292,7 @@ class KeyspaceProperties {
     long cursor = 0;
     int calls = 0;
     do {
-      cursor = pair.keyspace.scan(cursor, 10, entry -> seen.add(key(pair.keyspace, entry)));
+      cursor = pair.keyspace.walk().scan(cursor, 10, entry -> seen.add(key(pair.keyspace, entry)));
       for (int i = 0; calls < 300 && i < 100; i++) {
         pair.step();
       }
@@ -320,7 +322,7 @@ class KeyspaceProperties {
     assertEquals(straight.digest(), pair.keyspace.digest());
     byte[] k = bytes(pair.model.firstKey());
     long entry = straight.find(k, 0, k.length, Long.MIN_VALUE);
-    straight.setExpireAt(entry, 12345);
+    straight.expiry().setExpireAt(entry, 12345);
     assertNotEquals(straight.digest(), pair.keyspace.digest());
     straight.close();
     pair.keyspace.close();
@@ -335,17 +337,19 @@ class KeyspaceProperties {
     }
     for (long now = 0; now < 1000; now += 97) {
       long time = now;
-      for (int calls = 0; pair.keyspace.nextExpiryHint() <= now; calls++) {
+      for (int calls = 0; pair.keyspace.expiry().nextExpiryHint() <= now; calls++) {
         assertTrue(calls < 20_000, "the sweep does not end");
         List<String> due = new ArrayList<>();
         int visited =
-            pair.keyspace.expired(
-                now,
-                max,
-                entry -> {
-                  assertTrue(pair.keyspace.expireAt(entry) <= time);
-                  due.add(key(pair.keyspace, entry));
-                });
+            pair.keyspace
+                .expiry()
+                .expired(
+                    now,
+                    max,
+                    entry -> {
+                      assertTrue(pair.keyspace.expiry().expireAt(entry) <= time);
+                      due.add(key(pair.keyspace, entry));
+                    });
         assertEquals(due.size(), visited);
         assertTrue(visited <= max);
         for (String key : due) {

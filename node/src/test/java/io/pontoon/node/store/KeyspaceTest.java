@@ -53,8 +53,8 @@ class KeyspaceTest {
     assertNotEquals(Keyspace.ABSENT, find(keyspace, "k", 100));
     assertEquals(Keyspace.ABSENT, find(keyspace, "k", 101));
     assertEquals(1, keyspace.size());
-    assertEquals(Keyspace.ABSENT, keyspace.pick(0, 1, 101));
-    assertEquals(100, keyspace.nextExpiryHint());
+    assertEquals(Keyspace.ABSENT, keyspace.walk().pick(0, 1, 101));
+    assertEquals(100, keyspace.expiry().nextExpiryHint());
     assertTrue(keyspace.remove(bytes("k"), 0, 1));
   }
 
@@ -69,7 +69,7 @@ class KeyspaceTest {
       put(keyspace, "{one}" + i, bytes("v" + i), i % 2 == 0 ? Keyspace.NO_EXPIRY : i);
     }
     int slot = Slots.plain(bytes("{one}"));
-    assertEquals(count, keyspace.slotSize(slot));
+    assertEquals(count, keyspace.walk().slotSize(slot));
     assertTrue(
         keyspace.largestTable() <= BucketTable.SPLIT_AT, "a table of " + keyspace.largestTable());
     for (int i = 0; i < count; i += 997) {
@@ -78,13 +78,13 @@ class KeyspaceTest {
     Set<Long> seen = new HashSet<>();
     long cursor = 0;
     do {
-      cursor = keyspace.scanSlot(slot, cursor, 50, seen::add);
+      cursor = keyspace.walk().scanSlot(slot, cursor, 50, seen::add);
     } while (cursor != 0);
     assertEquals(count, seen.size());
-    assertEquals(10, keyspace.expired(count, 10, entry -> {}));
-    assertEquals(150_000, keyspace.clearSlot(slot, 150_000));
-    assertEquals(50_000, keyspace.clearSlot(slot, Integer.MAX_VALUE));
-    assertEquals(0, keyspace.cellBytes());
+    assertEquals(10, keyspace.expiry().expired(count, 10, entry -> {}));
+    assertEquals(150_000, keyspace.walk().clearSlot(slot, 150_000));
+    assertEquals(50_000, keyspace.walk().clearSlot(slot, Integer.MAX_VALUE));
+    assertEquals(0, keyspace.memory().cellBytes());
   }
 
   @Test
@@ -95,7 +95,7 @@ class KeyspaceTest {
     }
     Random random = new Random(3);
     for (int i = 0; i < 100_000; i++) {
-      long entry = keyspace.pick(0, random.nextLong(), 0);
+      long entry = keyspace.walk().pick(0, random.nextLong(), 0);
       byte[] value = new byte[keyspace.valueLength(entry)];
       keyspace.readValue(entry, 0, value, 0, value.length);
       picked[Integer.parseInt(new String(value, StandardCharsets.ISO_8859_1))]++;
@@ -114,10 +114,10 @@ class KeyspaceTest {
     Keyspace loaded = new Keyspace(6);
     ByteWriter block = new ByteWriter(1024);
     int changes = 0;
-    try (SnapshotCursor cursor = keyspace.snapshot()) {
+    try (SnapshotCursor cursor = keyspace.views().snapshot()) {
       while (cursor.next(block, 256 * 1024)) {
         assertTrue(block.length() <= 256 * 1024 + 16);
-        loaded.load(block.array(), 0, block.length());
+        loaded.loader().load(block.array(), 0, block.length());
         if (changes++ == 10) {
           // In the midst of it: the writer changes the value, then removes it.
           keyspace.writeValue(find(keyspace, "long", 0), 50 << 20, new byte[100], 0, 100);
@@ -128,7 +128,7 @@ class KeyspaceTest {
       }
       assertEquals(digest, cursor.digest());
     }
-    loaded.loadEnded();
+    loaded.loader().loadEnded();
     assertEquals(digest, loaded.digest());
     loaded.close();
   }
@@ -138,7 +138,7 @@ class KeyspaceTest {
     put(keyspace, "key", bytes("value"), 1000);
     put(keyspace, "other", new byte[100_000], Keyspace.NO_EXPIRY);
     ByteWriter block = new ByteWriter(16);
-    try (SnapshotCursor cursor = keyspace.snapshot()) {
+    try (SnapshotCursor cursor = keyspace.views().snapshot()) {
       assertTrue(cursor.next(block, 1 << 20));
     }
     byte[] whole = block.toBytes();
@@ -146,8 +146,8 @@ class KeyspaceTest {
       byte[] torn = Arrays.copyOf(whole, cut < 150 ? cut : whole.length - cut + 149);
       Keyspace into = new Keyspace();
       try (into) {
-        into.load(torn);
-        into.loadEnded();
+        into.loader().load(torn);
+        into.loader().loadEnded();
         assertTrue(into.size() < 2, "cut at " + torn.length);
       } catch (IllegalArgumentException e) {
         assertTrue(e.getMessage().startsWith("damaged snapshot"), e.getMessage());
@@ -158,8 +158,8 @@ class KeyspaceTest {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) (1 << bit);
         try (Keyspace into = new Keyspace()) {
-          into.load(changed);
-          into.loadEnded();
+          into.loader().load(changed);
+          into.loader().loadEnded();
         } catch (IllegalArgumentException e) {
           assertTrue(e.getMessage().startsWith("damaged snapshot"), e.getMessage());
         }
@@ -171,13 +171,13 @@ class KeyspaceTest {
   void onlyOneSnapshotAtATimeAndBrokenOffOnesDoNoHarm() {
     for (int i = 0; i < 600; i++) {
       put(keyspace, "k" + i, bytes("v"), Keyspace.NO_EXPIRY);
-      SnapshotCursor cursor = keyspace.snapshot();
-      assertThrows(IllegalStateException.class, keyspace::snapshot);
+      SnapshotCursor cursor = keyspace.views().snapshot();
+      assertThrows(IllegalStateException.class, keyspace.views()::snapshot);
       put(keyspace, "k" + i / 2, bytes("w" + i), Keyspace.NO_EXPIRY);
       cursor.close();
     }
     Digest digest = keyspace.digest();
-    try (SnapshotCursor cursor = keyspace.snapshot()) {
+    try (SnapshotCursor cursor = keyspace.views().snapshot()) {
       ByteWriter block = new ByteWriter(16);
       while (cursor.next(block, 100)) {
         assertTrue(block.length() > 1);

@@ -49,8 +49,8 @@ final class ListBench {
         "%d x %d elements: %.1f B each, %.1f resident; longest push %.2f ms%n",
         keys,
         elements,
-        (double) keyspace.cellBytes() / all,
-        (double) keyspace.residentBytes() / all,
+        (double) keyspace.memory().cellBytes() / all,
+        (double) keyspace.memory().residentBytes() / all,
         longest / 1e6);
     for (int round = 0; round < 3; round++) {
       System.out.printf(

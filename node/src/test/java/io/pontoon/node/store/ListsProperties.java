@@ -132,8 +132,8 @@ class ListsProperties {
       look(random);
     }
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   private void look(Random random) {
@@ -165,19 +165,19 @@ class ListsProperties {
       }
       List<String> then = List.copyOf(model);
       Digest digest = keyspace.digest();
-      DigestWalk walk = keyspace.digestWalk();
-      try (SnapshotCursor snapshot = keyspace.snapshot();
+      DigestWalk walk = keyspace.views().digestWalk();
+      try (SnapshotCursor snapshot = keyspace.views().snapshot();
           Keyspace loaded = new Keyspace(seed)) {
         ByteWriter block = new ByteWriter(1024);
         while (snapshot.next(block, 1 + random.nextInt(5_000))) {
-          loaded.load(block.toBytes());
+          loaded.loader().load(block.toBytes());
           for (int i = 0; i < 1 + steps / 50; i++) {
             change(random, 50, anywhere);
           }
           walk.go(random.nextInt(10_000));
-          keyspace.freePages(random.nextInt(5), slot -> true);
+          keyspace.memory().freePages(random.nextInt(5), slot -> true);
         }
-        loaded.loadEnded();
+        loaded.loader().loadEnded();
         assertEquals(then, all(loaded, KEY));
         assertEquals(digest, loaded.digest());
       }
@@ -210,8 +210,8 @@ class ListsProperties {
     assertEquals(model, all(keyspace, other));
     assertEquals(Keyspace.ABSENT, find(keyspace, KEY));
     keyspace.remove(other, 0, other.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   @Property(tries = 20)
@@ -228,8 +228,8 @@ class ListsProperties {
     removeEqual("same", Integer.MAX_VALUE, random.nextBoolean());
     removeEqual("other", Integer.MAX_VALUE, random.nextBoolean());
     assertEquals(Keyspace.ABSENT, find(keyspace, KEY));
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   /** A queue that goes on for ever needs no more pages than it has elements for. */

@@ -56,8 +56,8 @@ final class SetBench {
         "%d x %d members: %.1f B each, %.1f resident; add %d ns, longest %.2f ms%n",
         keys,
         members,
-        (double) keyspace.cellBytes() / all,
-        (double) keyspace.residentBytes() / all,
+        (double) keyspace.memory().cellBytes() / all,
+        (double) keyspace.memory().residentBytes() / all,
         (processorTime() - start) / all,
         longest / 1e6);
     for (int round = 0; round < 3; round++) {
@@ -78,9 +78,9 @@ final class SetBench {
     long removed = processorTime() - start;
     longest = 0;
     int steps = 0;
-    for (; keyspace.hasPagesToFree(slot -> true); steps++) {
+    for (; keyspace.memory().hasPagesToFree(slot -> true); steps++) {
       start = processorTime();
-      keyspace.freePages(1024, slot -> true);
+      keyspace.memory().freePages(1024, slot -> true);
       longest = Math.max(longest, processorTime() - start);
     }
     out.printf(

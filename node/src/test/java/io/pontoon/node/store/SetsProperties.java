@@ -94,8 +94,8 @@ class SetsProperties {
       }
     }
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   /** As Redis returns them. */
@@ -124,16 +124,16 @@ class SetsProperties {
     }
     List<String> then = all(keyspace);
     Digest digest = keyspace.digest();
-    try (SnapshotCursor snapshot = keyspace.snapshot();
+    try (SnapshotCursor snapshot = keyspace.views().snapshot();
         Keyspace loaded = new Keyspace(seed)) {
       ByteWriter block = new ByteWriter(1024);
       while (snapshot.next(block, 1 + random.nextInt(5_000))) {
-        loaded.load(block.toBytes());
+        loaded.loader().load(block.toBytes());
         for (int i = 0; i < 10; i++) {
           add(member(random, names, texts), random.nextLong());
         }
       }
-      loaded.loadEnded();
+      loaded.loader().loadEnded();
       assertEquals(then, all(loaded));
       assertEquals(digest, loaded.digest());
     }

@@ -138,8 +138,8 @@ class SortedSetsProperties {
       look(random, names, kind);
     }
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   @Property(tries = 100)
@@ -169,8 +169,8 @@ class SortedSetsProperties {
       removeRange(random);
     }
     // The last range may be a whole set in pages, which are freed by the sweep.
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   /** Scripts in old log entries were stopped by this count; it is that of release 364e894f. */
@@ -216,11 +216,11 @@ class SortedSetsProperties {
     }
     List<Scored> then = all(keyspace);
     Digest digest = keyspace.digest();
-    try (SnapshotCursor snapshot = keyspace.snapshot();
+    try (SnapshotCursor snapshot = keyspace.views().snapshot();
         Keyspace loaded = new Keyspace(seed)) {
       ByteWriter block = new ByteWriter(1024);
       while (snapshot.next(block, 1 + random.nextInt(5_000))) {
-        loaded.load(block.toBytes());
+        loaded.loader().load(block.toBytes());
         for (int i = 0; i < 10; i++) {
           put(score(random, 0, i), member(random, names), random.nextLong());
           removeRange(random);
@@ -229,7 +229,7 @@ class SortedSetsProperties {
           put(1, "one", 1);
         }
       }
-      loaded.loadEnded();
+      loaded.loader().loadEnded();
       assertEquals(then, all(loaded));
       assertEquals(digest, loaded.digest());
     }
@@ -246,7 +246,7 @@ class SortedSetsProperties {
     byte[] other = bytes(random.nextBoolean() ? "{key}other" : "other");
     keyspace.copies().copy(find(keyspace), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
     keyspace.copies().rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
     assertEquals(new ArrayList<>(order), all(keyspace));
     look(random, names, 5);

@@ -70,7 +70,7 @@ final class StoreBench {
     if (bench.keyspace != null) {
       out.printf(
           "accounted %d MiB, bound %d MiB%n",
-          bench.keyspace.usedBytes() >> 20, bench.keyspace.residentBytes() >> 20);
+          bench.keyspace.memory().usedBytes() >> 20, bench.keyspace.memory().residentBytes() >> 20);
       long start = System.nanoTime();
       bench.keyspace.clear();
       out.printf("clear %.2f ms%n", (System.nanoTime() - start) / 1e6);

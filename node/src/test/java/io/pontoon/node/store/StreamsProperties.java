@@ -220,8 +220,8 @@ class StreamsProperties {
       stream.removeFirst(stream.length());
     }
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
-    assertEquals(0, keyspace.cellBytes(), "all memory is free again");
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
+    assertEquals(0, keyspace.memory().cellBytes(), "all memory is free again");
   }
 
   @Property(tries = 30)
@@ -234,16 +234,16 @@ class StreamsProperties {
     Map<StreamId, List<String>> then = entries(keyspace);
     Map<StreamId, Pending> thenPending = pending(keyspace);
     Digest digest = keyspace.digest();
-    try (SnapshotCursor snapshot = keyspace.snapshot();
+    try (SnapshotCursor snapshot = keyspace.views().snapshot();
         Keyspace loaded = new Keyspace(seed)) {
       ByteWriter block = new ByteWriter(1024);
       while (snapshot.next(block, 1 + random.nextInt(5_000))) {
-        loaded.load(block.toBytes());
+        loaded.loader().load(block.toBytes());
         for (int i = 0; i < 20; i++) {
           change(random);
         }
       }
-      loaded.loadEnded();
+      loaded.loader().loadEnded();
       assertEquals(then, entries(loaded));
       assertEquals(thenPending, pending(loaded));
       assertEquals(digest, loaded.digest());
@@ -262,7 +262,7 @@ class StreamsProperties {
     long entry = keyspace.find(KEY, 0, KEY.length, 0);
     keyspace.copies().copy(entry, other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     keyspace.remove(KEY, 0, KEY.length);
-    keyspace.freePages(Integer.MAX_VALUE, slot -> true);
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> true);
     keyspace.copies().rename(keyspace.find(other, 0, other.length, 0), KEY, 0, KEY.length, seed);
     assertSame(keyspace);
     for (int i = 0; i < 200; i++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.store.index.EntryVisitor;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ final class SwappedDatabasesTest {
     byte[] name = Database.named(one, KEYS.get(random.nextInt(KEYS.size())));
     switch (random.nextInt(4)) {
       case 0 -> {
-        keyspace.swapDatabases(one, other);
+        keyspace.databases().swap(one, other);
         Map<ByteBuffer, Integer> before = model;
         model = new HashMap<>();
         before.forEach((key, length) -> model.put(swapped(key.array(), one, other), length));
@@ -57,22 +58,22 @@ final class SwappedDatabasesTest {
   private void check(Keyspace keyspace) {
     Map<ByteBuffer, Integer> found = new HashMap<>();
     long[] sizes = new long[DATABASES];
-    Keyspace.EntryVisitor visitor =
+    EntryVisitor visitor =
         entry -> {
           byte[] name = new byte[keyspace.keyLength(entry)];
           keyspace.readKey(entry, name, 0);
-          assertEquals(Database.of(name, 0, name.length), keyspace.database(entry));
+          assertEquals(Database.of(name, 0, name.length), keyspace.databases().of(entry));
           assertEquals(entry, keyspace.find(name, 0, name.length, 0));
           found.put(ByteBuffer.wrap(name), keyspace.valueLength(entry));
-          sizes[keyspace.database(entry)]++;
+          sizes[keyspace.databases().of(entry)]++;
         };
-    for (long at = keyspace.scan(0, 100, visitor); at != 0; ) {
-      at = keyspace.scan(at, 100, visitor);
+    for (long at = keyspace.walk().scan(0, 100, visitor); at != 0; ) {
+      at = keyspace.walk().scan(at, 100, visitor);
     }
     assertEquals(model, found);
     for (int database = 0; database < DATABASES; database++) {
-      assertEquals(sizes[database], keyspace.size(database));
-      assertEquals(sizes[database], keyspace.expiring(database));
+      assertEquals(sizes[database], keyspace.databases().size(database));
+      assertEquals(sizes[database], keyspace.databases().expiring(database));
     }
   }
 
@@ -84,12 +85,12 @@ final class SwappedDatabasesTest {
           change(keyspace);
         }
         Map<ByteBuffer, Integer> before = new HashMap<>(model);
-        keyspace.begin();
+        keyspace.journals().begin();
         for (int i = 0; i < 5; i++) {
           change(keyspace);
         }
         check(keyspace);
-        keyspace.undo();
+        keyspace.journals().undo();
         model = before;
         check(keyspace);
         checkSnapshot(keyspace);
@@ -99,13 +100,13 @@ final class SwappedDatabasesTest {
 
   private void checkSnapshot(Keyspace keyspace) {
     try (Keyspace loaded = new Keyspace(7)) {
-      loaded.readDatabases(keyspace.writeDatabases());
-      SnapshotCursor cursor = keyspace.snapshot();
+      loaded.databases().read(keyspace.databases().write());
+      SnapshotCursor cursor = keyspace.views().snapshot();
       for (ByteWriter block = new ByteWriter(64); cursor.next(block, 64 << 10); block.clear()) {
-        loaded.load(block.toBytes());
+        loaded.loader().load(block.toBytes());
       }
       cursor.close();
-      loaded.loadEnded();
+      loaded.loader().loadEnded();
       check(loaded);
       assertEquals(keyspace.digest(), loaded.digest());
     }

@@ -21,7 +21,7 @@ class UndoJournalTest {
       for (int i = 0; i < writes; i++) {
         entry = keyspace.writeValue(entry, i * 7 % length, ONE, 0, 1);
       }
-      keyspace.growString(keyspace.setExpireAt(entry, 1_000), length + 10);
+      keyspace.growString(keyspace.expiry().setExpireAt(entry, 1_000), length + 10);
       long bytes = journal.bytes();
       keyspace.writer().keepsIn(null);
       journal.undo(keyspace);

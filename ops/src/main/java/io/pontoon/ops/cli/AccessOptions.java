@@ -108,6 +108,10 @@ final class AccessOptions {
             + (port == null ? "6379" : port);
   }
 
+  boolean hasServerName() {
+    return serverName != null;
+  }
+
   Endpoint endpoint(String option, String text) throws StartupException {
     return endpoint(urlOfAllDatabases(option, text));
   }

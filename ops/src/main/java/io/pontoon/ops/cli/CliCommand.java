@@ -8,6 +8,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.shell.OneShot;
+import io.pontoon.ops.shell.RestSession;
 import io.pontoon.ops.shell.Shell;
 import io.pontoon.ops.shell.ShellSession;
 import io.pontoon.ops.shell.TerminalShell;
@@ -20,6 +21,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -42,13 +44,19 @@ import picocli.CommandLine.Parameters;
     abbreviateSynopsis = true,
     sortOptions = false)
 final class CliCommand implements Callable<Integer> {
+  private static final Pattern HTTP = Pattern.compile("(?i)^\\s*https?://");
+
   @Parameters(paramLabel = "WORD", description = "Put -- before words that begin with a dash.")
   private List<String> words = new ArrayList<>();
 
   @Option(
       names = "--server",
       paramLabel = "SERVER",
-      description = AccessOptions.SERVER + " Default: " + ServerUrl.DEFAULT + ".")
+      description =
+          AccessOptions.SERVER
+              + " The verbs also take an http:// or https:// URL. Default: "
+              + ServerUrl.DEFAULT
+              + ".")
   private @Nullable String server;
 
   @Option(
@@ -130,10 +138,15 @@ final class CliCommand implements Callable<Integer> {
     if (!verb.equals("cli")) {
       words.addFirst(verb);
     }
-    ServerUrl url = AccessOptions.url("--server", serverText());
+    String named = serverText();
+    boolean isHttp = HTTP.matcher(named).find();
+    ServerUrl url = AccessOptions.url("--server", isHttp ? asRedisUrl(named) : named);
     checkWords();
     CountRange.check("--limit", limit, 1, 1_000_000);
     int millis = FlagValues.millis("--timeout", timeout);
+    if (isHttp) {
+      return overHttp(url, millis);
+    }
     Clock clock = Clock.system();
     try (ShellSession session =
         new ShellSession(access.endpoint(url), url.database(), json, millis, clock)) {
@@ -150,6 +163,24 @@ final class CliCommand implements Callable<Integer> {
       throw new StartupException("the input is not UTF-8; write other bytes as \"\\xff\"", e);
     } catch (IOException e) {
       throw new StartupException("cannot read the input: " + ErrorText.of(e), e);
+    }
+  }
+
+  /** The same host, login and TLS in the form that {@link ServerUrl} reads. */
+  private static String asRedisUrl(String http) {
+    String url = http.strip().replaceFirst("/$", "");
+    boolean isSecure = url.regionMatches(true, 0, "https", 0, 5);
+    String port = url.matches(".*:[0-9]+(/.*)?") ? "" : isSecure ? ":443" : ":80";
+    return HTTP.matcher(url).replaceFirst(isSecure ? "rediss://" : "redis://") + port;
+  }
+
+  private int overHttp(ServerUrl url, int millis) throws StartupException {
+    if (words.isEmpty() || url.database() != 0 || access.hasServerName()) {
+      throw RestSession.needsRedisPort(
+          words.isEmpty() ? "the shell" : "a database number or --sni");
+    }
+    try (RestSession session = new RestSession(access.endpoint(url), millis)) {
+      return new OneShot(session, out, json).run(words, limit, errors);
     }
   }
 

@@ -273,6 +273,13 @@ public final class LocalCluster {
    */
   public void start() throws StartupException {
     List<LocalProcess> started = new ArrayList<>();
+    boolean isRunning = false;
+    for (LocalProcess process : all()) {
+      isRunning |= process.state().isThere();
+    }
+    if (!isRunning) {
+      dir.resolve(LocalProcess.FOUNDING_NODES).toFile().delete(); // The memory is divided anew.
+    }
     try {
       for (LocalProcess process : all()) {
         if (!process.state().isThere()) {

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 
 /** One node or router in a JVM of its own, found again by its {@code pid} file. */
 public final class LocalProcess implements Comparable<LocalProcess> {
+  /** The file, in the cluster's directory, that holds {@link #foundingNodes}. */
+  static final String FOUNDING_NODES = "founding-nodes";
+
   /** The name of its settings in its directory. */
   public static final String CONFIG = "config.yaml";
 
@@ -162,6 +165,22 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     return port > 0 ? new InetSocketAddress(host, port) : null;
   }
 
+  /**
+   * The number of nodes when the first one started, among which the memory is divided. Added nodes
+   * get the same limit, because placement would give a smaller node a smaller share.
+   */
+  private String foundingNodes() throws IOException {
+    Path file = home.resolveSibling(FOUNDING_NODES);
+    if (!Files.exists(file)) {
+      try (Stream<Path> siblings = Files.list(home.resolve(".."))) {
+        long nodes =
+            siblings.filter(one -> one.getFileName().toString().matches("node[0-9]+")).count();
+        Files.writeString(file, Long.toString(nodes));
+      }
+    }
+    return Files.readString(file);
+  }
+
   /** Starts the JVM; its log goes on in the same file. */
   public void start() throws StartupException {
     List<String> command = new ArrayList<>(processLocation.command(name()));
@@ -171,10 +190,8 @@ public final class LocalProcess implements Comparable<LocalProcess> {
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(home.resolve("log").toFile()));
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.environment().put("PONTOON_DETACHED", "1");
-    try (Stream<Path> siblings = Files.list(home.resolve(".."))) {
-      long nodes =
-          siblings.filter(one -> one.getFileName().toString().matches("node[0-9]+")).count();
-      builder.environment().put(MemoryFit.LOCAL_NODES, Long.toString(nodes));
+    try {
+      builder.environment().put(MemoryFit.LOCAL_NODES, foundingNodes());
       // A variable, not a line in the file: an earlier build must still be able to start from it.
       if (!Files.readString(config()).contains(NodeConfig.FAULT_COMMAND.name())) {
         builder.environment().putIfAbsent(NodeConfig.FAULT_COMMAND.environment(), "on");

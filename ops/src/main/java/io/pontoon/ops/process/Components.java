@@ -12,6 +12,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.membership.Member;
+import io.pontoon.common.metrics.JmxExport;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.MetricsServer;
@@ -76,7 +77,8 @@ public final class Components {
   }
 
   /** {@code door}: null when the node takes no clients and has no start values of users. */
-  record RunningNode(Node node, Router door, MetricsServer.Readers readers) implements Part {
+  record RunningNode(Node node, Router door, MetricsServer.Readers readers, Runnable stopJmx)
+      implements Part {
     @Override
     public int port() {
       return node.peerPort();
@@ -100,7 +102,7 @@ public final class Components {
 
     @Override
     public List<Metrics> metrics() {
-      return door == null ? List.of(node.metrics()) : List.of(node.metrics(), door.metrics());
+      return metricsOf(node, door);
     }
 
     @Override
@@ -111,11 +113,13 @@ public final class Components {
         door.close();
       }
       node.close();
+      stopJmx.run();
     }
   }
 
   /** {@code router}: in a process of its own. */
-  public record RunningRouter(Router router, MetricsServer.Readers readers) implements Part {
+  public record RunningRouter(Router router, MetricsServer.Readers readers, Runnable stopJmx)
+      implements Part {
     @Override
     public int port() {
       return router.port();
@@ -147,6 +151,7 @@ public final class Components {
     @Override
     public void close() {
       router.close();
+      stopJmx.run();
     }
   }
 
@@ -187,6 +192,15 @@ public final class Components {
         "metrics.port",
         config.get(RouterConfig.METRICS_BIND),
         config.get(RouterConfig.METRICS_PORT));
+  }
+
+  private static List<Metrics> metricsOf(Node node, Router door) {
+    return door == null ? List.of(node.metrics()) : List.of(node.metrics(), door.metrics());
+  }
+
+  /** Returns what stops the export. */
+  private static Runnable startJmx(Switch setting, List<Metrics> sources) {
+    return setting == Switch.ON ? new JmxExport(sources)::close : () -> {};
   }
 
   private static void checkPort(String setting, String bind, int port) throws StartupException {
@@ -231,7 +245,10 @@ public final class Components {
       Function<String, Account> accounts =
           door != null ? door.access()::account : name -> Account.find(node.map().users(), name);
       return new RunningNode(
-          node, door, readers(config.get(AuthConfig.METRICS_AUTH), accounts, door));
+          node,
+          door,
+          readers(config.get(AuthConfig.METRICS_AUTH), accounts, door),
+          startJmx(config.get(NodeConfig.METRICS_JMX), metricsOf(node, door)));
     } catch (StartupException refused) {
       node.close();
       throw refused;
@@ -325,7 +342,9 @@ public final class Components {
             router,
             tls.clients()));
     return new RunningRouter(
-        router, readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account, router));
+        router,
+        readers(config.get(AuthConfig.METRICS_AUTH), router.access()::account, router),
+        startJmx(config.get(RouterConfig.METRICS_JMX), List.of(router.metrics())));
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** One verb or one command, for scripts. The session speaks RESP3 if the output is JSON. */
 @NullMarked
@@ -26,14 +27,22 @@ public final class OneShot {
   /** By name, in the order of the help. */
   public static final Map<String, Verb> VERBS = verbs();
 
-  private final ShellSession session;
-  private final Shell shell;
+  private final CommandTarget session;
+  private final @Nullable Shell shell;
   private final PrintStream out;
   private final boolean json;
 
   public OneShot(ShellSession session, Shell shell, PrintStream out, boolean json) {
     this.session = session;
     this.shell = shell;
+    this.out = out;
+    this.json = json;
+  }
+
+  /** Executes only the {@link #VERBS}, over HTTP. */
+  public OneShot(RestSession session, PrintStream out, boolean json) {
+    this.session = session;
+    this.shell = null;
     this.out = out;
     this.json = json;
   }
@@ -77,6 +86,9 @@ public final class OneShot {
         print(ReplyJson.of(leader), leader.utf8());
       }
       default -> {
+        if (shell == null) {
+          throw RestSession.needsRedisPort("this command");
+        }
         Shell.Outcome outcome = shell.execute(words);
         shell.requireNoTransaction();
         return outcome == Shell.Outcome.FAILED ? 1 : 0;
@@ -108,6 +120,10 @@ public final class OneShot {
   }
 
   private void status() throws StartupException {
+    if (session instanceof RestSession rest) {
+      printStatus(rest.status());
+      return;
+    }
     Reply nodes = ask("NODES", List.of());
     Reply shards = ask("SHARDS", List.of());
     if (json) {
@@ -119,6 +135,18 @@ public final class OneShot {
       out.println(
           NodeTable.of(nodes.texts(), shards.texts()) + "\n\n" + ReplyText.of(List.of(), shards));
     }
+  }
+
+  private void printStatus(JsonObject status) {
+    StringBuilder text = new StringBuilder();
+    for (JsonElement member : status.getAsJsonArray("members")) {
+      member
+          .getAsJsonObject()
+          .asMap()
+          .forEach((name, value) -> text.append(name).append('=').append(value).append(' '));
+      text.setCharAt(text.length() - 1, '\n');
+    }
+    print(status, text + "leader=" + status.get("leader") + " term=" + status.get("term"));
   }
 
   /** Keys are hashed, so the first ones in byte order are known only after a full scan. */

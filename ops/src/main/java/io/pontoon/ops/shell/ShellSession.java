@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * follows one redirect. A command that may have arrived is never sent again.
  */
 @NullMarked
-public final class ShellSession implements AutoCloseable {
+public final class ShellSession implements CommandTarget, AutoCloseable {
   /** After this long without a command, the next one first checks for a closed connection. */
   private static final long IDLE_NANOS = 100_000_000;
 
@@ -69,7 +69,7 @@ public final class ShellSession implements AutoCloseable {
         + (inMulti ? "(TX)> " : "> ");
   }
 
-  /** Returns the reply, also if it is an error. Throws if there is none. */
+  @Override
   public Reply call(List<String> command) throws StartupException {
     interrupted = false;
     Reply reply = exchange(command);

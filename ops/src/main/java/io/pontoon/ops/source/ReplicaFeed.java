@@ -28,9 +28,6 @@ public final class ReplicaFeed implements AutoCloseable {
   private final LongSupplier applied;
   private final AtomicReference<@Nullable Sync> untaken = new AtomicReference<>();
 
-  /** Since the last byte, or the last answer to PSYNC. */
-  private final Timer silence = new Timer();
-
   private final Timer uptime = new Timer();
   private volatile Endpoint from;
   private volatile @Nullable ReplicaLink link;
@@ -111,14 +108,12 @@ public final class ReplicaFeed implements AutoCloseable {
     }
     id = start.id();
     trouble = null;
-    silence.reset();
     uptime.reset();
     isStreaming = true;
     Thread.ofVirtual().name("acknowledge").start(() -> acknowledge(source));
     byte[] buffer = new byte[64 << 10];
     while (!isClosed && !current.isSuperseded()) {
       current.append(buffer, source.read(buffer, 0, buffer.length));
-      silence.reset();
     }
   }
 
@@ -210,10 +205,6 @@ public final class ReplicaFeed implements AutoCloseable {
   /** For how long writes have been able to arrive on this link; -1 if they cannot. */
   public long streamingMillis() {
     return isStreaming ? uptime.millis() : -1;
-  }
-
-  public long silentMillis() {
-    return silence.millis();
   }
 
   /** Bytes of a snapshot that is arriving; 0 if none is. */

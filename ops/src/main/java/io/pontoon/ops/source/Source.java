@@ -5,6 +5,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.ServerException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -68,6 +69,17 @@ public final class Source implements AutoCloseable {
   /** As of the last {@link #refresh}. A single server is one master with all slots. */
   public ClusterNodes nodes() {
     return nodes;
+  }
+
+  /** Downloads a new snapshot of a master, for a user that may replicate but not read. */
+  public void snapshot(ClusterNodes.Node master, SpoolFile to) {
+    try (ReplicaLink link = new ReplicaLink(at(master.place()))) {
+      link.start("?", 0);
+      link.download(to);
+    } catch (IOException e) {
+      throw new SourceException(
+          "no snapshot of " + master.place() + " for the comparison: " + e.getMessage(), e);
+    }
   }
 
   /** A node's address with the source's login. */

@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the keys of a source with Pontoon's, in both directions. While the source is in use, a
@@ -116,19 +117,22 @@ public final class Comparison {
     }
   }
 
-  /** Fails before the first key is written if the final comparison could not read this side. */
-  static void requireRights(KeyReader side, ImportOptions options) {
-    String refusal;
+  /** Why a comparison could not read this side; null if it could. */
+  static @Nullable String missingRight(KeyReader side, ImportOptions options) {
     try {
       side.requireReadable();
       String functions = Functions.of(side).refusal();
-      refusal =
-          functions == null || options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
-              ? null
-              : "FUNCTION LIST is answered with: " + functions + "; allow +function|list";
+      return functions == null || options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
+          ? null
+          : "FUNCTION LIST is answered with: " + functions + "; allow +function|list";
     } catch (SourceException e) {
-      refusal = e.getMessage();
+      return e.getMessage();
     }
+  }
+
+  /** Fails before the first key is written if the final comparison could not read this side. */
+  static void requireRights(KeyReader side, ImportOptions options) {
+    String refusal = missingRight(side, options);
     if (refusal != null) {
       throw new TransferException(
           "nothing was imported, because the final comparison would fail: "

@@ -1,10 +1,14 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
+import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.SpoolFile;
+import io.pontoon.ops.transfer.key.DumpInput;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.KeySet;
@@ -72,21 +76,46 @@ final class FileComparison implements Snapshots.Keys {
           "nothing was compared, because the AOF's " + aof.ofAllKeys() + " changes all keys");
       return;
     }
+    compare(destination, () -> content.read(this, command -> {}, this::showProgress));
+  }
+
+  /** Compares a new snapshot of each of the source's masters. */
+  void compare(Source source, Destination destination) {
+    messages.say("comparing all keys with a second snapshot");
+    compare(
+        destination,
+        () -> {
+          for (ClusterNodes.Node master : source.refresh().masters()) {
+            try (SpoolFile snapshot = new SpoolFile(options.tempDirectory())) {
+              source.snapshot(master, snapshot);
+              RdbInput.Source bytes = snapshot.reader();
+              RdbInput.Source reporting =
+                  (to, at, most) -> {
+                    showProgress();
+                    return bytes.read(to, at, most);
+                  };
+              Snapshots.read(new RdbInput(reporting, DumpInput.STRING_MAX), true, this);
+            }
+          }
+        });
+  }
+
+  private void compare(Destination destination, Runnable readKeys) {
     try (KeyReader reader =
         new KeyReader(Source.single(destination.place()), options.retryMillis())) {
       target = reader;
       report.compared(0);
-      content.read(
-          this,
-          command -> {},
-          () ->
-              messages.progressIfDue(() -> TransferReport.shown(inDump.size()) + " keys compared"));
+      readKeys.run();
       compareBatch();
       for (int database = 0; database < Database.COUNT; database++) {
         int number = database;
         reader.scan(number, page -> page.forEach(name -> account(new Key(number, name))));
       }
     }
+  }
+
+  private void showProgress() {
+    messages.progressIfDue(() -> TransferReport.shown(inDump.size()) + " keys compared");
   }
 
   private void account(Key key) {

@@ -24,6 +24,10 @@ final class ReplicaImport {
   private final BooleanSupplier isStopped;
   private final ExpiryLease lease;
   private @Nullable String unpaused;
+
+  /** Why the source's keys cannot be read, so that a second snapshot is compared; else null. */
+  private @Nullable String unreadable;
+
   private Shards.Lag lag = new Shards.Lag(0, "");
 
   ReplicaImport(ImportRun run, BooleanSupplier isStopped) {
@@ -61,7 +65,7 @@ final class ReplicaImport {
     if (run.has(ImportOptions.Flag.VERIFY)) {
       try (KeyReader source = run.sourceReader();
           KeyReader target = run.targetReader()) {
-        Comparison.requireRights(source, run.options());
+        unreadable = Comparison.missingRight(source, run.options());
         Comparison.requireRights(target, run.options());
       }
     }
@@ -84,7 +88,8 @@ final class ReplicaImport {
       Comparison comparison =
           new Comparison(report, run.options(), run.messages())
               .beside(() -> drain(shards), () -> shards.measure(0));
-      boolean isCompared = lag.isZero() && run.has(ImportOptions.Flag.COMPARE);
+      boolean isCompared =
+          lag.isZero() && run.has(ImportOptions.Flag.COMPARE) && unreadable == null;
       if (isCompared) {
         comparison.compare(source, target);
       }
@@ -95,13 +100,29 @@ final class ReplicaImport {
         return;
       }
       boolean isFinal = isCompared && run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
-      if (mustCompare(shards)
+      if (unreadable != null) {
+        compareSnapshots(shards);
+      } else if (mustCompare(shards)
           || (!isFinal && run.has(ImportOptions.Flag.VERIFY) && report.isWhole())
           || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
         comparison.compare(source, target);
       }
       comparison.finish(source, target);
       lease.requireUnbroken();
+    }
+  }
+
+  private void compareSnapshots(Shards shards) {
+    if (!report.isWhole()) {
+      return;
+    }
+    long writes = shards.dataWrites();
+    new FileComparison(report, run.options(), run.messages()).compare(run.source(), run.target());
+    if (!report.isWhole() && shards.dataWrites() != writes) {
+      report.incomplete(
+          "the source was written to during the comparison; stop the writers, or let the import"
+              + " read keys: "
+              + unreadable);
     }
   }
 

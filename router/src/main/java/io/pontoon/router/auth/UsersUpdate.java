@@ -88,7 +88,7 @@ public final class UsersUpdate {
     if (deadline == 0) {
       deadline = access.clock().monotonicNanos() + cluster.deadline();
     }
-    cluster.askForChange(change, result -> answered(change, result));
+    cluster.admin().askForChange(change, result -> answered(change, result));
   }
 
   private void answered(UserChange change, AdminResult result) {

@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
@@ -32,6 +34,11 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientTransport {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int ANONYMOUS_UNREAD_MAX = 64 << 10;
+
+  private static final CommandSpec PING = CommandTable.standard().find("ping");
+
+  /** The client's last command when replies were last written during a drain; else null. */
+  private CommandSpec lastWritten;
 
   private final RouterLoop loop;
   private final ClientInput input;
@@ -494,7 +501,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       client.disconnect("it has not logged in, and does not read its replies");
       return;
     }
-    if (!closing && mayEnd(loop.now()) && replies.isComplete() && isBetweenCommands()) {
+    // A pool's PING vouches for the connection, so the command behind it must still succeed.
+    boolean isValidated = PING.equals(state.lastCommand) && !PING.equals(lastWritten);
+    lastWritten = mayEnd(loop.now()) ? state.lastCommand : null;
+    if (!closing
+        && mayEnd(loop.now())
+        && !isValidated
+        && replies.isComplete()
+        && isBetweenCommands()) {
       Transport.holdUntilEnd(context.channel());
       end();
     }

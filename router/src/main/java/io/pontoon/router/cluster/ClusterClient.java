@@ -1,30 +1,18 @@
 package io.pontoon.router.cluster;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.common.net.PeerNetwork;
-import io.pontoon.common.net.PeerPauses;
-import io.pontoon.common.protocol.AdminReply;
-import io.pontoon.common.protocol.BackupReply;
-import io.pontoon.common.protocol.BackupRequest;
-import io.pontoon.common.protocol.ClientBatch;
-import io.pontoon.common.protocol.FaultReply;
-import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
-import io.pontoon.common.protocol.LinkFault;
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -43,7 +31,6 @@ import io.pontoon.router.cluster.group.ReadSettings;
 import io.pontoon.router.cluster.group.RouteMeters;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.group.SlotBarrier;
-import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.GroupReply;
 import io.pontoon.router.cluster.reply.LateReplies;
 import io.pontoon.router.cluster.reply.MovedCommand;
@@ -58,40 +45,23 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One event loop's view of the cluster: the map, and a link to each node and each group. Used on
+ * One event loop's links to each node and each group, which follow the {@link RoutingMap}. Used on
  * that loop only.
  */
 public final class ClusterClient implements NodeSender {
-  private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
-  private static final long MAP_PAUSE_NANOS = 100_000_000L;
-  private static final long MAP_AGE_NANOS = 5_000_000_000L;
-  private static final int DETAILED_GROUPS_MAX = 8;
   private static final int EARLY_MAX = 65_536;
-  private static final int FIRST_MAP_SOURCES = 3;
-
-  /** A status request does not wait longer than this for silent nodes. */
-  private static final long STATUS_NANOS_MAX = 1_000_000_000L;
 
   private final ClientSettings settings;
   private final Clock clock;
-  private final Randomness randomness;
   private final RouteMeters meters;
   private final Runnable wake;
   private final ReplyArena replyArena = new ReplyArena();
-  private final Downloads downloads = new Downloads(this);
-  private final PeerPauses pauses = new PeerPauses();
+  private final LargeTransfers transfers;
   private long timedAt;
-  private final StatusCollector statusCollector;
-  private final StatusCollector totalsCollector;
-  private final AdminClient changes;
-  private final BackupRequests backups;
-  private final FaultRequests faults;
+  private final ControlClient admin;
 
   private final NodeFinder finder;
   private final NodeLinks nodes;
@@ -99,7 +69,7 @@ public final class ClusterClient implements NodeSender {
   private final GroupDemand demand;
   private final int ownNode;
   private final ReserveRound reserveRound;
-  private RouteTable table;
+  private final RoutingMap current;
 
   /** Leader info that came before the map that has its group. */
   private final List<LeaderInfo> early = new ArrayList<>();
@@ -111,7 +81,6 @@ public final class ClusterClient implements NodeSender {
   private Rerouter rerouter = (command, now) -> command.sink().onMoved();
   private LateReplies lateReplies;
   private BiConsumer<Integer, NoticeBatch> notices = (group, batch) -> {};
-  private long mapAskedAt;
   private Runnable mapListener = () -> {};
 
   /**
@@ -133,7 +102,6 @@ public final class ClusterClient implements NodeSender {
       Runnable wake) {
     this.settings = settings;
     this.clock = clock;
-    this.randomness = randomness;
     this.meters = meters;
     this.wake = wake;
     this.nodes =
@@ -149,16 +117,9 @@ public final class ClusterClient implements NodeSender {
     this.ownNode = reading.node();
     this.reserveRound = new ReserveRound(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
-    this.mapAskedAt = clock.monotonicNanos();
-    this.statusCollector =
-        new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), false);
-    this.totalsCollector =
-        new StatusCollector(Math.min(settings.deadline(), STATUS_NANOS_MAX), true);
-    this.faults = new FaultRequests(nodes, clock, settings.deadline());
-    this.backups = new BackupRequests(STATUS_NANOS_MAX);
-    this.changes =
-        new AdminClient(
-            (id, request) -> nodes.find(id) != null && nodes.find(id).ask(request), settings);
+    this.current = new RoutingMap(nodes, clock);
+    this.admin = new ControlClient(current, nodes, settings, clock, wake);
+    this.transfers = new LargeTransfers(this, randomness, wake);
   }
 
   /**
@@ -206,7 +167,7 @@ public final class ClusterClient implements NodeSender {
 
   /** The routes by the current map; null until there is one. */
   public RouteTable table() {
-    return table;
+    return current.table();
   }
 
   /**
@@ -240,65 +201,9 @@ public final class ClusterClient implements NodeSender {
     return bytes;
   }
 
-  /** Requests the status of all nodes and passes it to {@code then}. */
-  public void askStatus(Consumer<ClusterStatus> then) {
-    if (table == null) {
-      then.accept(ClusterStatus.NOBODY);
-    } else {
-      statusCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
-    }
-  }
-
-  /**
-   * Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices.
-   */
-  public boolean prefersTotals() {
-    return table != null
-        && table.map().version() >= ClusterVersion.GROUP_TOTALS
-        && table.groups().length > DETAILED_GROUPS_MAX;
-  }
-
-  /** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
-  public void askTotals(Consumer<ClusterStatus> then) {
-    totalsCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
-  }
-
-  /**
-   * Sends a request to the leader of the meta group and passes the result to {@code then}.
-   *
-   * @param harmless whether it may be executed twice
-   */
-  public void askForChange(List<String> words, boolean harmless, Consumer<AdminResult> then) {
-    changes.ask(words, harmless, clock.monotonicNanos(), then);
-  }
-
-  /** The same for a change of users; the result tells the revision that the leader found. */
-  public void askForChange(UserChange users, Consumer<AdminResult> then) {
-    changes.ask(users, clock.monotonicNanos(), then);
-  }
-
-  /**
-   * Asks a node for the snapshot by which a group takes part in a backup, see {@link
-   * BackupRequest}; {@code then} is told {@code LATER} when it does not answer.
-   */
-  public void askForBackup(
-      int node,
-      int group,
-      long loop,
-      long number,
-      BackupRequest.Kind kind,
-      long offset,
-      Consumer<BackupReply> then) {
-    long now = clock.monotonicNanos();
-    backups.ask(nodes.find(node), group, loop, number, kind, offset, now, then);
-    wake.run();
-  }
-
-  /** Sends a request of {@code FAULT} to all nodes of the map. */
-  public void askForFaults(
-      FaultRequest.Action action, List<LinkFault> injected, Consumer<FaultRequests.Result> then) {
-    faults.send(table.map().nodes(), action, injected, then);
-    wake.run();
+  /** Requests for the status, for changes of the map, for backups and for faults. */
+  public ControlClient admin() {
+    return admin;
   }
 
   /** Time within which a command is executed or fails, in nanoseconds. */
@@ -314,62 +219,14 @@ public final class ClusterClient implements NodeSender {
     return settings.large();
   }
 
-  private boolean hasUploads() {
-    return table != null && table.map().version() >= ClusterVersion.LARGE_COMMANDS;
-  }
-
-  /** Whether the command must be sent by {@link #upload}. */
-  public boolean isSplit(Args args) {
-    return large().isSplit(args) && hasUploads();
-  }
-
-  /** The error for a command or transaction of so many bytes; null when groups take it. */
-  public String sizeRefusal(long bytes) {
-    if (bytes <= ClientBatch.COMMAND_MAX) {
-      return null;
-    }
-    if (!hasUploads()) {
-      return "ERR the command or transaction is larger than 16 MiB, the limit until UPGRADE FINISH;"
-          + " not executed";
-    }
-    return bytes > UploadHeader.COMMAND_MAX ? UploadHeader.TOO_LARGE : null;
-  }
-
-  /**
-   * Sends a large command through a group's log in pieces; see {@link Upload}. Returns false, and
-   * nothing is done, when too much waits already.
-   *
-   * @param deadline of a command that has come back from another group; else null
-   */
-  public boolean upload(
-      GroupLink link, int id, int flags, Args args, ReplySink sink, Long deadline) {
-    if (CommandCodec.sizeBound(args) > UploadHeader.COMMAND_MAX) {
-      later(() -> sink.onError(Failure.of(UploadHeader.TOO_LARGE)));
-      return true;
-    }
-    Args own = args.copy();
-    own.share();
-    MovedCommand.Large command = new MovedCommand.Large(id, flags, own);
-    return new Upload(this, link, randomness.nextLong(), command, sink, deadline).begin();
+  /** Commands and replies that travel in pieces. */
+  public LargeTransfers transfers() {
+    return transfers;
   }
 
   @Override
   public void download(LongReply reply, ReplySink sink) {
-    downloads.add(reply, sink, now());
-  }
-
-  void onPause(int node, PeerPauses.Pause pause) {
-    pauses.onPause(node, pause, now());
-  }
-
-  /** Whether the node has announced that it is busy with a large command. */
-  boolean isPaused(int node, long now) {
-    return pauses.isPaused(node, now);
-  }
-
-  void onReplyPiece(int node, ByteBuf body) {
-    wake.run();
-    downloads.onPiece(node, body, now());
+    transfers.downloads.add(reply, sink, now());
   }
 
   /** Reads that any replica may serve. */
@@ -398,7 +255,7 @@ public final class ClusterClient implements NodeSender {
   public int leader(int group) {
     GroupLink link = groups.find(group);
     return demand.leader(
-        group, group == GroupInfo.META ? changes.leader() : link == null ? 0 : link.leader());
+        group, group == GroupInfo.META ? admin.changes.leader() : link == null ? 0 : link.leader());
   }
 
   /**
@@ -423,15 +280,6 @@ public final class ClusterClient implements NodeSender {
     return meters.forwarded().value() - meters.settled().value();
   }
 
-  /** Requests checksums of all groups; returns the number of nodes asked. */
-  public int askForChecksums() {
-    int asked = 0;
-    for (NodeLink node : nodes.all()) {
-      asked += node.askForStatus(new NodeStatus.Request(0, true)) ? 1 : 0;
-    }
-    return asked;
-  }
-
   /** At the end of a tick: sends all batches, one frame to each node. */
   public void flush(long now) {
     groups.flush(now);
@@ -452,12 +300,7 @@ public final class ClusterClient implements NodeSender {
 
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
-    boolean waits =
-        statusCollector.onTimer(now)
-            | totalsCollector.onTimer(now)
-            | changes.onTimer(now)
-            | reads.onTimer(now);
-    waits |= backups.onTimer(now) | faults.onTimer(now) | downloads.onTimer(now);
+    boolean waits = admin.onTimer(now) | reads.onTimer(now) | transfers.downloads.onTimer(now);
     if (reserveRound.isOpen()) {
       waits = true;
       wake.run();
@@ -465,7 +308,7 @@ public final class ClusterClient implements NodeSender {
     for (int i = 0; i < groups.busy().size(); i++) {
       GroupLink link = groups.busy().get(i);
       if (!link.idle()) {
-        if (!pauses.isEmpty() && link.hasReplica(node -> isPaused(node, now))) {
+        if (transfers.isPaused(link, now)) {
           link.postpone(now - timedAt, now);
         }
         link.onTimer(now);
@@ -478,23 +321,13 @@ public final class ClusterClient implements NodeSender {
     slotBarrier.release();
     runLater();
     nodes.flush();
-    if (now - mapAskedAt > (table == null ? MAP_PAUSE_NANOS : MAP_AGE_NANOS)) {
-      askForMap();
-    }
+    current.onTimer(now);
     return waits;
   }
 
   /** A node has a map of this epoch: requests it if it is newer. */
   public void askForMap(long node, long epoch) {
-    NodeLink knows = node <= Integer.MAX_VALUE ? nodes.find((int) node) : null;
-    if (knows != null && (table == null || epoch > table.epoch())) {
-      knows.askForMap();
-    }
-  }
-
-  private void askForMap() {
-    mapAskedAt = clock.monotonicNanos();
-    nodes.askForMap();
+    current.onAnnounced(node, epoch);
   }
 
   @Override
@@ -509,7 +342,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public long epoch() {
-    return table.slotsEpoch();
+    return table().slotsEpoch();
   }
 
   @Override
@@ -531,7 +364,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public boolean keepReplies(int group, long session, long batch) {
-    if (table.map().version() < ClusterVersion.TRANSACTIONS) {
+    if (current.map().version() < ClusterVersion.TRANSACTIONS) {
       return false;
     }
     lateReplies.keepReplies(group, session, batch);
@@ -550,9 +383,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public void mapIsStale() {
-    if (clock.monotonicNanos() - mapAskedAt > MAP_PAUSE_NANOS) {
-      askForMap();
-    }
+    current.onStale();
   }
 
   ReplyArena replyArena() {
@@ -603,7 +434,7 @@ public final class ClusterClient implements NodeSender {
     wake.run();
     GroupLink link = groups.find(leaderInfo.group());
     if (leaderInfo.group() == GroupInfo.META) {
-      changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
+      admin.changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       mapIsStale(); // the former leader may have ended before it sent its last change
     } else if (link != null) {
       link.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
@@ -612,39 +443,15 @@ public final class ClusterClient implements NodeSender {
         reserveRound.onLeader(leaderInfo.group(), link.leader());
         reserved.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       }
-    } else if ((table == null || leaderInfo.group() >= table.map().nextGroup())
+    } else if ((table() == null || leaderInfo.group() >= current.map().nextGroup())
         && early.size() < EARLY_MAX) {
       early.add(leaderInfo);
     }
   }
 
-  void onStatus(int node, NodeStatus.Part part) {
-    wake.run();
-    statusCollector.onPart(node, part);
-    totalsCollector.onPart(node, part);
-  }
-
-  void onChangeReply(int node, AdminReply reply) {
-    wake.run();
-    changes.onReply(node, reply, clock.monotonicNanos());
-  }
-
-  void onFaultReply(int node, FaultReply reply) {
-    wake.run();
-    faults.onReply(node, reply);
-  }
-
-  void onBackupReply(int node, BackupReply reply) {
-    wake.run();
-    backups.onReply(node, reply);
-  }
-
   void onNodeUp(NodeLink node) {
     wake.run();
-    // Without a map each answer is a whole one, so only the first few nodes are asked.
-    if (table != null || nodes.up() <= FIRST_MAP_SOURCES) {
-      node.askForMap();
-    }
+    current.onNodeUp(node);
     for (GroupLink link : List.copyOf(groups.busy())) {
       link.onNodeUp(node.node(), clock.monotonicNanos());
     }
@@ -652,14 +459,10 @@ public final class ClusterClient implements NodeSender {
 
   void onNodeDown(NodeLink node) {
     wake.run();
-    statusCollector.onDown(node.node());
-    totalsCollector.onDown(node.node());
+    admin.onNodeDown(node.node());
     reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());
-    changes.onNodeDown(node.node(), clock.monotonicNanos());
-    backups.onNodeDown(node.node());
-    downloads.onNodeDown(node.node());
-    pauses.onBroken(node.node());
+    transfers.onNodeDown(node.node());
     for (GroupLink link : groups.all()) {
       link.onNodeDown(node.node(), clock.monotonicNanos());
     }
@@ -667,27 +470,20 @@ public final class ClusterClient implements NodeSender {
 
   /** A newer map. */
   void follow(ClusterMap map) {
-    if (table == null || !table.map().groups().equals(map.groups())) {
-      log.info(
-          "map of epoch {}: {} groups on {} nodes",
-          map.epoch(),
-          map.groups().size(),
-          map.nodes().size());
-    }
-    RouteTable before = table;
-    table = before == null ? new RouteTable(map) : before.next(map);
+    RouteTable before = table();
+    RouteTable table = current.replace(map);
     if (before == null
         || !map.hasSamePlaces(before.map())
         || map.version() != before.map().version()) {
       finder.follow(map.nodes());
       nodes.follow(map, ownNode);
-      changes.replicas(RouteTable.nodesOf(map.group(GroupInfo.META)));
+      admin.changes.replicas(RouteTable.nodesOf(map.group(GroupInfo.META)));
     }
     groups.follow(map);
     demand.follow(map);
     reads.follow(map);
     if (before != null && before.slotsEpoch() != table.slotsEpoch()) {
-      holdMovedSlots(before);
+      holdMovedSlots(before, table);
     }
     List<LeaderInfo> waited = List.copyOf(early);
     early.clear();
@@ -704,7 +500,7 @@ public final class ClusterClient implements NodeSender {
   }
 
   /** New commands for a moved slot must not overtake those in flight to its former group. */
-  private void holdMovedSlots(RouteTable before) {
+  private void holdMovedSlots(RouteTable before, RouteTable table) {
     if (before.map().rules().revision() != table.map().rules().revision()) {
       Arrays.stream(groups.all()).forEach(slotBarrier::beginAll);
       Arrays.stream(table.groups()).forEach(group -> reads.came(group, table.slotsEpoch()));
@@ -722,5 +518,10 @@ public final class ClusterClient implements NodeSender {
     for (NodeLink node : nodes.all()) {
       node.close();
     }
+  }
+
+  @Override
+  public String outcomeKey() {
+    return table() == null ? "" : table().map().settings().outcomeKey();
   }
 }

@@ -181,7 +181,7 @@ final class Downloads {
     for (Download each : List.copyOf(downloads)) {
       if (each.bytes.length == 0) {
         begin(each, now);
-      } else if (cluster.isPaused(each.source.node(), now)) {
+      } else if (cluster.transfers().isPaused(each.source.node(), now)) {
         each.heardAt = now;
       } else if (now - each.heardAt > cluster.deadline()) {
         lost(each);

@@ -10,12 +10,9 @@ import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.net.PeerTarget;
-import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminRequest;
-import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
-import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
@@ -230,23 +227,16 @@ final class NodeLink implements PeerHandler {
   public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
     switch (kind) {
       case Frame.REPLY -> onReplies(body);
-      case Frame.REPLY_PIECE -> clusterClient.onReplyPiece(node, body);
-      case Frame.PAUSE -> clusterClient.onPause(node, Frame.message(PeerPauses.Pause.class, body));
+      case Frame.REPLY_PIECE -> clusterClient.transfers().onReplyPiece(node, body);
+      case Frame.PAUSE ->
+          clusterClient.transfers().onPause(node, Frame.message(PeerPauses.Pause.class, body));
       case Frame.LEADER_INFO -> {
         reportsLeaders = true;
         Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
       }
       case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);
-      case Frame.STATUS -> clusterClient.onStatus(node, Frame.message(NodeStatus.Part.class, body));
-      case Frame.CHANGE_REPLY ->
-          clusterClient.onChangeReply(node, Frame.message(AdminReply.class, body));
-      case Frame.FAULT_REPLY ->
-          clusterClient.onFaultReply(node, Frame.message(FaultReply.class, body));
-      case Frame.BACKUP_REPLY ->
-          clusterClient.onBackupReply(node, Frame.message(BackupReply.class, body));
-      default ->
-          throw new IllegalArgumentException("a frame of kind " + kind + " is not for routers");
+      default -> clusterClient.admin().onFrame(node, kind, body);
     }
   }
 

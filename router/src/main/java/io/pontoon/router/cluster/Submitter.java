@@ -19,6 +19,14 @@ public interface Submitter {
    */
   String submit(int group, CommandSpec spec, Args args, ReplySink sink, int flags);
 
+  /**
+   * As {@link #submit}, for a read. Its sink gets {@link ReplySink#onUnchanged} if the group finds
+   * that its keys have not changed since before it was sent.
+   */
+  default String submitMarked(int group, CommandSpec spec, Args args, ReplySink sink) {
+    return submit(group, spec, args, sink, 0);
+  }
+
   /** Whether replies are to be in RESP3. */
   default boolean resp3() {
     return false;

@@ -71,7 +71,7 @@ public final class ConsoleState {
       return latest;
     }
     CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
-    loop.clusterClient().askStatus(status::complete);
+    loop.clusterClient().admin().askStatus(status::complete);
     latestAt = loop.now();
     latest = status.thenCombine(askController(), this::toJson);
     return latest;
@@ -85,6 +85,7 @@ public final class ConsoleState {
     if (!isAsking && loop.clusterClient().table() != null) {
       isAsking = true;
       loop.clusterClient()
+          .admin()
           .askForChange(
               List.of("REBALANCE", "STATUS"),
               true,

@@ -24,8 +24,6 @@ enum CrossGroupPath {
   TRANSACTION,
   /** A read at all leaders at once, checked to show one moment. */
   SNAPSHOT_READ,
-  /** The values are fetched by a snapshot read, and one group computes the reply. */
-  SNAPSHOT_GATHER,
   /** Independent parts, which are not atomic together. */
   SPLIT,
   /** The error CROSSSLOT. */
@@ -72,8 +70,8 @@ enum CrossGroupPath {
       case STRONG, RELAXED ->
           switch (spec.across()) {
             case TRANSACTION, STREAMS -> SNAPSHOT_READ;
-            case SPLIT -> origin == Origin.STRONG && !spec.isInternal() ? SNAPSHOT_READ : null;
-            case GATHER -> origin == Origin.STRONG ? SNAPSHOT_GATHER : null;
+            case SPLIT, GATHER ->
+                origin == Origin.STRONG && !spec.isInternal() ? SNAPSHOT_READ : null;
             default -> null;
           };
     };

@@ -54,6 +54,7 @@ public final class Dispatcher implements CommandDispatcher {
   private final BlockingCommands blocking;
   private final NumberedWrites numberedWrites;
   private final Transactions transactions;
+  private final Outcomes outcomes;
   private final ReadingForms readingForms;
   private final LargeCommands large;
   private final CompoundCommand compound;
@@ -91,7 +92,7 @@ public final class Dispatcher implements CommandDispatcher {
     TransactionCoordinator coordinator = new TransactionCoordinator(table, loop, randomness);
     this.routing = new GroupRouting(facts, loop, gate, handlers, fanOut, coordinator, randomness);
     BackupCommands backups = new BackupCommands(table, loop, coordinator.endings());
-    Outcomes outcomes = new Outcomes(table, loop);
+    this.outcomes = new Outcomes(table, loop);
     this.levels = new ConsistencyCommand(loop);
     this.blocking = new BlockingCommands(table, loop, routing, outcomes::follow, randomness);
     this.numberedWrites =
@@ -304,6 +305,7 @@ public final class Dispatcher implements CommandDispatcher {
   public void onTimer(long now) {
     blocking.late().onTimer(now);
     numberedWrites.onTimer(now);
+    outcomes.onTimer(now);
   }
 
   @Override

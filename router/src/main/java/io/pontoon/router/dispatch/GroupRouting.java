@@ -76,7 +76,7 @@ final class GroupRouting implements Routing {
     this.scripts =
         new ScriptCommands(
             table, loop, this, pipelines, coordinator, randomness, facts.isNodePort());
-    this.snapshotReads = new SnapshotReads(table, loop, fanOut, this::lock);
+    this.snapshotReads = new SnapshotReads(table, fanOut, this::lock);
   }
 
   Pipelines pipelines() {
@@ -260,15 +260,21 @@ final class GroupRouting implements Routing {
       case BOUNCE -> request.answer(CrossGroupPath.bounceReply(spec));
       case TRANSACTION -> runAcross(request);
       case SNAPSHOT_READ -> snapshotRead(request.keep());
-      case SNAPSHOT_GATHER ->
-          snapshotReads.runGathered(session, spec, request.args().copy(), request.reply());
       case SPLIT -> fanOut.split(spec, request.args(), session, request.reply());
       case REJECT -> request.fail(KeyGroups.crossSlot(table.byId(request.reply().command)));
     }
   }
 
+  /** Groups mark changes only from the version of runs on; before that the keys are locked. */
   private void snapshotRead(Request own) {
-    if (!snapshotReads.tryRun(own.session(), own.spec(), own.args(), own.reply())) {
+    ClientSession session = own.session();
+    Level level = session.consistency().level();
+    // Lagging replicas share no moment, and a transaction would not wait for all voters.
+    boolean sent =
+        (level == Level.ANY || level == Level.SESSION || (level == Level.ALL && !hasRuns()))
+            ? snapshotReads.tryEachGroup(session, own.spec(), own.args(), own.reply())
+            : hasRuns() && snapshotReads.tryRun(session, own.spec(), own.args(), own.reply());
+    if (!sent) {
       runAcross(own);
     }
   }

@@ -47,7 +47,7 @@ final class LargeCommands {
         || client.transaction().queues(request.spec())) {
       return null;
     }
-    String tooLarge = loop.clusterClient().sizeRefusal(CommandCodec.sizeBound(args));
+    String tooLarge = loop.clusterClient().transfers().sizeRefusal(CommandCodec.sizeBound(args));
     if (tooLarge != null) {
       return tooLarge;
     }

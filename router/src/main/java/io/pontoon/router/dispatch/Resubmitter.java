@@ -81,7 +81,7 @@ final class Resubmitter implements Rerouter, Submitter {
           coordinator.run(new Rerouted(clusterClient, resp3()), spec, args.copy(), now, sink);
       case SPLIT -> fanOut.split(spec, args, this, sink);
       case REJECT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
-      case SNAPSHOT_READ, SNAPSHOT_GATHER -> throw new AssertionError(origin);
+      case SNAPSHOT_READ -> throw new AssertionError(origin);
     }
   }
 
@@ -118,10 +118,12 @@ final class Resubmitter implements Rerouter, Submitter {
                   sink,
                   now,
                   current.deadline());
-    } else if (current.large() != null && clusterClient.isSplit(parts)) {
+    } else if (current.large() != null && clusterClient.transfers().isSplit(parts)) {
       added =
           link != null
-              && clusterClient.upload(link, spec.id(), all, parts, sink, current.deadline());
+              && clusterClient
+                  .transfers()
+                  .upload(link, spec.id(), all, parts, sink, current.deadline());
     } else {
       added =
           link != null

@@ -161,6 +161,21 @@ public final class ClientQuota {
     return null;
   }
 
+  /** The bytes that the user's private keyspace may take; 0 for no limit. */
+  public long memoryMax() {
+    return user == null ? 0 : user.quota.memory();
+  }
+
+  /** Counts a command that the memory quota refuses, and returns its error. */
+  public String memoryReached() {
+    meters.reached(Scope.USER, Limit.MEMORY);
+    return "OOM command not allowed when the keyspace of "
+        + user
+        + " exceeds its memory quota of "
+        + memoryMax()
+        + " bytes; delete keys, or raise limit.user.memory";
+  }
+
   /** The connection has ended. */
   public void close() {
     setUnread(0);

@@ -6,5 +6,6 @@ enum Limit {
   BYTES,
   CONNECTIONS,
   OUTPUT,
-  TIME
+  TIME,
+  MEMORY
 }

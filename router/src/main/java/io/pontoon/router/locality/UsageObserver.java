@@ -175,7 +175,7 @@ public final class UsageObserver {
       List<List<String>> reports = SlotUsage.toReports(usages);
       for (List<String> words : reports.subList(0, Math.min(REPORTS_MAX, reports.size()))) {
         unanswered++;
-        cluster.askForChange(words, false, result -> unanswered--);
+        cluster.admin().askForChange(words, false, result -> unanswered--);
       }
     }
   }

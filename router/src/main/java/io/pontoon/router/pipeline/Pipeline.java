@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of one connection, in the order sent. One run of them is in flight at a time, and it
- * begins when all earlier commands of the connection have their replies. What arrives meanwhile
- * makes up the next run. Used on the connection's loop.
+ * The steps of one connection, in the order sent. A run of them begins when all earlier commands of
+ * the connection have their replies, or behind a run whose keys are reserved. What arrives
+ * meanwhile makes up the next run. Used on the connection's loop.
  */
 @NullMarked
 final class Pipeline implements CommandQueue {
@@ -26,20 +26,23 @@ final class Pipeline implements CommandQueue {
 
   final ClientContext client;
 
-  /** The first {@link #run} of them are in flight. */
+  /** Those of the runs in flight are first, except for {@link #unsent} ones. */
   final ArrayList<Step> steps = new ArrayList<>(0);
 
   final Linger linger;
   private final Pipelines pipelines;
   private long bytes;
-  private int run;
-  private int awaited;
+
+  /** The oldest run in flight, and the one that was sent behind it. */
+  private @Nullable Run run;
+
+  private @Nullable Run next;
+
+  /** The steps in front of {@link #run} that the run before it has left. */
+  private int unsent;
 
   /** Whether it is in its loop's list of pipelines to look at. */
   boolean scheduled;
-
-  /** The round of its run in flight, if that is a reserved one. */
-  ReservedRuns.@Nullable Sent round;
 
   /** The round of its run in flight, if that was deferred before. */
   DeferredRuns.@Nullable Round retry;
@@ -75,7 +78,7 @@ final class Pipeline implements CommandQueue {
     step.pipeline = this;
     steps.add(step);
     count(step, 1);
-    if (run == 0) {
+    if (run == null || mayFollow()) {
       pipelines.schedule(this);
     }
   }
@@ -108,18 +111,18 @@ final class Pipeline implements CommandQueue {
       hasTimedOut = true;
       silent.set(Math.max(0, lastGroup));
     }
-    if (run == 0 && !steps.isEmpty()) {
+    if (run == null && !steps.isEmpty()) {
       pipelines.schedule(this);
     }
   }
 
   /** Whether a run can begin. Drops the steps of a client that has been disconnected. */
   boolean isReady() {
-    if (run == 0 && client.isClosed()) {
+    if (run == null && client.isClosed()) {
       steps.forEach(step -> count(step, -1));
       steps.clear();
     }
-    return run == 0
+    return run == null
         && !steps.isEmpty()
         && client.replies().isNext(steps.getFirst().request.reply().whole());
   }
@@ -163,17 +166,68 @@ final class Pipeline implements CommandQueue {
     return first;
   }
 
-  /** The first {@code count} steps are sent; {@link #landed} follows {@code replies} times. */
-  void begin(int count, int replies) {
-    run = count;
-    awaited = replies;
+  /** Whether the steps behind the run in flight should be sent now. */
+  boolean mayFollow() {
+    return run != null
+        && run.mayBeFollowed
+        && next == null
+        && unsent == 0
+        && !hasTimedOut
+        && !client.isClosed()
+        && Linger.overlaps(run.count, steps.size() - run.count);
+  }
+
+  /** Has the waiting steps sent if they {@link #mayFollow}. */
+  void offerNextRun() {
+    if (mayFollow()) {
+      pipelines.schedule(this);
+    }
+  }
+
+  /** The steps that are in no run, if it {@link #mayFollow}. */
+  List<Step> waiting() {
+    return run == null ? steps : steps.subList(run.count, steps.size());
+  }
+
+  /** The run in flight cannot be followed by the steps that wait. */
+  void awaitRun() {
+    if (run != null) {
+      run.mayBeFollowed = false;
+    }
+  }
+
+  /** The next {@code count} steps are sent; {@link Run#landed} follows {@code replies} times. */
+  Run begin(int count, int replies) {
+    Run begun = new Run(this, count, replies);
+    int first = run == null ? 0 : run.count;
+    for (int i = 0; i < count; i++) {
+      steps.get(first + i).run = begun;
+    }
+    if (run == null) {
+      run = begun;
+    } else {
+      run.mayBeFollowed = false;
+      next = begun;
+    }
     mayReserve = true;
+    return begun;
+  }
+
+  int firstStepOf(Run of) {
+    return unsent + (run == null || run.equals(of) ? 0 : run.count);
+  }
+
+  /** Whether an earlier step must be sent again, so that no further one should be sent. */
+  boolean hasUnsent() {
+    return unsent > 0;
   }
 
   /** A group has neither executed nor refused a step. */
   void notTried(Step step) {
     mayReserve &= !step.equals(steps.getFirst());
-    landed();
+    if (step.run != null) {
+      step.run.mayBeFollowed = false;
+    }
   }
 
   /** A group has left the first step for a later log entry. */
@@ -184,13 +238,7 @@ final class Pipeline implements CommandQueue {
   }
 
   boolean isRunning() {
-    return run > 0;
-  }
-
-  /** A step of the run is not sent with it, but by {@link Step#finish}. */
-  void followsRun(Step step) {
-    step.finishes = true;
-    landed();
+    return run != null;
   }
 
   /** A step is about to get an error. */
@@ -198,35 +246,37 @@ final class Pipeline implements CommandQueue {
     lastGroup = step.group;
   }
 
-  /** A step of the run, or a {@link ReadRun} as a whole, has its result. */
-  void landed() {
-    if (--awaited > 0) {
-      return;
+  /** Some run has all its results. Runs end in their order. */
+  void ended() {
+    while (run != null && run.awaited == 0) {
+      end(run);
     }
-    for (int i = 0; i < run && (steps.get(i).done || steps.get(i).finishes); i++) {
-      if (steps.get(i).finishes) {
-        steps.get(i).done = true;
-        steps.get(i).finish();
-      }
-    }
-    if (round != null) {
-      round.runs--;
-      round = null;
-    }
-    linger.landed(run, steps.size());
-    remove(run);
-    run = 0;
-    if (retry != null || deferredBy > 0) {
+    if (run == null && (retry != null || deferredBy > 0)) {
       pipelines.deferred.landed(this, deferredBy);
       deferredBy = 0;
     }
-    if (!steps.isEmpty()) {
+    if (run == null ? !steps.isEmpty() : mayFollow()) {
       pipelines.schedule(this);
     }
   }
 
-  /** Removes those of the first {@code count} steps that are done. */
-  private void remove(int count) {
+  private void end(Run ended) {
+    int count = unsent + ended.count;
+    for (int i = 0; i < count && (steps.get(i).done || steps.get(i).finishes); i++) {
+      if (steps.get(i).finishes && !steps.get(i).done) {
+        steps.get(i).done = true;
+        steps.get(i).finish();
+      }
+    }
+    linger.landed(ended.count, steps.size());
+    int kept = remove(count);
+    run = next;
+    next = null;
+    unsent = run == null ? 0 : kept;
+  }
+
+  /** Removes those of the first {@code count} steps that are done; returns how many stay. */
+  private int remove(int count) {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Step step = steps.get(i);
@@ -241,5 +291,6 @@ final class Pipeline implements CommandQueue {
     } else {
       steps.subList(kept, count).clear();
     }
+    return kept;
   }
 }

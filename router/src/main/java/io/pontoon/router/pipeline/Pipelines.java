@@ -30,6 +30,7 @@ public final class Pipelines {
   private final FanOut fanOut;
   private final TransactionCoordinator coordinator;
   private final ReservedRuns reserved;
+  private final HeldReads held;
   private final RunPlan plan = new RunPlan();
 
   /** Pipelines that may be able to begin a run. */
@@ -49,6 +50,7 @@ public final class Pipelines {
     this.fanOut = fanOut;
     this.coordinator = coordinator;
     this.reserved = new ReservedRuns(loop);
+    this.held = new HeldReads(loop);
     this.deferred = new DeferredRuns(loop, this::start);
   }
 
@@ -96,6 +98,8 @@ public final class Pipelines {
         && !pipeline.failOverdue(cluster, loop.now())) {
       coordinator.endings().sendCommits();
       begin(pipeline, loop.now());
+    } else if (pipeline.mayFollow()) {
+      follow(pipeline, loop.now());
     }
   }
 
@@ -116,10 +120,38 @@ public final class Pipelines {
     observe(pipeline);
     switch (plan.kind) {
       case ALONE -> alone(pipeline);
-      case READS -> new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit)).send(fanOut);
+      case READS ->
+          new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit), held).send(fanOut);
       case GROUP -> toGroup(pipeline, plan.count);
       case TRANSACTION -> asTransaction(pipeline, plan.count, now);
       case RESERVED -> reserve(pipeline, plan.count, now);
+    }
+  }
+
+  /** Sends a second run behind one whose keys are reserved. */
+  private void follow(Pipeline pipeline, long now) {
+    List<Step> steps = pipeline.waiting();
+    int limit = runLimit(pipeline);
+    plan.choose(steps, limit, cluster.table(), pipeline.client.areRepliesShort(), true);
+    boolean isSingle =
+        plan.kind == RunPlan.Kind.ALONE && steps.getFirst().group > 0 && steps.getFirst().isPlain();
+    boolean isForLog =
+        isSingle || plan.kind == RunPlan.Kind.GROUP || plan.kind == RunPlan.Kind.RESERVED;
+    boolean maySend =
+        isForLog
+            && limit == RunPlan.STEPS_MAX
+            && !pipeline.client.replies().hasUnqueuedBefore(steps.getFirst().request.reply());
+    int count = maySend ? reserved.independent(pipeline, plan.count) : 0;
+    GroupLink link = count == 0 ? null : cluster.link(steps.getFirst().group);
+    if (link == null) {
+      pipeline.awaitRun();
+      return;
+    }
+    coordinator.endings().sendCommits();
+    if (plan.kind != RunPlan.Kind.RESERVED || count == 1) {
+      toGroup(pipeline.begin(count, count + 1), link, CommandCodec.NO_WAIT);
+    } else {
+      reserve(pipeline, count, now);
     }
   }
 
@@ -191,8 +223,12 @@ public final class Pipelines {
       pipeline.scheduled = true;
       unreserved.add(pipeline);
     } else if (!reserved.add(pipeline, count, now)) {
-      pipeline.mayReserve = false;
-      begin(pipeline, now);
+      if (pipeline.isRunning()) {
+        pipeline.awaitRun();
+      } else {
+        pipeline.mayReserve = false;
+        begin(pipeline, now);
+      }
     }
   }
 
@@ -208,22 +244,26 @@ public final class Pipelines {
       pipeline.steps.getFirst().send(headFlags(pipeline));
       return;
     }
+    toGroup(pipeline.begin(count, count + 1), link, headFlags(pipeline));
+  }
+
+  private static void toGroup(Run run, GroupLink link, int headFlags) {
+    Step[] steps = run.steps().toArray(new Step[0]);
     int bytes = 0;
-    for (int i = 0; i < count; i++) {
-      bytes += pipeline.steps.get(i).bytes();
+    for (Step step : steps) {
+      bytes += step.bytes();
     }
     link.keepTogether(bytes);
-    pipeline.begin(count, count + 1);
-    for (int i = 0; i < count; i++) {
-      int flags = i == 0 ? headFlags(pipeline) : CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
-      Step step = pipeline.steps.get(i);
+    int flags = headFlags;
+    for (Step step : steps) {
       if (step.group == link.group()) {
         step.send(link, flags, false);
       } else {
-        pipeline.followsRun(step);
+        run.follows(step);
       }
+      flags = CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
     }
-    pipeline.landed();
+    run.landed();
   }
 
   private void asTransaction(Pipeline pipeline, int count, long now) {

@@ -1,17 +1,12 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
-import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.scatter.MarkedParts;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Pipelined reads, sent to all their leaders at once and checked afterwards. A read whose keys have
@@ -21,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class ReadRun {
+  /** A longer reply is not held, because copying it costs more than a socket write. */
+  private static final int HELD_BYTES_MAX = 1024;
+
   private final Pipeline pipeline;
+  private final HeldReads held;
+  private final Run run;
   private final Read[] reads;
   private int awaited;
+  private boolean isHolding = true;
 
   /** How many reads have been answered to the client, and how many may be. */
   private int delivered;
@@ -42,8 +43,10 @@ final class ReadRun {
     LATE
   }
 
-  ReadRun(Pipeline pipeline, int count) {
+  ReadRun(Pipeline pipeline, int count, HeldReads held) {
     this.pipeline = pipeline;
+    this.held = held;
+    this.run = pipeline.begin(count, 1);
     this.reads = new Read[count];
     this.awaited = count;
     this.valid = count;
@@ -53,11 +56,11 @@ final class ReadRun {
   }
 
   void send(FanOut fanOut) {
-    pipeline.begin(reads.length, 1);
     for (Read read : reads) {
       Request request = read.step.request;
       if (read.step.group == Step.SEVERAL) {
-        fanOut.split(request.spec(), request.args(), new Parts(read), read);
+        MarkedParts parts = new MarkedParts(request.session(), request.session()::read);
+        fanOut.split(request.spec(), request.args(), parts, read);
         continue;
       }
       String refused =
@@ -69,13 +72,15 @@ final class ReadRun {
   }
 
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
+    if (isHolding && (awaited == 1 || length > HELD_BYTES_MAX)) {
+      release();
+    } else if (isHolding && awaited == reads.length) {
+      held.add(this);
+    }
     read.state = state;
-    if (read.place == delivered) {
+    if (!isHolding && read.place == delivered) {
       deliver(read, from, offset, length);
-      while (delivered < valid && reads[delivered].state != State.AWAITED) {
-        byte[] reply = reads[delivered].reply;
-        deliver(reads[delivered], reply, 0, reply.length);
-      }
+      release();
     } else if (read.place < valid) {
       read.step.request.session().answered();
       read.reply = Arrays.copyOfRange(from, offset, offset + length);
@@ -83,7 +88,20 @@ final class ReadRun {
     if (--awaited == 0) {
       int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
       pipeline.readLimit = Math.clamp(limit, 2, RunPlan.STEPS_MAX);
-      pipeline.landed();
+      run.landed();
+    }
+  }
+
+  boolean isHolding() {
+    return isHolding;
+  }
+
+  /** Delivers the replies that are next in order, and holds no further ones. */
+  void release() {
+    isHolding = false;
+    while (delivered < valid && reads[delivered].state != State.AWAITED) {
+      byte[] reply = reads[delivered].reply;
+      deliver(reads[delivered], reply, 0, reply.length);
     }
   }
 
@@ -120,9 +138,6 @@ final class ReadRun {
     State state = State.AWAITED;
     byte[] reply = NONE;
 
-    /** For a read of several groups: whether all parts so far were unchanged. */
-    boolean partsUnchanged = true;
-
     Read(Step step, int place) {
       this.step = step;
       this.place = place;
@@ -140,7 +155,7 @@ final class ReadRun {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      boolean unchanged = step.group == Step.SEVERAL && partsUnchanged;
+      boolean unchanged = step.group == Step.SEVERAL; // else MarkedParts would have failed it
       arrived(this, unchanged ? State.UNCHANGED : State.LATE, from, offset, length);
     }
 
@@ -148,63 +163,8 @@ final class ReadRun {
     @Override
     public void onError(Failure failure) {
       byte[] error = failure.reply();
-      boolean moved = failure.is(Failure.Kind.SLOTS_MOVED) && step.group == Step.SEVERAL;
-      arrived(this, moved ? State.LATE : State.UNCHANGED, error, 0, error.length);
-    }
-  }
-
-  /** Sends the parts of a read of several groups, and notes whether any has met a change. */
-  private static final class Parts implements Submitter {
-    private final Read read;
-    private final ClientSession session;
-
-    Parts(Read read) {
-      this.read = read;
-      this.session = read.step.request.session();
-    }
-
-    @Override
-    public @Nullable String submit(
-        int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
-      return session.read(group, spec, args, new Part(read, sink));
-    }
-
-    @Override
-    public boolean resp3() {
-      return session.resp3();
-    }
-
-    @Override
-    public void settled(int group) {
-      throw new IllegalStateException("only reads are sent");
-    }
-
-    @Override
-    public void answered() {
-      session.answered();
-    }
-
-    @Override
-    public ClusterClient clusterClient() {
-      return session.clusterClient();
-    }
-  }
-
-  private record Part(Read read, ReplySink sink) implements ReplySink {
-    @Override
-    public void onUnchanged(byte[] from, int offset, int length) {
-      sink.onReply(from, offset, length);
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      read.partsUnchanged = false;
-      sink.onReply(from, offset, length);
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      sink.onError(failure);
+      boolean again = step.group == Step.SEVERAL && MarkedParts.mustRepeat(failure);
+      arrived(this, again ? State.LATE : State.UNCHANGED, error, 0, error.length);
     }
   }
 }

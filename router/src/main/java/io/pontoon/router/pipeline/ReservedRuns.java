@@ -42,6 +42,7 @@ final class ReservedRuns {
   private final List<Run> runs = new ArrayList<>();
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
+  private final KeyHashes inFlight = new KeyHashes(0);
 
   /** The groups that have got a step of the run that is being sent. */
   private final BitSet begun = new BitSet();
@@ -54,8 +55,6 @@ final class ReservedRuns {
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
   private boolean timerArmed;
-
-  private record Run(Pipeline pipeline, int count) {}
 
   /** A round whose commands have been sent. */
   static final class Sent {
@@ -93,8 +92,9 @@ final class ReservedRuns {
    * leaders of the first two are not ready for it.
    */
   boolean add(Pipeline pipeline, int count, long now) {
+    List<Step> steps = pipeline.waiting();
     int admitted = 0;
-    while (admitted < count && admits(pipeline.steps.get(admitted), now)) {
+    while (admitted < count && admits(steps.get(admitted), now)) {
       admitted++;
     }
     if (admitted < 2) {
@@ -102,17 +102,48 @@ final class ReservedRuns {
     }
     RouteTable routes = cluster.table();
     for (int i = 0; i < admitted; i++) {
-      Step step = pipeline.steps.get(i);
+      Step step = steps.get(i);
       Request keys = step.keys();
       for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
         round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()));
       }
       bytes += step.bytes();
     }
-    pipeline.begin(admitted, 1);
-    pipeline.linger.sent(pipeline.steps.size());
-    runs.add(new Run(pipeline, admitted));
+    if (!pipeline.isRunning()) {
+      pipeline.linger.sent(steps.size());
+    }
+    runs.add(pipeline.begin(admitted, 1));
     return true;
+  }
+
+  /**
+   * Returns how many of the first {@code count} waiting steps can be sent behind the run in flight.
+   * They must not use its keys: after a fault that run may be sent again.
+   */
+  int independent(Pipeline pipeline, int count) {
+    List<Step> waiting = pipeline.waiting();
+    inFlight.clear();
+    for (Step step : pipeline.steps.subList(0, pipeline.steps.size() - waiting.size())) {
+      Request keys = step.keys();
+      for (cursor.reset(keys.spec(), keys.args()); !step.done && cursor.next(); ) {
+        inFlight.add(access(step, keys.args()));
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      Step step = waiting.get(i);
+      if (!step.isCertain()
+          || step.mayFollowRun()
+          || (i == 0 && step.isDeferrable() && step.isPlain())) {
+        return i;
+      }
+      Request keys = step.keys();
+      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
+        if (inFlight.conflicts(access(step, keys.args()))) {
+          return i;
+        }
+      }
+    }
+    return count;
   }
 
   private boolean admits(Step step, long now) {
@@ -151,8 +182,9 @@ final class ReservedRuns {
     sent.add(these);
     boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
     for (Run run : runs) {
-      run.pipeline().round = these;
-      send(run.pipeline(), complete ? run.count() : reserved(run));
+      run.round = these;
+      int count = complete ? run.count : reserved(run);
+      send(run, run.pipeline.hasUnsent() ? 0 : count);
     }
     round.finish(now);
     runs.clear();
@@ -162,8 +194,9 @@ final class ReservedRuns {
 
   /** Returns how many steps at the start of the run have all their keys. */
   private int reserved(Run run) {
-    for (int i = 0; i < run.count(); i++) {
-      Step step = run.pipeline().steps.get(i);
+    List<Step> steps = run.steps();
+    for (int i = 0; i < run.count; i++) {
+      Step step = steps.get(i);
       if (step.route(cluster.table()) != step.group) {
         return i;
       }
@@ -174,23 +207,30 @@ final class ReservedRuns {
         }
       }
     }
-    return run.count();
+    return run.count;
   }
 
-  private void send(Pipeline pipeline, int count) {
-    pipeline.begin(count, count + 1);
+  private void send(Run run, int count) {
+    Pipeline pipeline = run.pipeline;
+    int first = pipeline.firstStepOf(run);
+    run.mayBeFollowed =
+        count == run.count
+            && pipeline.steps.get(first + count - 1).request.reply().whole().delay == null;
+    run.count = count;
+    run.awaited = count + 1;
     pipeline.mayReserve = count > 0;
     begun.clear();
     for (int i = 0; i < count; i++) {
-      Step step = pipeline.steps.get(i);
+      Step step = pipeline.steps.get(first + i);
       if (step.mayFollowRun()) {
-        pipeline.followsRun(step);
+        run.follows(step);
         continue;
       }
       int flags = CommandCodec.NO_WAIT | (begun.get(step.group) ? CommandCodec.FOLLOWS : 0);
       begun.set(step.group);
       step.send(round.link(step.group), flags, true);
     }
-    pipeline.landed();
+    run.landed();
+    pipeline.offerNextRun();
   }
 }

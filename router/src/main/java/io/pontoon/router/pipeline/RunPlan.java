@@ -62,8 +62,10 @@ final class RunPlan {
     consider(Kind.READS, reads);
     if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
       consider(Kind.GROUP, trimReads(steps, ofOneGroup(steps, routed)));
-      consider(Kind.RESERVED, mayReserve ? trimReads(steps, certain(steps, routed)) : 0);
-      consider(Kind.TRANSACTION, shortReplies ? joined(steps, routed) : 0);
+      consider(
+          Kind.RESERVED,
+          mayReserve && count < routed ? trimReads(steps, certain(steps, routed)) : 0);
+      consider(Kind.TRANSACTION, shortReplies && count < routed ? joined(steps, routed) : 0);
     }
     if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
       kind = Kind.ALONE;
@@ -83,6 +85,9 @@ final class RunPlan {
     long bytes = 0;
     for (int i = 0; i < Math.min(limit, steps.size()); i++) {
       Step step = steps.get(i);
+      if (i > 0 && steps.get(i - 1).request.reply().hasUnqueuedBefore(step.request.reply())) {
+        return i; // that read could otherwise see this step's write
+      }
       step.group = step.goesAlone || step.finishes ? Step.ALONE : step.route(routes);
       if (step.group == Step.ALONE) {
         return i;

@@ -32,6 +32,9 @@ public abstract class Step implements ReplySink {
 
   @Nullable Pipeline pipeline;
 
+  /** The run in which it was last sent. */
+  @Nullable Run run;
+
   /** The result of the last {@link #route}. */
   int group;
 
@@ -207,6 +210,7 @@ public abstract class Step implements ReplySink {
       } else {
         pipeline().notTried(this);
       }
+      run().landed();
       return;
     }
     Result result = take(from, offset, length);
@@ -215,7 +219,8 @@ public abstract class Step implements ReplySink {
     if (finishes) {
       request.session().answered();
     }
-    pipeline().landed();
+    run().mayBeFollowed &= done;
+    run().landed();
   }
 
   @Override
@@ -223,6 +228,7 @@ public abstract class Step implements ReplySink {
     settle();
     if (failure.is(Failure.Kind.SLOTS_MOVED)) {
       pipeline().notTried(this);
+      run().landed();
       return;
     }
     done = true;
@@ -231,7 +237,7 @@ public abstract class Step implements ReplySink {
       request.session().wrote(request.reply(), group);
     }
     request.reply().onError(failure(failure));
-    pipeline().landed();
+    run().landed();
   }
 
   private Pipeline pipeline() {
@@ -239,5 +245,12 @@ public abstract class Step implements ReplySink {
       throw new IllegalStateException("the step is in no pipeline");
     }
     return pipeline;
+  }
+
+  private Run run() {
+    if (run == null) {
+      throw new IllegalStateException("the step is in no run");
+    }
+    return run;
   }
 }

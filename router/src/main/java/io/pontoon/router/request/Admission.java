@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.limit.ClientQuota;
+import io.pontoon.router.limit.KeyspaceUsage;
 import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.limit.LoadShedder;
 import io.pontoon.router.limit.RateLimitReply;
@@ -22,6 +23,7 @@ public final class Admission {
   private final List<ClientContext> connections;
 
   private final CommandTable table;
+  private final KeyspaceUsage keyspaces;
 
   /** {@code connections}: the loop's own list. */
   Admission(Limiter.ForLoop limiter, CommandTable table, List<ClientContext> connections) {
@@ -29,10 +31,15 @@ public final class Admission {
     this.hasQuotas = limiter.hasQuotas();
     this.connections = connections;
     this.table = table;
+    this.keyspaces = new KeyspaceUsage(table);
   }
 
   public Limiter.ForLoop limiter() {
     return limiter;
+  }
+
+  KeyspaceUsage keyspaces() {
+    return keyspaces;
   }
 
   boolean hasQuotas() {

@@ -84,10 +84,11 @@ public final class ClientAdmission {
       client.closeWhenWritten();
       return tooMany;
     }
-    long bytes = 0;
-    for (int i = 0; i < args.count(); i++) {
-      bytes += args.length(i);
+    String full = mayRepeat() ? null : memoryRefusal(spec, args);
+    if (full != null) {
+      return full;
     }
+    long bytes = bytes(args);
     if (!spec.has(Trait.NEVER_RATE_LIMITED) && !mayRepeat()) {
       return quota.admit(bytes, loop.now()) ? null : ClientQuota.RATE_LIMITED;
     }
@@ -97,6 +98,26 @@ public final class ClientAdmission {
       loop.later(delay, () -> delayed = false);
     }
     return null;
+  }
+
+  private static long bytes(Args args) {
+    long bytes = 0;
+    for (int i = 0; i < args.count(); i++) {
+      bytes += args.length(i);
+    }
+    return bytes;
+  }
+
+  /** The error for a command that needs memory while the user's keyspace is full; else null. */
+  public String memoryRefusal(CommandSpec spec, Args args) {
+    long limit = quota.memoryMax();
+    if (limit == 0 || !spec.has(CommandSpec.Flag.DENYOOM) || client.state().keyspace() == null) {
+      return null;
+    }
+    String keyspace = client.state().permissions().keyspace();
+    return admission.keyspaces().admit(keyspace, limit, bytes(args), loop.now())
+        ? null
+        : quota.memoryReached();
   }
 
   /** A write that is sent again may have been executed: no error may say that it was not. */

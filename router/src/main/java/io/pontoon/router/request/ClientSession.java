@@ -157,7 +157,9 @@ public final class ClientSession implements Submitter {
     return toLeader(link, spec, args, sink, flags(spec, more), !spec.isWrite());
   }
 
-  /** As {@link #submit}, for a read at level STRONG or QUORUM whose changed keys are marked. */
+  /**
+   * As {@link #submit}, for a read at level STRONG, QUORUM or ALL whose changed keys are marked.
+   */
   public String read(int group, CommandSpec spec, Args args, ReplySink sink) {
     GroupLink link = clusterClient().link(group);
     if (takesReplica(spec) && link != null) {
@@ -170,6 +172,14 @@ public final class ClientSession implements Submitter {
       link.markChanges();
     }
     return refused;
+  }
+
+  /** A read behind a write of this client takes a place in the log, where nothing is marked. */
+  @Override
+  public String submitMarked(int group, CommandSpec spec, Args args, ReplySink sink) {
+    return mayFollowWrites(group)
+        ? submit(group, spec, args, sink, 0)
+        : read(group, spec, args, sink);
   }
 
   /** The reply is about to get the result of a write to this group. */
@@ -223,9 +233,10 @@ public final class ClientSession implements Submitter {
       return "CLUSTERDOWN Hash slot not served";
     }
     int size = CommandCodec.sizeBound(args);
-    boolean split = size > clusterClient().large().largeFrom() && clusterClient().isSplit(args);
+    boolean split =
+        size > clusterClient().large().largeFrom() && clusterClient().transfers().isSplit(args);
     if (size > ClientBatch.COMMAND_MAX && !split) {
-      return clusterClient().sizeRefusal(size);
+      return clusterClient().transfers().sizeRefusal(size);
     }
     int group = link.group();
     boolean write = spec.isWrite();
@@ -233,7 +244,7 @@ public final class ClientSession implements Submitter {
     ReplySink to = write ? loop.cachedReads().afterWrite(spec, args, sink) : sink;
     boolean ordered = write || behindWrites;
     if (split
-        ? !clusterClient().upload(link, spec.id(), flags, args, to, null)
+        ? !clusterClient().transfers().upload(link, spec.id(), flags, args, to, null)
         : !link.add(spec.id(), all, ordered, pending.readsOf(group), args, to, loop.now())) {
       return busy(group);
     }

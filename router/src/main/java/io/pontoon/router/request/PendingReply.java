@@ -76,6 +76,20 @@ public final class PendingReply implements ReplySink {
     parts = sink;
   }
 
+  /**
+   * Whether a command from this one up to {@code later} is in flight outside the client's queue, as
+   * a read at {@code ANY} is. This one must have no reply yet.
+   */
+  public boolean hasUnqueuedBefore(PendingReply later) {
+    long end = later.whole().number;
+    for (PendingReply each = whole(); each != null && each.number < end; each = each.next) {
+      if (!each.answered && !each.queued) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether its reply is long and fills an array, which then is its own. */
   public boolean isLong() {
     return isLong(reply, length);

@@ -72,6 +72,11 @@ public final class ReplyQueue {
     return pendingReply == frontier;
   }
 
+  /** See {@link PendingReply#hasUnqueuedBefore}. */
+  public boolean hasUnqueuedBefore(PendingReply later) {
+    return frontier != null && frontier.hasUnqueuedBefore(later);
+  }
+
   /** Null when all have their replies. */
   PendingReply firstUnanswered() {
     return frontier;

@@ -203,6 +203,9 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       usage.onTimer(now);
       clusterClient.onTimer(now);
       admission.onTimer(now);
+      if (admission.hasQuotas() && admission.keyspaces().measure(clusterClient, now)) {
+        wake();
+      }
       counters.sample(now);
       fronts.forEach(front -> front.onTimer(now));
       loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);

@@ -85,18 +85,8 @@ public final class FanOut {
     parts.gather(replies -> finish(spec, replies, split.partOfKey(), sink), sink::onError);
   }
 
-  /** Fetches what keys hold: their names, then who gets the values in an array. */
-  @FunctionalInterface
-  interface Gatherer {
-    void gather(Args keys, ReplySink values);
-  }
-
-  private void gather(CommandSpec spec, Args args, Submitter submitter, ReplySink sink) {
-    gather(spec, args, submitter, sink, (keys, values) -> split(gather, keys, submitter, values));
-  }
-
   /** Has one group compute a read whose keys lie in several; {@code args} are kept. */
-  void gather(CommandSpec spec, Args args, Submitter submitter, ReplySink sink, Gatherer gatherer) {
+  private void gather(CommandSpec spec, Args args, Submitter submitter, ReplySink sink) {
     ClusterClient client = submitter.clusterClient();
     int flags = submitter.resp3() ? CommandCodec.RESP3 : 0;
     int group = 0;
@@ -128,7 +118,7 @@ public final class FanOut {
             sink.onError(failure);
           }
         };
-    gatherer.gather(keys, gathered);
+    split(gather, keys, submitter, gathered);
   }
 
   /** The command with the values of an array reply; null when that is too much. */

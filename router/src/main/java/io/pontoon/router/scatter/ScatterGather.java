@@ -4,7 +4,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ScatterGather {
-  /** Two clocks may differ by this part in their rates: well above the default of leases. */
-  private static final int DRIFT_PART = 4;
-
   private final List<Part> parts = new ArrayList<>();
   private Runnable finish = () -> {};
 
@@ -35,30 +31,10 @@ public final class ScatterGather {
   private boolean moved;
   private boolean wrote;
 
-  /** Null without the snapshot check. */
-  private @Nullable LoopClock clock;
-
-  private long began;
-
-  /** The shortest time for which the keys of a part had not changed. */
-  private long unchangedNanos = Long.MAX_VALUE;
-
   /** If a part is not executed because slots have moved, {@code again} runs instead of an error. */
   public ScatterGather restartWhenMoved(Runnable again) {
     restart = again;
     return this;
-  }
-
-  /**
-   * The replies must show one moment. Each part is a {@code snapshot_read}, whose reply begins with
-   * the time for which its keys have not changed. If every such time reaches back to before the
-   * first part was sent, all values existed together. If not, or if slots have moved, {@code again}
-   * runs.
-   */
-  ScatterGather asSnapshot(LoopClock loop, Runnable again) {
-    clock = loop;
-    began = loop.now();
-    return restartWhenMoved(again);
   }
 
   /** {@code each} sees every reply when it arrives, and a failure as an error reply. */
@@ -103,7 +79,7 @@ public final class ScatterGather {
         replies -> {
           if (failure != null) {
             failed.accept(wrote && !failure.isIndeterminate() ? inPart(failure) : failure);
-          } else if (restart != null && (moved || !isOfOneMoment())) {
+          } else if (restart != null && moved) {
             restart.run();
           } else {
             done.accept(replies);
@@ -132,11 +108,6 @@ public final class ScatterGather {
         "INDETERMINATE a part of the command was executed and a part was not: " + cause.text());
   }
 
-  private boolean isOfOneMoment() {
-    long took = clock == null ? 0 : clock.clockNow() - began;
-    return unchangedNanos >= took + took / DRIFT_PART;
-  }
-
   private final class Part implements ReplySink {
     static final int NO_WRITE = -1;
     private static final byte[] NO_REPLY = {};
@@ -157,13 +128,7 @@ public final class ScatterGather {
       }
       settle();
       Failure error = length == 0 ? null : Failure.in(from, offset);
-      int begin = offset;
-      if (error == null && clock != null) {
-        int time = ReplyScan.afterLine(from, offset);
-        unchangedNanos = Math.min(unchangedNanos, ReplyScan.number(from, time));
-        begin = ReplyScan.afterLine(from, time);
-      }
-      reply = Arrays.copyOfRange(from, begin, offset + length);
+      reply = Arrays.copyOfRange(from, offset, offset + length);
       if (error != null) {
         failed(error);
       } else {
@@ -196,7 +161,8 @@ public final class ScatterGather {
     }
 
     private void failed(Failure cause) {
-      if (failure == null || cause.isIndeterminate()) {
+      // A part that must be repeated hides no real error, or each try would get a new deadline.
+      if (failure == null || cause.isIndeterminate() || MarkedParts.mustRepeat(failure)) {
         failure = cause;
       }
       observer.accept(cause.reply());

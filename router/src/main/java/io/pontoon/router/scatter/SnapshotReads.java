@@ -1,5 +1,6 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -13,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads over several groups that show one moment without locks: a {@link ScatterGather} with the
- * snapshot check. When that fails a few times, the read becomes a transaction. One for each loop.
+ * Reads over several groups that show one moment without locks, validated by {@link MarkedParts}.
+ * When that fails a few times, the read becomes a transaction. One for each loop.
  */
 @NullMarked
 public final class SnapshotReads {
@@ -26,20 +27,16 @@ public final class SnapshotReads {
     void run(Submitter session, CommandSpec spec, Args command, ReplySink sink);
   }
 
-  private final LoopClock clock;
   private final FanOut fanOut;
   private final Locking locking;
   private final CompoundCommand compound;
-  private final CommandSpec gather;
   private final Args args = new Args();
   private final RespWriter writer = new RespWriter(512);
 
-  public SnapshotReads(CommandTable table, LoopClock clock, FanOut fanOut, Locking locking) {
-    this.clock = clock;
+  public SnapshotReads(CommandTable table, FanOut fanOut, Locking locking) {
     this.fanOut = fanOut;
     this.locking = locking;
     this.compound = new CompoundCommand(table);
-    this.gather = table.internal("gather");
   }
 
   /**
@@ -51,12 +48,13 @@ public final class SnapshotReads {
     return tryRun(session, spec, command, sink, TRIES);
   }
 
-  /**
-   * Runs a read that is computed from fetched values of one moment; {@code command} is kept. If the
-   * values are too large to be fetched, a transaction stages them.
-   */
-  public void runGathered(Submitter session, CommandSpec spec, Args command, ReplySink sink) {
-    ReplySink orStaged =
+  private boolean tryRun(
+      Submitter session, CommandSpec spec, Args command, ReplySink sink, int tries) {
+    if (session.clusterClient().transfers().isSplit(command)) {
+      return false; // its parts may be uploaded through the log, where nothing is marked
+    }
+    MarkedParts marked = new MarkedParts(session, session::submitMarked);
+    ReplySink checked =
         new ReplySink() {
           @Override
           public void onReply(byte[] from, int offset, int length) {
@@ -65,44 +63,42 @@ public final class SnapshotReads {
 
           @Override
           public void onError(Failure failure) {
-            if (failure.is(Failure.Kind.TOO_LARGE)) {
-              locking.run(session, spec, command, sink);
+            if (MarkedParts.mustRepeat(failure)) {
+              if (tries == 1 || !tryRun(session, spec, command, sink, tries - 1)) {
+                locking.run(session, spec, command, sink);
+              }
+            } else if (spec.across() == Across.GATHER && failure.is(Failure.Kind.TOO_LARGE)) {
+              locking.run(session, spec, command, sink); // a transaction can stage the values
             } else {
               sink.onError(failure);
             }
           }
         };
-    fanOut.gather(
-        spec,
-        command,
-        session,
-        orStaged,
-        (keys, values) -> runOrLock(session, gather, keys.copy(), values, TRIES));
-  }
-
-  private void runOrLock(
-      Submitter session, CommandSpec spec, Args command, ReplySink sink, int tries) {
-    if (tries == 0 || !tryRun(session, spec, command, sink, tries)) {
-      locking.run(session, spec, command, sink);
+    if (tries == TRIES) {
+      session.readsAgain();
     }
+    if (spec.route() != CommandSpec.Route.SPLIT_KEYS) {
+      return tryEachGroup(marked, spec, command, checked);
+    }
+    fanOut.split(spec, command, marked, checked);
+    return true;
   }
 
-  private boolean tryRun(
-      Submitter session, CommandSpec spec, Args command, ReplySink sink, int tries) {
+  /**
+   * Sends each group its commands as one read-only transaction, and validates nothing.
+   *
+   * @return as {@link #tryRun}
+   */
+  public boolean tryEachGroup(Submitter session, CommandSpec spec, Args command, ReplySink sink) {
     TransactionParts parts =
         TransactionParts.of(spec, command, compound, session.clusterClient().table());
     if (parts.carriesData() || !parts.fits()) {
       return false;
     }
-    if (tries == TRIES) {
-      session.readsAgain();
-    }
-    ScatterGather reads =
-        new ScatterGather()
-            .asSnapshot(clock, () -> runOrLock(session, spec, command, sink, tries - 1));
+    ScatterGather reads = new ScatterGather();
     for (Part part : parts.parts()) {
       part.commands.write(compound, new byte[0], List.of(), args);
-      reads.send(session, part.group, compound.snapshotRead(), args, 0);
+      reads.send(session, part.group, compound.transaction(false), args, 0);
     }
     reads.gather(
         replies -> {
@@ -111,7 +107,9 @@ public final class SnapshotReads {
             part.replies = replies[next++];
           }
           writer.truncate(0);
-          parts.write(compound.isTransaction(spec), null, writer.protocol(session.resp3()));
+          parts
+              .replies()
+              .write(compound.isTransaction(spec), null, writer.protocol(session.resp3()));
           byte[] reply = writer.toBytes();
           sink.onReply(reply, 0, reply.length);
         },

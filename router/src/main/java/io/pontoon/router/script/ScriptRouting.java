@@ -194,7 +194,7 @@ public final class ScriptRouting {
     int all =
         flags
             | (script.isLibrary() ? ScriptRequest.LIBRARY : 0)
-            | (context.version() >= ClusterVersion.SHARD_SLOTS ? ScriptRequest.SHARD_SLOTS : 0);
+            | (context.version() >= ClusterVersion.SHARD_SLOTS ? ScriptRequest.VERSION_7 : 0);
     String restrictions =
         context.permissions().isUnrestricted() ? "" : context.permissions().encoded();
     byte[] header =

@@ -3,6 +3,7 @@ package io.pontoon.router.status;
 import io.pontoon.common.acl.Denial.Reason;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Effects.Counts;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.router.cluster.ClusterStatus;
 import java.util.LinkedHashMap;
@@ -73,6 +74,16 @@ public final class Statistics {
     commands.replaceAll((name, all) -> all.minus(before.getOrDefault(name, CommandStats.NONE)));
     commands.values().removeIf(stats -> stats.replies() == 0);
     return commands;
+  }
+
+  /** Calls without an error of the commands whose rows name this counter. */
+  public long successes(Counts counter) {
+    Map<String, CommandStats> commands = commands();
+    return table.rows().stream()
+        .filter(row -> row.effects().counts() == counter)
+        .map(row -> commands.getOrDefault(row.name(), CommandStats.NONE))
+        .mapToLong(stats -> stats.replies() - stats.errors())
+        .sum();
   }
 
   private static Map<String, Long> since(Map<String, Long> before, Map<String, Long> now) {

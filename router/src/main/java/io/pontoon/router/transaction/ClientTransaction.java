@@ -26,8 +26,6 @@ import java.util.function.Function;
  * advance.
  */
 final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
-  private static final byte[] NIL = "*-1\r\n".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] NIL3 = "_\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] ZERO = ":0\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final TransactionContext context;
@@ -182,9 +180,9 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
         : PartHeader.NO_ERRORS | (TransactionParts.isOfNewKeys(spec) ? PartHeader.NEW_KEYS : 0);
   }
 
-  /** A condition did not hold. */
-  void changed() {
-    changedNothing(!isExec() ? ZERO : session.resp3() ? NIL3 : NIL);
+  @Override
+  void conditionFailed() {
+    changedNothing(!isExec() ? ZERO : nilArray());
   }
 
   /** The command may wait for its keys, and there was nothing in them. */
@@ -217,20 +215,18 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
     for (Command each : commands) {
       RespWriter writer = context.writer(session.resp3());
       if (onValues == null) {
-        parts.write(context.compound.isTransaction(each.spec()), context.randomness, writer);
+        parts
+            .replies()
+            .write(context.compound.isTransaction(each.spec()), context.randomness, writer);
       } else {
-        parts.write(onValues, context.randomness, writer);
+        parts.replies().write(onValues, context.randomness, writer);
       }
       byte[] reply = writer.toBytes();
       each.sink().onReply(reply, 0, reply.length);
     }
   }
 
-  /**
-   * Its outcome is not known.
-   *
-   * @param errors gives the error of each of its commands in turn, by whether that is a MULTI block
-   */
+  @Override
   void inDoubt(Function<Boolean, Failure> errors) {
     for (Command each : commands) {
       each.sink().onError(errors.apply(context.compound.isTransaction(each.spec())));

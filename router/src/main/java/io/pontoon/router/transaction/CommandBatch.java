@@ -42,7 +42,7 @@ final class CommandBatch implements Runnable {
     if (batch.members().size() > 1 && (parts.carriesData() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
     } else {
-      new Attempt(endings, this, parts).begin();
+      new CommandAttempt(endings, this, parts).begin();
     }
   }
 }

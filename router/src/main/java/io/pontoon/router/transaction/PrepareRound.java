@@ -343,7 +343,7 @@ public final class PrepareRound {
   public Failure inDoubt(Failure cause, boolean resp3, byte[] recipe) {
     List<Long> indexes = List.copyOf(known.values());
     return new OutcomeToken.OfTransaction(resp3, endings.self(), number, groups(), indexes, recipe)
-        .error(cause.detail());
+        .error(context.loop.clusterClient().outcomeKey(), cause.detail());
   }
 
   /** A group's reply to its part. */

@@ -81,8 +81,9 @@ public final class TransactionContext {
   public boolean send(
       GroupLink link, CommandSpec spec, boolean resp3, Args command, ReplySink sink) {
     int flags = resp3 ? CommandCodec.RESP3 : 0;
-    if (compound.isPart(spec) && loop.clusterClient().isSplit(command)) {
-      boolean added = loop.clusterClient().upload(link, spec.id(), flags, command, sink, null);
+    if (compound.isPart(spec) && loop.clusterClient().transfers().isSplit(command)) {
+      boolean added =
+          loop.clusterClient().transfers().upload(link, spec.id(), flags, command, sink, null);
       command.forget();
       return added;
     }

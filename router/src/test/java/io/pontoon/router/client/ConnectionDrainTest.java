@@ -8,6 +8,8 @@ import io.pontoon.common.config.RouterConfig;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a router ends connections by itself. In replies {@code |} stands for a line's end. */
 class ConnectionDrainTest {
@@ -66,7 +68,27 @@ class ConnectionDrainTest {
     world.drain(10);
     world.passMillis(300);
     assertTrue(client.isOpen(), "it may be about to send");
+    assertEquals("$1|a|", client.send("ECHO a\r\n").replies());
+    assertFalse(client.isOpen());
+  }
+
+  @Test
+  void aClientThatOnlyPingsIsDisconnectedBehindItsSecondPing() {
+    world.drain(10);
     assertEquals("+PONG|", client.send("PING\r\n").replies());
+    assertTrue(client.isOpen());
+    assertEquals("+PONG|", client.send("PING\r\n").replies());
+    assertFalse(client.isOpen());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ECHO a", "PING"})
+  void theCommandBehindAPoolsPingIsStillServed(String earlier) {
+    client.send(earlier + "\r\n").replies();
+    world.drain(10);
+    assertEquals("+PONG|", client.send("PING\r\n").replies());
+    assertTrue(client.isOpen());
+    assertEquals("$1|b|", client.send("ECHO b\r\n").replies());
     assertFalse(client.isOpen());
   }
 

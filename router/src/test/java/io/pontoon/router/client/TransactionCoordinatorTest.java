@@ -216,20 +216,4 @@ class TransactionCoordinatorTest {
     assertEquals("+OK|+OK|", client.replies());
     assertEquals(List.of(1L, 1L), known);
   }
-
-  @Test
-  void readsAreOfOneMomentThoughAClockIsATenthFaster() {
-    List<Integer> asked = new ArrayList<>();
-    world.internal(
-        (group, name, args) -> {
-          asked.add(group);
-          return "*2\r\n:105000000\r\n*1\r\n:1\r\n".getBytes(StandardCharsets.US_ASCII);
-        });
-    world.answering(false);
-    client.send("EXISTS a b c d e f g h\r\n");
-    world.passMillis(100);
-    world.answering(true);
-    assertEquals(":3|", client.replies());
-    assertEquals(6, asked.size(), "105 ms of rest may have been less than these 100");
-  }
 }

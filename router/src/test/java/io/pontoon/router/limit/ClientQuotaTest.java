@@ -114,7 +114,7 @@ class ClientQuotaTest {
   @Test
   void theTableIsBoundedAndForgetsNobodyWhoIsConnected() {
     Accounts accounts = new Accounts(RouterConfig.defaults());
-    Quota one = new Quota(0, 0, 1, 0, 0);
+    Quota one = new Quota(0, 0, 1, 0, 0, 0);
     Account stays = accounts.join(Scope.ADDRESS, "stays", one, 0);
     for (int i = 0; i < 2 * Accounts.IDLE_MAX; i++) {
       accounts.leave(accounts.join(Scope.ADDRESS, "passes" + i, one, 0));

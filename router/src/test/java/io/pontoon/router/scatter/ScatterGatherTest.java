@@ -149,4 +149,19 @@ class ScatterGatherTest {
     assertEquals(1, said.size());
     assertTrue(said.getFirst().startsWith("TRYAGAIN "), said.getFirst());
   }
+
+  @Test
+  void aChangedPartDoesNotHideAnotherPartsTimeout() {
+    MarkedParts marked =
+        new MarkedParts(
+            submitter, (group, spec, args, sink) -> submitter.submit(group, spec, args, sink, 0));
+    CommandSpec spec = CommandTable.standard().find("mget");
+    ScatterGather all = new ScatterGather();
+    all.send(marked, 1, spec, new Args(), 0);
+    all.send(marked, 2, spec, new Args(), 0);
+    all.gather(replies -> client.onReply(OK, 0, OK.length), client::onError);
+    parts.get(0).onChanged(OK, 0, OK.length);
+    parts.get(1).onError(Failure.of(DOWN));
+    assertEquals(List.of(DOWN), said);
+  }
 }

@@ -24,11 +24,13 @@ final class AutoShards {
       return node;
     }
     SimRandom own = random.stream("auto-shards");
+    // Only groups far below the limit are merged, and only when a node leaves.
+    int groupBytesMax = settings.faults().contains(FaultKind.LEAVE) ? 4 << 20 : 64 << 10;
     return node.with(PlacementConfig.SLOT_MOVES, 0)
         .with(PlacementConfig.SLOT_MOVES_PER_NODE, 512)
         .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 256)
         .with(PlacementConfig.SLOTS_PER_SECOND, 20_000)
-        .with(PlacementConfig.GROUP_BYTES_MAX, own.magnitude(4 << 10, 4 << 20))
+        .with(PlacementConfig.GROUP_BYTES_MAX, own.magnitude(4 << 10, groupBytesMax))
         .with(PlacementConfig.LOAD_MIN, 5)
         .with(PlacementConfig.LOAD_AFTER, (int) own.magnitude(300, 1_500));
   }

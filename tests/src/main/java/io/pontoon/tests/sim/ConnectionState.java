@@ -2,12 +2,18 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.tests.check.Demand;
 import io.pontoon.tests.check.ReadLevel;
-import io.pontoon.tests.sim.work.LevelWork;
 
 /** What a client has told its router of this connection, and what it may take to the next one. */
 public final class ConnectionState {
+  /**
+   * A session's knowledge, as text.
+   *
+   * @param asked position at which it was asked for
+   */
+  public record Token(String text, int session, long asked) {}
+
   private Demand demand = Demand.STRONG;
-  private LevelWork.Token token;
+  private Token token;
 
   /** A new connection knows of nothing. */
   void connected(int session) {
@@ -34,11 +40,11 @@ public final class ConnectionState {
   }
 
   /** The last one that this client got; null when it has none. */
-  public LevelWork.Token token() {
+  public Token token() {
     return token;
   }
 
-  public void token(LevelWork.Token got) {
+  public void token(Token got) {
     token = got;
   }
 }

@@ -65,7 +65,7 @@ final class MemberFaults {
 
   /** Mostly those in which there is something. */
   private void slots(ClusterMap map, SimRandom chance) {
-    List<String> keys = List.copyOf(world.journal().keys());
+    List<String> keys = world.keysInUse();
     List<String> together = world.keysUsedTogether();
     for (int i = (int) chance.magnitude(1, 12); i > 0; i--) {
       int slot = chance.below(Slots.COUNT);
@@ -105,7 +105,7 @@ final class MemberFaults {
   /** Adds a rule for a prefix of a key in use, or removes one. */
   private void rules(ClusterMap map, SimRandom chance) {
     PrefixRules current = map.rules().current();
-    List<String> keys = List.copyOf(world.journal().keys());
+    List<String> keys = world.keysInUse();
     List<String> together = world.keysUsedTogether();
     PrefixRules next;
     if (keys.isEmpty() || current.patterns().size() > 2 && chance.chance(0.4)) {

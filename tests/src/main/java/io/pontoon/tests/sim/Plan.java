@@ -4,13 +4,13 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.tests.check.ReadLevel;
 import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.base.Disruptions;
 import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimRandom;
-import io.pontoon.tests.sim.work.LevelWork;
 import io.pontoon.tests.together.Spread;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,12 +54,22 @@ public record Plan(
     List<String> zones,
     List<Fault> faults,
     boolean levels,
-    LevelWork.Lookers lookers,
+    Lookers lookers,
     boolean nodesServe,
     boolean expiring,
     Spread spread,
     int workers,
     ConnectionOrder pipelines) {
+  /**
+   * Clients that do nothing but read: nothing holds them up when writes are.
+   *
+   * @param count so many of those that choose levels
+   * @param level at which they all read; ANY: with a bound
+   */
+  public record Lookers(int count, ReadLevel level) {
+    public static final Lookers NONE = new Lookers(0, ReadLevel.STRONG);
+  }
+
   /** Machines that stand by, for nodes that join. */
   public static final int SPARES = 3;
 
@@ -209,7 +219,7 @@ public record Plan(
         zones,
         faults,
         settings.levels(),
-        LevelWork.Lookers.NONE,
+        Lookers.NONE,
         settings.nodesServe(),
         settings.expiring(),
         settings.spread(),
@@ -241,10 +251,7 @@ public record Plan(
 
   /** The same world with such a network, such clients, and such routers. */
   public Plan inAHurry(
-      long otherLatency,
-      long otherThinkNanos,
-      LevelWork.Lookers otherLookers,
-      RouterConfig otherRouters) {
+      long otherLatency, long otherThinkNanos, Lookers otherLookers, RouterConfig otherRouters) {
     return new Plan(
         seed,
         nodes,

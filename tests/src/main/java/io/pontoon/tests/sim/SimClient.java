@@ -166,7 +166,7 @@ public final class SimClient {
     connections++;
     reader = new ReplyReader();
     if (connectionState != null) {
-      connectionState.connected(world.journal().newSession());
+      connectionState.connected(world.newSession());
     }
     return socket != null;
   }

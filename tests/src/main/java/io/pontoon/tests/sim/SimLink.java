@@ -8,7 +8,7 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
 import java.net.InetSocketAddress;
 
-/** The connecting side: made again whenever it breaks, with the same pauses as over TCP. */
+/** The connecting side: made again whenever it breaks, with the longest pauses of TCP links. */
 final class SimLink implements PeerLink {
   private static final long RETRY_FIRST_NANOS = 20_000_000;
   private static final long RETRY_MAX_NANOS = 500_000_000;

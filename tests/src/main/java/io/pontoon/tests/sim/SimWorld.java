@@ -4,34 +4,19 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.base.Disruptions;
 import io.pontoon.tests.sim.base.EventQueue;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.base.Trace;
-import io.pontoon.tests.sim.work.Aftermath;
-import io.pontoon.tests.sim.work.ElementWork;
-import io.pontoon.tests.sim.work.ExpiringWork;
-import io.pontoon.tests.sim.work.Journal;
-import io.pontoon.tests.sim.work.LevelWork;
-import io.pontoon.tests.sim.work.MessageWork;
-import io.pontoon.tests.sim.work.PipelineWork;
-import io.pontoon.tests.sim.work.QueueAudit;
-import io.pontoon.tests.sim.work.QueueClients;
-import io.pontoon.tests.sim.work.QueueKeys;
-import io.pontoon.tests.sim.work.ScanWork;
-import io.pontoon.tests.sim.work.SeveralKeysWork;
-import io.pontoon.tests.sim.work.Workload;
-import io.pontoon.tests.together.Pipelines;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/** The cluster, its clients and all that happens to them, on one thread, from one seed. */
+/** The cluster and all that happens to it, on one thread, from one seed. */
 public final class SimWorld {
   /** The host in addresses whose port is a machine's name: its first port. */
   static final String NAMED = "named";
@@ -49,31 +34,21 @@ public final class SimWorld {
   private final SimNetwork network;
   private final Watch watch;
   private final Promises promises;
-  private final Journal journal;
-  private final Workload workload;
-  private final SeveralKeysWork severalKeys;
-  private final QueueClients queues;
   private final List<SimNode> machines = new ArrayList<>();
 
   /** Of the machines those that belong to the cluster, or are to join it. */
   private final List<SimNode> nodes = new ArrayList<>();
 
   private final List<SimRouter> routers = new ArrayList<>();
-  private final List<SimClient> clients = new ArrayList<>();
   private final List<SimProcess> processes = new ArrayList<>();
   private final Nemesis nemesis;
   private final Losses losses = new Losses();
   private final Disruptions disruptions = new Disruptions();
   private final List<String> undecided = new ArrayList<>();
 
-  /** Null in most worlds. */
-  private MessageWork messages;
-
-  /** Null in worlds without clients that send pipelines. */
-  private final PipelineWork pipelines;
-
-  private final ScanWork scans = new ScanWork(this);
-
+  private Supplier<Collection<String>> keysInUse = List::of;
+  private Supplier<List<String>> keysUsedTogether = List::of;
+  private int sessions;
   private long time;
   private long turned;
   private SimThread current;
@@ -94,9 +69,6 @@ public final class SimWorld {
     this.network = new SimNetwork(this, machines + plan.routers(), plan.latency());
     this.watch = new Watch(this);
     this.promises = new Promises(this);
-    this.journal = new Journal(this);
-    this.workload =
-        new Workload(journal, plan.levels() ? new LevelWork(journal, plan.lookers()) : null);
     for (int id = 1; id <= machines; id++) {
       this.machines.add(new SimNode(this, id - 1, id, plan.config(id)));
     }
@@ -107,31 +79,6 @@ public final class SimWorld {
     processes.addAll(machines());
     processes.addAll(routers);
     this.nemesis = new Nemesis(this);
-    for (int i = 0; i < plan.clients(); i++) {
-      double pipelined = chance.chance(0.3) ? 0.3 : 0;
-      clients.add(new SimClient(this, i, workload, pipelined, plan.thinkNanos()));
-    }
-    if (plan.expiring()) {
-      Work expiring = new ExpiringWork(journal);
-      for (int i = 0; i < ExpiringWork.CLIENTS; i++) {
-        clients.add(new SimClient(this, plan.clients() + i, expiring, 0.7, 20 * MILLI));
-      }
-      Work elements = new ElementWork(journal);
-      for (int i = 0; i < ElementWork.CLIENTS; i++) {
-        clients.add(new SimClient(this, clients.size(), elements, 0.3, 20 * MILLI));
-      }
-      clients.add(new SimClient(this, clients.size(), scans, 0, 20 * MILLI));
-    }
-    this.severalKeys = new SeveralKeysWork(this, plan.spread());
-    clients.addAll(severalKeys.clients());
-    this.queues = new QueueClients(this, plan.workers());
-    this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(this);
-  }
-
-  /** Adds clients that publish, subscribe and cache; before it runs. */
-  public void addMessages() {
-    messages = new MessageWork(this);
-    clients.addAll(messages.clients());
   }
 
   public Plan plan() {
@@ -162,8 +109,9 @@ public final class SimWorld {
     return promises;
   }
 
-  public Journal journal() {
-    return journal;
+  /** Returns a number for a client's new connection. */
+  int newSession() {
+    return sessions++;
   }
 
   /** Those that belong to the cluster now. */
@@ -314,7 +262,7 @@ public final class SimWorld {
   }
 
   /** Does a piece of work; false when its process did not outlive it. */
-  public boolean run(SimThread thread, Runnable work) {
+  boolean run(SimThread thread, Runnable work) {
     current = thread;
     try {
       boolean powered = run(work);
@@ -425,53 +373,20 @@ public final class SimWorld {
     }
   }
 
-  public void run() {
+  /** Starts each node and router within the first 200 ms. */
+  public void start() {
     for (SimNode node : nodes) {
       after(chance.between(0, 200) * MILLI, node::start);
     }
     for (SimRouter router : routers) {
       after(chance.between(0, 200) * MILLI, router::start);
     }
-    after(500 * MILLI, () -> everyClient().forEach(SimClient::begin));
-    if (pipelines != null) {
-      after(500 * MILLI, pipelines::start);
-      at(plan.safetyNanos(), pipelines::stop);
-    }
-    nemesis.begin(plan.faults());
-    until(plan.safetyNanos());
-    nemesis.heal();
-    everyClient().forEach(SimClient::rest);
-    Aftermath aftermath = new Aftermath(this, clients);
-    aftermath.groupsAnswer();
-    aftermath.judge(severalKeys);
-    if (pipelines != null) {
-      pipelines.check();
-    }
-    if (messages != null) {
-      messages.judge();
-    }
-    if (plan.workers() > 0) {
-      QueueAudit audit = new QueueAudit(this, queues);
-      audit.workersAreServed();
-      audit.nothingIsLost();
-    }
-    aftermath.replicasAgree();
-    aftermath.membersAgree();
-    aftermath.readAll();
-    watch.checkEqual();
-    journal.check();
-    end();
-  }
-
-  /** Queue workers are not among {@link #clients}, since they may stay blocked for good. */
-  private Stream<SimClient> everyClient() {
-    return Stream.concat(clients.stream(), queues.clients().stream());
   }
 
   /** All is stopped in order: then nothing must be left. */
-  private void end() {
+  public void end(List<SimClient> clients) {
     over = true;
-    everyClient().forEach(SimClient::hangUp);
+    clients.forEach(SimClient::hangUp);
     until(time + SECOND / 10);
     routers.forEach(SimRouter::stop);
     until(time + SECOND);
@@ -505,31 +420,19 @@ public final class SimWorld {
     }
   }
 
-  ScanWork scans() {
-    return scans;
+  /** Sets the clients' keys, whose slots and prefixes the faults prefer. */
+  public void aimFaultsAt(Supplier<Collection<String>> inUse, Supplier<List<String>> usedTogether) {
+    keysInUse = inUse;
+    keysUsedTogether = usedTogether;
   }
 
-  public Workload workload() {
-    return workload;
+  /** The keys that clients have used alone, the oldest first. */
+  List<String> keysInUse() {
+    return List.copyOf(keysInUse.get());
   }
 
   /** Keys that clients use together; none in most worlds. */
   List<String> keysUsedTogether() {
-    List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
-    if (plan.expiring() && keys.isEmpty()) {
-      keys = ScanWork.KEYS;
-    }
-    if (pipelines != null) {
-      keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
-    }
-    return plan.workers() == 0
-        ? keys
-        : Stream.concat(keys.stream(), QueueKeys.ALL.stream()).toList();
-  }
-
-  public long commands() {
-    long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
-    asked += pipelines == null ? 0 : pipelines.history().answered();
-    return messages == null ? asked : messages.judged();
+    return keysUsedTogether.get();
   }
 }

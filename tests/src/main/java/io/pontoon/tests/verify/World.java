@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  * thread, but for {@link #routers}.
  */
 final class World implements AutoCloseable {
+  /** The bridge is named after the process, so a process can have one world with namespaces. */
+  static final String BRIDGE_PREFIX = "pv";
+
   private static final long STEP_NANOS = 50_000_000;
   private static final int CONNECT_MILLIS = 1_000;
   private static final int COPIES = 3;
@@ -118,7 +121,7 @@ final class World implements AutoCloseable {
     for (int i = 1; i <= plan.routers(); i++) {
       names.add("router" + i);
     }
-    return new Namespaces("pv" + Long.toHexString(ProcessHandle.current().pid()), names);
+    return new Namespaces(BRIDGE_PREFIX + Long.toHexString(ProcessHandle.current().pid()), names);
   }
 
   private static void closeQuietly(Watchdog watchdog) {

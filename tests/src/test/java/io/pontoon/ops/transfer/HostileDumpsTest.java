@@ -44,7 +44,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 class HostileDumpsTest {
-  private static final int INPUTS = Integer.getInteger("hostile.inputs", 10_000);
+  private static final int INPUTS =
+      Integer.getInteger("hostile.inputs", 100 * Integer.getInteger("properties.percent", 100));
 
   /** Opcodes, and what begins long lengths and packed strings. */
   private static final byte[] TELLING =

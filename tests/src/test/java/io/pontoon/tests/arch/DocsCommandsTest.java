@@ -8,7 +8,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.metrics.MetricTable;
 import io.pontoon.ops.cli.CommandTree;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
-import io.pontoon.common.metrics.MetricTable;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.ops.monitoring.GrafanaFiles;
 import java.io.IOException;
@@ -104,9 +103,15 @@ class DocsTest {
 
   @Test
   void settingsAndMetricsAreThoseOfTheTables() {
-    assertSection(
-        "ops/docs/settings.md",
-        NodeConfig.SCHEMA.markdown() + "\n" + RouterConfig.SCHEMA.markdown());
+    String ofNode = SettingReference.markdown("Settings of a node", NodeConfig.SCHEMA);
+    String ofRouter = SettingReference.markdown("Settings of a router", RouterConfig.SCHEMA);
+    NodeConfig.SCHEMA
+        .settings()
+        .forEach(each -> assertTrue(ofNode.contains("| `" + each.name() + "` |"), each.name()));
+    RouterConfig.SCHEMA
+        .settings()
+        .forEach(each -> assertTrue(ofRouter.contains("| `" + each.name() + "` |"), each.name()));
+    assertSection("ops/docs/settings.md", ofNode + "\n" + ofRouter);
     assertSection("ops/docs/metrics.md", MetricTable.markdown());
   }
 

@@ -45,6 +45,7 @@ class LawsTest {
     "io.pontoon.node.transaction..",
     "io.pontoon.node.store..",
     "io.pontoon.node.command..",
+    "io.pontoon.node.blocked..",
     "io.pontoon.node.meta..",
     "io.pontoon.node.message..",
     "io.pontoon.common.message..",
@@ -222,7 +223,8 @@ class LawsTest {
   static final ArchRule STORE_AND_COMMANDS_SEE_ONLY_WHAT_COMMANDS_ARE =
       classes()
           .that()
-          .resideInAnyPackage("io.pontoon.node.store..", "io.pontoon.node.command..")
+          .resideInAnyPackage(
+              "io.pontoon.node.store..", "io.pontoon.node.command..", "io.pontoon.node.blocked..")
           .should()
           .onlyDependOnClassesThat(
               resideOutsideOfPackages("io.pontoon..")
@@ -230,6 +232,7 @@ class LawsTest {
                       resideInAnyPackage(
                           "io.pontoon.node.store..",
                           "io.pontoon.node.command..",
+                          "io.pontoon.node.blocked..",
                           "io.pontoon.node.transaction..",
                           "io.pontoon.common.acl..",
                           "io.pontoon.common.codec..",
@@ -314,8 +317,14 @@ class LawsTest {
   static final ArchRule ONLY_ITS_HANDLER_READS_THE_NAME_OF_A_COMMAND =
       noClasses()
           .that()
-          .resideInAPackage("io.pontoon.router..")
-          // Handlers that tell their own rows apart.
+          .resideInAnyPackage("io.pontoon.router..", "io.pontoon.node..")
+          // Handlers that tell their own rows apart, or name them in an error.
+          .and()
+          .haveNameNotMatching(".*\\.(AppliedScript|GeoSearch|SortedSetAlgebra)")
+          // Internal rows, the copy-free path of large strings, and logs of the first data format.
+          .and()
+          .haveNameNotMatching(".*\\.(LockedKeys|WaitKind|LargeCommand|DataGroupConverter)")
+          // The router's handlers that tell their own rows apart.
           .and()
           .haveNameNotMatching(
               ".*\\.(BackupCommands|CatalogCommand|ClusterCommands|ControllerCommands)")
@@ -325,7 +334,7 @@ class LawsTest {
               ".*\\.(AclCommands|ClientState|CommandCounters|CommandExcerpt|Statistics)")
           .should()
           .accessTargetWhere(targetOwner(type(CommandSpec.class)).and(target(name("name"))))
-          .because("what others must know about a command is a field of its row: across or traits");
+          .because("what others must know about a command is a field of its row");
 
   @ArchTest
   static final ArchRule READ_SEES_NO_OTHER_ROOM_OF_THE_ROUTER =

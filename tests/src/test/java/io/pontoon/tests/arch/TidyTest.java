@@ -55,7 +55,7 @@ class TidyTest {
               "log, or use the command line's writer"),
           new Ban(
               "catch \\((final )?Throwable",
-              ".*/(store/NativeMemory|env/FileSpace).java",
+              ".*/(memory/NativeMemory|env/FileSpace).java",
               "an error reaches the user or stops the replica"),
           new Ban(
               "\\bsynchronized\\b *[({a-z]",

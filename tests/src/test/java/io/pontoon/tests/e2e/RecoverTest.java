@@ -35,7 +35,9 @@ class RecoverTest {
 
   @Test
   void survivorsBecomeANewCluster() throws Exception {
-    try (TestCluster lost = TestCluster.start(3, 3, "--set", "snapshot.after-bytes=1mb")) {
+    try (TestCluster lost =
+        TestCluster.start(
+            3, 3, "--set", "snapshot.after-bytes=1mb", "--set", "router.deadline=60s")) {
       Processes.Ended running = recover(lost, "none.rdb", List.of("node1"));
       assertEquals(10, running.exit(), running.text());
       workAndDie(lost);
@@ -55,14 +57,16 @@ class RecoverTest {
 
       try (TestCluster fresh = TestCluster.start(1, 2, "--set", "cluster.name=second");
           RespConnection client = fresh.connect()) {
-        restore(lost.dir().resolve("two.rdb"), fresh, client);
+        assertEquals(OLD_KEYS, restore(lost.dir().resolve("two.rdb"), fresh, client));
         for (int i = 0; i < CLIENTS; i++) {
           List<Long> counters = counters(client, i);
           assertEquals(1, Set.copyOf(counters).size(), () -> "half a transaction: " + counters);
           long more = counters.getFirst() - acknowledged.get(i);
           assertTrue(more == 0 || more == 1, () -> counters + " after " + acknowledged);
         }
-        restore(lost.dir().resolve("one.rdb"), fresh, client);
+        // node3 may have logged that a slot left one group, but not that it reached the other.
+        int oldKeys = restore(lost.dir().resolve("one.rdb"), fresh, client);
+        assertTrue(oldKeys == OLD_KEYS || one.out().contains("slots are lost"), one::text);
         assertTrue(
             counters(client, 0).getFirst() < acknowledged.get(0),
             "node3 had missed the last writes");
@@ -74,7 +78,10 @@ class RecoverTest {
   private void workAndDie(TestCluster cluster) throws InterruptedException {
     try (RespConnection client = cluster.connect()) {
       for (int i = 0; i < OLD_KEYS; i++) {
-        client.call("RPUSH", "old:" + i, "x".repeat(2_000));
+        client.send("RPUSH", "old:" + i, "x".repeat(2_000));
+      }
+      for (int i = 0; i < OLD_KEYS; i++) {
+        assertEquals(1, client.read().number());
       }
       assertEquals("OK", client.call("SHARDS", "ADD", "1").text());
     }
@@ -129,12 +136,13 @@ class RecoverTest {
     return cluster.pontoon(words.toArray(String[]::new));
   }
 
-  private static void restore(Path file, TestCluster into, RespConnection client) {
+  /** Returns how many of the old keys were restored. */
+  private static int restore(Path file, TestCluster into, RespConnection client) {
     client.call("FLUSHALL");
     Processes.Ended ended =
         into.pontoon("restore", file.toString(), "--to", "127.0.0.1:" + into.port());
     assertEquals(0, ended.exit(), ended.text());
-    assertEquals(OLD_KEYS, client.call("KEYS", "old:*").texts().size());
+    return client.call("KEYS", "old:*").texts().size();
   }
 
   private static Map<Path, Integer> contents(Path directory) throws IOException {

@@ -131,13 +131,17 @@ class SubscribersTest {
     try (RespConnection subscriber = cluster.connect();
         RespConnection other = RespConnection.open(cluster.clientPort("node1"))) {
       subscriber.call("SUBSCRIBE", "news");
+      // A node's port lists only its own subscribers, but PUBLISH counts those of the cluster.
+      assertEquals(1, other.call("PUBLISH", "news", "m").number());
+      subscriber.read();
       cluster.pause(TestCluster.router());
       Await.until(
           "it counts no more",
           Await.PATIENCE,
-          () -> other.call("PUBSUB", "CHANNELS").parts().isEmpty());
+          () -> other.call("PUBLISH", "news", "m").number() == 0);
       cluster.resume(TestCluster.router());
-      assertEquals("", subscriber.readToEnd());
+      String message = "*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$1\r\nm\r\n";
+      assertEquals("", subscriber.readToEnd().replace(message, ""));
     }
   }
 

@@ -57,6 +57,7 @@ class UsersTest {
             "aclfile=" + dir.resolve("users.acl"),
             "backup.dir=" + dir,
             "signup=on",
+            "limit.overrides=user:hoarder memory=1mb",
             "text.port=" + TEXT_PORT,
             "metrics.port=" + METRICS_PORT);
   }
@@ -275,6 +276,30 @@ class UsersTest {
       assertError("NOPERM", call(bob, line));
     }
     assertError("ERR GET option of SORT denied", call(bob, "SORT jobs GET *"));
+  }
+
+  @Test
+  void aFullPrivateKeyspaceRefusesOnlyItsOwnGrowth() {
+    RespConnection hoarder = user("hoarder", "keyspace=hoard ~* +@all");
+    String element = "e".repeat(10_000);
+    int pushed = 0;
+    while (pushed < 1_000 && !hoarder.call("RPUSH", "l" + pushed % 7, element).isError()) {
+      pushed++;
+    }
+    assertTrue(pushed > 80 && pushed < 130, pushed + " elements of 10 kB");
+    assertEquals("OK", call(admin, "SET beside hoard").text());
+    assertEquals(7, call(hoarder, "DEL l0 l1 l2 l3 l4 l5 l6").number());
+    awaitReply(hoarder, "SETRANGE sparse 5000000 x", false);
+    awaitReply(hoarder, "SET k v", true);
+    assertError("OOM", hoarder.call("EVAL", "return redis.call('SET', 'k', 'v')", "0"));
+    assertEquals("x", call(hoarder, "GETRANGE sparse -1 -1").text());
+    assertEquals(1, call(hoarder, "DEL sparse").number());
+    awaitReply(hoarder, "SET k v", false);
+    call(admin, "DEL beside keyspace:hoard:k");
+  }
+
+  private static void awaitReply(RespConnection client, String line, boolean isRefused) {
+    Await.until(line, Await.PATIENCE, () -> call(client, line).isError() == isRefused);
   }
 
   @Test

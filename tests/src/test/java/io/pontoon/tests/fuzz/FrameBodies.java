@@ -64,12 +64,12 @@ final class FrameBodies {
     all.put(Frame.RAFT, FrameBodies::raft);
     all.put(Frame.LEADER_INFO, message(LeaderInfo.Groups.class));
     all.put(Frame.MAP_REQUEST, MapRequest::read);
-    all.put(Frame.COMMITS, method(named(LANE + "CommitNotices"), "read"));
+    all.put(Frame.COMMITS, method(named(LANE + "wire.CommitNotices"), "read"));
     all.put(Frame.IDLE, body -> {});
     all.put(Frame.NODES_DOWN, message(NodesDown.class));
     all.put(Frame.MAP, message(ClusterMap.class));
-    all.put(Frame.SNAPSHOT_CHUNK, method(named(LANE + "SnapshotChunk"), "read"));
-    all.put(Frame.SNAPSHOT_REPLY, message(named(LANE + "SnapshotChunk$Reply")));
+    all.put(Frame.SNAPSHOT_CHUNK, method(named(LANE + "wire.SnapshotChunk"), "read"));
+    all.put(Frame.SNAPSHOT_REPLY, message(named(LANE + "wire.SnapshotChunk$Reply")));
     all.put(Frame.ANNOUNCE, message(named(IDENTITY + "Announce")));
     all.put(Frame.NOTED, message(named(IDENTITY + "Noted")));
     all.put(Frame.REJOIN, message(named(IDENTITY + "Rejoin")));
@@ -87,7 +87,7 @@ final class FrameBodies {
     all.put(Frame.JOIN_REFUSED, message(named(IDENTITY + "JoinRefused")));
     all.put(Frame.MAP_PATCH, message(MapPatch.class));
     all.put(Frame.NODE_MOVED, message(MapChange.Relocated.class));
-    all.put(Frame.DISK_SPACE, message(named(LANE + "DiskSpace$Told")));
+    all.put(Frame.DISK_SPACE, message(named(LANE + "capacity.DiskSpace$Told")));
     all.put(Frame.RAFT_PIECE, method(RaftWire.class, "readPiece"));
     all.put(Frame.STOPPING, body -> {});
     all.put(Frame.REFILL, message(named("io.pontoon.node.server.directory.Refill$Request")));

@@ -1,5 +1,6 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -240,15 +241,17 @@ public final class TestCluster implements Target {
     Await.until(
         () -> member + " takes clients" + logs(),
         START_WITHIN,
-        () -> !process.isAlive() || answers(clients));
+        () -> !process.isAlive() || answers(clients, !member.equals(router())));
     if (!process.isAlive()) {
       throw new AssertionError(member + " did not start" + logs());
     }
   }
 
-  private static boolean answers(int port) {
+  /** A node without a cluster map answers LOADING, and may get a map only after others start. */
+  private static boolean answers(int port, boolean mayBeLoading) {
     try (RespConnection connection = RespConnection.open(port)) {
-      return !connection.call("PING").isError();
+      Reply reply = connection.call("PING");
+      return !reply.isError() || (mayBeLoading && reply.text().startsWith("LOADING"));
     } catch (UncheckedIOException notYet) {
       return false;
     }

@@ -11,6 +11,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.node.server.Node;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.http.HttpRouter.Response;
 import java.io.IOException;
@@ -364,5 +365,23 @@ final class RestApiTest {
     assertEquals(200, call("GET get/ann:1", ann).status());
     router.resp("ACL", "SETUSER", "ann", "resetpass", ">new");
     assertResponse(401, "WRONGPASS", call("GET get/ann:1", ann));
+  }
+
+  @Tag("long")
+  @Test
+  void theOneShotVerbsWorkOverHttp() {
+    String server = "--server=http://127.0.0.1:" + router.port();
+    try (Launcher launcher = new Launcher("verbs")) {
+      assertEquals("OK\n", launcher.run("set", server, "verb/*é//a b", "v 1", "EX", "99").out());
+      assertEquals(1, launcher.run("set", server, "verb/*é//a b", "w", "NX").exit());
+      assertEquals("v 1\n", launcher.run("get", server, "verb/*é//a b").out());
+      assertTrue(launcher.run("range-scan", server, "verb/*é").out().contains("v 1"));
+      assertEquals("node1\n", launcher.run("leader", server).out());
+      assertTrue(launcher.run("status", server).out().contains("is_leader=true"));
+      assertEquals("deleted 1\n", launcher.run("delete", server, "verb/*é//a b", "none").out());
+      assertEquals("deleted 0\n", launcher.run("delete", server, "none").out());
+      assertTrue(launcher.run("get", server, "none").err().contains("key not found"));
+      assertTrue(launcher.run("cli", server, "PING").err().contains("Redis port"));
+    }
   }
 }

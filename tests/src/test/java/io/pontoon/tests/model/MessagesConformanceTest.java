@@ -41,7 +41,8 @@ class MessagesConformanceTest {
         p: PUBSUB; PUBSUB what; PUBSUB CHANNELS a b; PUBSUB NUMPAT a; PUBLISH a; SUBSCRIBE
         a: GET k; GET; NOSUCH; CLIENT ID; MULTI; PUBLISH a b; PING; PING a; PING a b
         a: UNSUBSCRIBE news; UNSUBSCRIBE; PUNSUBSCRIBE; GET k; SUNSUBSCRIBE; GET k; PING
-        a: SELECT 3; SET k 1; SPUBLISH news 6; PUBLISH news 7
+        a: SELECT 3; SET k 1; SPUBLISH news 5; SPUBLISH news 6
+        a: SET k 1; PUBLISH news 7; PUBLISH name 7
         a: MULTI; SET k 2; PUBLISH news 8; INCR other; PUBSUB NUMSUB news; EXEC
         a: MULTI; PUBLISH news never; DISCARD; MULTI; SSUBSCRIBE a; EXEC
         a: MULTI; SUBSCRIBE queued; EXEC

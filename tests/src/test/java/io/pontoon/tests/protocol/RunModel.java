@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reserved runs (decision 0026) beside transactions and single commands, for a search of all
- * interleavings. There are two groups with one key each, and every client accesses both keys, one
- * after the other. The commit protocol itself is the subject of {@link CommitModel}: here a
- * transaction locks its keys in turn and then commits.
+ * Reserved runs beside transactions and single commands, for a search of all interleavings. There
+ * are two groups with one key each, and every client accesses both keys, one after the other. The
+ * commit protocol itself is the subject of {@link CommitModel}: here a transaction locks its keys
+ * in turn and then commits.
  *
  * <p>The promise: the order of accesses at each key, together with each client's own order, has no
  * cycle. Then one Redis could have produced the same history.
@@ -19,6 +19,8 @@ final class RunModel {
   enum Kind {
     /** Sends both writes as one run. */
     RUN,
+    /** Sends its first write as a reserved run, and the second as a run behind it. */
+    TWO_RUNS,
     /** Sends its second write after the reply to the first. */
     WRITER,
     /** The same with reads, which do not go through the log unless they must. */
@@ -32,6 +34,7 @@ final class RunModel {
   enum Flaw {
     NONE,
     SENDS_BEFORE_ALL_HAVE_ANSWERED,
+    FOLLOWS_AN_UNRESERVED_RUN,
     READS_IGNORE_RESERVATIONS,
     WRITES_IGNORE_RESERVATIONS,
     RESERVATIONS_ARE_SHARED,
@@ -53,6 +56,8 @@ final class RunModel {
     FORGOTTEN,
     REFUSED,
     LOGGED,
+    /** In the log, with a reservation that lasts until it is applied. */
+    LOGGED_RESERVED,
     LOCKED,
     DONE
   }
@@ -105,6 +110,7 @@ final class RunModel {
     boolean isFirst = clients.get(client).first == group;
     switch (clients.get(client).kind) {
       case RUN -> run(state, group, client, own, other, isFirst);
+      case TWO_RUNS -> twoRuns(state, group, client, own, other, isFirst);
       case WRITER -> {
         if (own == Phase.IDLE && (isFirst || other == Phase.DONE)) {
           propose(state, group, client);
@@ -146,6 +152,27 @@ final class RunModel {
     }
   }
 
+  /** The second run needs no reservation, and need not wait for a first run that has one. */
+  private void twoRuns(
+      List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
+    if (!isFirst) {
+      boolean mayFollow =
+          other == Phase.RESERVED
+              || other == Phase.LOGGED_RESERVED
+              || other == Phase.DONE
+              || (other == Phase.LOGGED && flaw == Flaw.FOLLOWS_AN_UNRESERVED_RUN);
+      if (own == Phase.IDLE && mayFollow) {
+        propose(state, group, client);
+      }
+    } else if (own == Phase.IDLE) {
+      reach(state, group, client, mayReserve(state.get(group)) ? Phase.RESERVED : Phase.REFUSED);
+    } else if (own == Phase.REFUSED) {
+      propose(state, group, client);
+    } else if (own == Phase.RESERVED) {
+      reach(state, group, client, Phase.LOGGED_RESERVED).log.add(client);
+    }
+  }
+
   private boolean mayReserve(Group group) {
     return (!group.phases.contains(Phase.RESERVED) || flaw == Flaw.RESERVATIONS_ARE_SHARED)
         && (!group.phases.contains(Phase.LOCKED) || flaw == Flaw.RESERVES_LOCKED_KEYS)
@@ -168,7 +195,8 @@ final class RunModel {
     Group at = state.get(group);
     boolean hidden =
         at.phases.contains(Phase.RESERVED)
-            || (hasLogged(at, Kind.RUN) && flaw != Flaw.RESERVATION_ENDS_BEFORE_APPLY);
+            || ((hasLogged(at, Kind.RUN) || at.phases.contains(Phase.LOGGED_RESERVED))
+                && flaw != Flaw.RESERVATION_ENDS_BEFORE_APPLY);
     if (at.phases.contains(Phase.LOCKED) || (hidden && flaw != Flaw.READS_IGNORE_RESERVATIONS)) {
       propose(state, group, client);
     } else {

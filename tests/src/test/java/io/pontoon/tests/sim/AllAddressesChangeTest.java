@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.WorldClients;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +45,7 @@ final class AllAddressesChangeTest {
           joined.moves();
         });
     world.at((foundersMoveLast ? 5 : 4) * SECOND + 1, () -> founders().forEach(SimNode::moves));
-    world.run();
+    new WorldClients(world).run();
   }
 
   private List<SimNode> founders() {

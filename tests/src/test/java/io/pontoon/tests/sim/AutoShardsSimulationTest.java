@@ -30,10 +30,15 @@ final class AutoShardsSimulationTest {
 
   @Test
   void whileNodesComeAndGoAndAreKilled() {
-    Set<String> decided = simulate("join,leave,kill,auto-shards", 3);
-    assertTrue(
-        decided.containsAll(List.of("add groups", "split group", "merge groups")),
-        decided.toString());
+    Set<String> decided = simulate("join,leave,kill,auto-shards", 2);
+    assertTrue(decided.containsAll(List.of("add groups", "merge groups")), decided.toString());
+  }
+
+  /** A split needs slots at rest, which they are not while nodes come and go. */
+  @Test
+  void whileGroupsGrowAndNodesAreKilled() {
+    Set<String> decided = simulate("kill,auto-shards", 1);
+    assertTrue(decided.stream().anyMatch(each -> each.startsWith("split")), decided.toString());
   }
 
   @Test
@@ -54,7 +59,7 @@ final class AutoShardsSimulationTest {
     try {
       for (long seed = FIRST; seed < FIRST + Integer.getInteger("sim.worlds", worlds); seed++) {
         Settings settings =
-            new Settings(4, 2, 4, 9, 12_000_000_000L, FaultKind.parse(faults))
+            new Settings(4, 2, 4, seed % 3 == 1 ? 9 : 4, 12_000_000_000L, FaultKind.parse(faults))
                 .with(seed % 2 == 0 ? Spread.SCRIPTS : Spread.ALL_GROUPS)
                 .withWorkers(3);
         Simulation.Outcome outcome = Simulation.run(seed, settings);

@@ -8,6 +8,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.WorldClients;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ final class FoundersLeaveTest {
     }
     world.at(4 * SECOND, this::replace);
     try {
-      world.run();
+      new WorldClients(world).run();
     } finally {
       world.close();
     }

@@ -21,7 +21,7 @@ public final class FrameSamples {
     Simulation.run(
         Plan.draw(seed, settings),
         false,
-        world -> world.network().tap(packet -> keep(packet, byKind)));
+        clients -> clients.world().network().tap(packet -> keep(packet, byKind)));
     List<byte[]> samples = new ArrayList<>();
     byKind.values().forEach(byLength -> samples.addAll(byLength.values()));
     return samples;

@@ -68,7 +68,8 @@ final class LargeValuesTest extends Scenario {
                   .map(replica -> ((KeyspaceStateMachine) replica.machine()).keyspace())
                   .allMatch(
                       keys ->
-                          keys.slotEntries(slotOf(source)) + keys.slotEntries(slotOf(target))
+                          keys.walk().slotEntries(slotOf(source))
+                                  + keys.walk().slotEntries(slotOf(target))
                               == 0));
     }
     world.watch().checkEqual();

@@ -11,6 +11,7 @@ import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.WorldClients;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,6 +51,7 @@ final class MixedVersionsTest {
 
   private final int before;
   private final SimWorld world;
+  private final WorldClients clients;
   private final SimClient operator;
   private final List<String> refusals = new ArrayList<>();
   private boolean finished;
@@ -63,7 +65,8 @@ final class MixedVersionsTest {
         new SimWorld(
             plan.with(plan.nodeConfig().with(NodeConfig.CLUSTER_VERSION, before)),
             new Trace(false));
-    operator = new SimClient(world, world.plan().clients(), world.workload(), 0, SECOND);
+    clients = new WorldClients(world);
+    operator = new SimClient(world, world.plan().clients(), clients.workload(), 0, SECOND);
   }
 
   @Test
@@ -79,7 +82,7 @@ final class MixedVersionsTest {
     operator.rest();
     world.at(SECOND, this::finish);
     try {
-      world.run();
+      clients.run();
     } finally {
       world.close();
     }

@@ -16,7 +16,6 @@ import io.pontoon.node.meta.MapChange;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
-import io.pontoon.tests.sim.base.Trace;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -38,19 +37,14 @@ final class OnDemandLinksTest extends Scenario {
             plan.thinkNanos(),
             plan.lookers(),
             plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
-    world =
-        new SimWorld(
-            plan.with(
-                plan.nodeConfig()
-                    .with(NodeConfig.CLUSTER_REPLICAS, 3)
-                    .with(NodeConfig.RAFT_ELECTION_TIMEOUT, 300)
-                    .with(NodeConfig.RAFT_HEARTBEAT, 50)
-                    .with(PlacementConfig.DEAD_AFTER, 600_000)
-                    .with(MembershipConfig.PROBE_INTERVAL, 2_000)),
-            new Trace(false));
-    chance = world.chance().stream("rounds");
-    world.nodes().forEach(SimNode::start);
-    world.routers().forEach(SimRouter::start);
+    boot(
+        plan.with(
+            plan.nodeConfig()
+                .with(NodeConfig.CLUSTER_REPLICAS, 3)
+                .with(NodeConfig.RAFT_ELECTION_TIMEOUT, 300)
+                .with(NodeConfig.RAFT_HEARTBEAT, 50)
+                .with(PlacementConfig.DEAD_AFTER, 600_000)
+                .with(MembershipConfig.PROBE_INTERVAL, 2_000)));
     pass(65 * SECOND); // the links of the start close
   }
 

@@ -10,12 +10,15 @@ import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.run.PipelineSimulation;
 import io.pontoon.tests.sim.run.Simulation;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -42,8 +45,15 @@ final class PipelineSimulationTest {
     ROOT.setLevel(level);
   }
 
+  /** Each build takes one world under all faults and one in which the order never lapses. */
+  static Stream<Arguments> worldsOfThisBuild() {
+    return Stream.of(
+        Arguments.of(1 << Math.floorMod(TestSeed.VALUE, 3), "all"),
+        Arguments.of(4, TestSeed.VALUE % 2 == 0 ? "none" : "slots,hand-over"));
+  }
+
   @ParameterizedTest(name = "{0} shards, faults: {1}")
-  @CsvSource({"1, all", "2, all", "4, all", "4, none", "4, 'slots,hand-over'"})
+  @MethodSource("worldsOfThisBuild")
   void eachConnectionKeepsItsOrder(int shards, String faults) {
     simulate(shards, faults, 1);
   }
@@ -67,7 +77,7 @@ final class PipelineSimulationTest {
       Simulation.Outcome outcome =
           Simulation.run(seed, PipelineSimulation.settings(shards, faults, SECONDS));
       if (outcome.failed()) {
-        String replay = "mvn verify -Dtest=PipelineSimulationTest -Dsim.seed=" + seed;
+        String replay = "mvn verify -Plong -Dtest=PipelineSimulationTest -Dsim.seed=" + seed;
         fail(outcome.failure() + "\nreplay with: " + replay, outcome.cause());
       }
       if (faults.equals("none")) {

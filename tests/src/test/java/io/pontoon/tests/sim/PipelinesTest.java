@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a pipeline costs in log entries, and what becomes of its order in chosen corners. */
 @Tag("integration")
@@ -58,6 +59,7 @@ final class PipelinesTest extends Scenario {
     Supplier<String> last = ask(client, router(2), line, null, true);
     await("the last reply", () -> last.get() != null);
     assertFalse(last.get().startsWith("-"), last.get());
+    pass(50 * MILLI); // Commits follow the reply, and must always count.
     return (entries() - before) / (double) CALLERS;
   }
 
@@ -254,11 +256,53 @@ final class PipelinesTest extends Scenario {
     judge();
   }
 
+  @Test
+  void aSlowGroupDoesNotDelayTheReadsInFrontOfItsOwn() {
+    String[] keys = keysAtDifferentLeaders();
+    delay(router(1), leader(groupOf(keys[1])), 200 * MILLI);
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    List<Supplier<String>> replies = send(client, router(1), "GET " + keys[0] + "; GET " + keys[1]);
+    pass(50 * MILLI);
+    assertEquals("$null", replies.getFirst().get());
+    assertNull(replies.getLast().get());
+    await("the second read", () -> replies.getLast().get() != null);
+  }
+
   /** Starts a cluster, and returns two keys whose groups are led by different nodes. */
   private String[] keysAtDifferentLeaders() {
     start(1, 3, config -> config);
     int other = leader(2) != leader(1) ? 2 : 3;
     assertTrue(leader(other) != leader(1));
     return new String[] {key(1), key(other)};
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadAtAnyDoesNotSeeTheWriteBehindIt(boolean inSecondRun) {
+    String[] keys = keysAtDifferentLeaders();
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    for (int round = 0; round < 40; round++) {
+      String key = key(groupOf(keys[0]));
+      String first = "CONSISTENCY ANY; SET " + keys[0] + " 1; SET " + keys[1] + " 1";
+      SimNode leader = leader(groupOf(key));
+      for (SimNode node : world.nodes()) {
+        if (node != leader && node != leader(groupOf(keys[1]))) {
+          delay(router(1), node, 100 * MILLI);
+        }
+      }
+      if (inSecondRun) {
+        ask(client, router(1), first, null, false);
+        pass(round * MILLI / 4);
+      }
+      List<Supplier<String>> replies =
+          send(
+              client,
+              router(1),
+              (inSecondRun ? "" : first + "; ") + "GET " + key + "; SET " + key + " 2");
+      await("the write", () -> replies.getLast().get() != null);
+      assertEquals("$null", replies.get(replies.size() - 2).get());
+    }
   }
 }

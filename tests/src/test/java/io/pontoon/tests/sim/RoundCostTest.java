@@ -2,10 +2,13 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.metrics.MetricName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,5 +92,55 @@ final class RoundCostTest extends Scenario {
     world.nodes().stream().filter(node -> node != leader).forEach(node -> separate(leader, node));
     pass(3 * SECOND);
     assertEquals("$" + ROUNDS, call("GET k7"));
+  }
+
+  @Test
+  void aSecondRunDoesNotWaitForTheRepliesOfAReservedOne() {
+    start(1, 6, config -> config);
+    SimClient client = pipelining();
+    rounds(client, "SET k%d v");
+    for (SimNode node : world.nodes()) {
+      world.nodes().stream().filter(other -> other != node).forEach(other -> separate(node, other));
+    }
+    long entries = -total(MetricName.PROPOSALS);
+    Supplier<String> first = ask(client, router(2), "SET k1 a; SET k2 a; SET k3 a", null, false);
+    pass(30 * MILLI);
+    long ofFirst = entries + total(MetricName.PROPOSALS);
+    send(client, "SET k4 b");
+    pass(30 * MILLI);
+    assertNull(first.get());
+    assertEquals(ofFirst + 1, entries + total(MetricName.PROPOSALS));
+  }
+
+  @Test
+  void aPopOverSeveralGroupsLeavesOutTheKeysBehindItsElement() {
+    start(1, 3, config -> config);
+    List<String> keys = List.of(key(1), key(2), key(3));
+    String pop = "BLPOP " + String.join(" ", keys) + " 0";
+    keys.forEach(key -> check("RPUSH " + key + " x", ":1"));
+    List<Long> costs = new ArrayList<>();
+    for (String key : keys) {
+      pass(SECOND);
+      long before = total(MetricName.PROPOSALS);
+      check(pop, "[$" + key + ", $x]");
+      pass(SECOND);
+      costs.add(total(MetricName.PROPOSALS) - before);
+    }
+    assertEquals(1, costs.getFirst(), costs::toString);
+    assertTrue(costs.get(1) < costs.get(2), costs::toString);
+  }
+
+  @Test
+  void aPopWhoseKeyWasEmptiedTakesFromALaterOne() {
+    start(1, 2, config -> config);
+    String first = key(1);
+    String second = key(2);
+    check("RPUSH " + first + " x", ":1");
+    check("RPUSH " + second + " y", ":1");
+    delay(leader(1), router(1), 100 * MILLI);
+    ask(router(1), "BLPOP " + first + " " + second + " 0.001", "[$" + second + ", $y]");
+    pass(40 * MILLI);
+    check("LPOP " + first, "$x");
+    judge();
   }
 }

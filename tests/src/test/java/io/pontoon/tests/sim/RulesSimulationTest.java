@@ -69,7 +69,7 @@ final class RulesSimulationTest {
           Simulation.run(
               RulesSimulation.plan(seed, faults, 5, pipelines),
               false,
-              world -> follow(world, revisions, refusals));
+              clients -> follow(clients.world(), revisions, refusals));
       assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
       committed += revisions.size();
     }

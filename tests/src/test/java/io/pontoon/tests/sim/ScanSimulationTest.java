@@ -35,7 +35,7 @@ final class ScanSimulationTest {
     for (long seed = FIRST; seed < FIRST + worlds; seed++) {
       Simulation.Outcome outcome =
           Simulation.run(
-              ScanSimulation.plan(seed, faults, 5), false, world -> scans.add(world.scans()));
+              ScanSimulation.plan(seed, faults, 5), false, clients -> scans.add(clients.scans()));
       assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
     }
     int passes = scans.stream().mapToInt(ScanWork::passes).sum();

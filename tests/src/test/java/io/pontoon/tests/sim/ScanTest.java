@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
@@ -93,6 +94,23 @@ final class ScanTest extends Scenario {
     page("SCAN CURSOR COUNT 200");
     moveTo("{t}", 3 - group);
     finishWithoutRepeats();
+  }
+
+  @Test
+  void aGroupThatWasAddedAfterSwapDbContinuesWithinALargeSlot() {
+    start(2);
+    write("{t}", 1200);
+    check("SWAPDB 0 1", "+OK");
+    check("SHARDS ADD 1", "+OK");
+    check("REBALANCE PAUSE", "+OK");
+    await("no slot moves", () -> world.watch().map().moves().isEmpty());
+    assertNotEquals(3, groupOf("{t}"));
+    while (seen.size() < written.size() / 2) {
+      assertTrue(page("SELECT 1; SCAN CURSOR COUNT 20"));
+    }
+    moveTo("{t}", 3);
+    finish("SELECT 1; SCAN CURSOR COUNT 20");
+    assertEquals(written.size(), seen.size());
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.WorldClients;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -37,6 +38,7 @@ abstract class Scenario {
   UnaryOperator<RouterConfig> routerSettings = config -> config;
   private final List<Asked> asked = new ArrayList<>();
   private int names;
+  private Work workload;
 
   final void start(long seed) {
     start(seed, config -> config);
@@ -52,20 +54,24 @@ abstract class Scenario {
     RouterConfig patient =
         routerSettings.apply(plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
-    world =
-        new SimWorld(
-            plan.with(
-                settings.apply(
-                    plan.nodeConfig()
-                        .with(NodeConfig.SESSION_EXPIRY, 3_600_000)
-                        .with(NodeConfig.MEMORY_BUFFERS_MAX, 256L << 20)
-                        .with(PlacementConfig.PINS, PlacementConfig.PinMode.MANUAL))),
-            new Trace(false));
+    boot(
+        plan.with(
+            settings.apply(
+                plan.nodeConfig()
+                    .with(NodeConfig.SESSION_EXPIRY, 3_600_000)
+                    .with(NodeConfig.MEMORY_BUFFERS_MAX, 256L << 20)
+                    .with(PlacementConfig.PINS, PlacementConfig.PinMode.MANUAL))));
+    pass(3 * SECOND);
+    world.nemesis().calm(); // a slot stays where it is sent
+  }
+
+  /** Creates the plan's world and starts its nodes and routers. */
+  final void boot(Plan plan) {
+    world = new SimWorld(plan, new Trace(false));
+    workload = new WorldClients(world).workload();
     chance = world.chance().stream("rounds");
     world.nodes().forEach(SimNode::start);
     world.routers().forEach(SimRouter::start);
-    pass(3 * SECOND);
-    world.nemesis().calm(); // a slot stays where it is sent
   }
 
   @AfterEach
@@ -161,8 +167,23 @@ abstract class Scenario {
     return () -> commands.getLast().reply;
   }
 
+  /** Sends a command on the client's connection, behind those in flight. */
+  final void send(SimClient client, String line) {
+    client.send(List.of(new Asked(line, null)));
+  }
+
+  /** Sends a pipeline behind the commands in flight, and returns each of its replies. */
+  final List<Supplier<String>> send(SimClient client, SimRouter router, String line) {
+    List<Asked> commands = Stream.of(line.split("; ")).map(each -> new Asked(each, null)).toList();
+    if (client.socket() == null) {
+      client.connect(router);
+    }
+    client.send(List.copyOf(commands));
+    return commands.stream().<Supplier<String>>map(each -> () -> each.reply).toList();
+  }
+
   final SimClient client() {
-    SimClient client = new SimClient(world, 100 + ++names, world.workload(), 0, SECOND);
+    SimClient client = new SimClient(world, 100 + ++names, workload, 0, SECOND);
     client.rest();
     return client;
   }

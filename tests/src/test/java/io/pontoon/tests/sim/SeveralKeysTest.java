@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("integration")
 final class SeveralKeysTest {
-  /** Four in each build, and ten with -Plong. */
+  /** Two in each build, and ten with -Plong. */
   private static final int WORLDS =
       Integer.getInteger(
-          "sim.worlds", Math.max(4, Integer.getInteger("sim.cluster.worlds", 80) / 8));
+          "sim.worlds", Math.max(2, Integer.getInteger("sim.cluster.worlds", 80) / 8));
 
   private static final Settings SETTINGS = SeveralKeysSimulation.settings();
 

@@ -323,7 +323,7 @@ public final class TransactionScenarios extends Scenario {
     send(2, "EVAL " + endless.replace(' ', '\t') + " 1 <a>", null);
     KeyspaceStateMachine machine =
         (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
-    await("a slice", () -> machine.keyspace().suspendedBytes() > 0);
+    await("a slice", () -> machine.keyspace().journals().suspendedBytes() > 0);
     world.watch().replicasOf(1).getFirst().snapshots().want();
     send(1, "CONSISTENCY ANY GET <a>", "$0");
     pass(SECOND / 8);

@@ -293,18 +293,22 @@ class ImportVerdictTest {
 
   @Tag("long")
   @Test
-  void successNeedsTheFinalComparisonAndItsRights() throws InterruptedException {
+  void successNeedsTheFinalComparisonAlsoWithoutReadRights()
+      throws IOException, InterruptedException {
     call(redis, "ACL", "SETUSER", "default", "resetkeys", "~a");
-    assertEnds(1, "~*", redis.port(), "--until-caught-up");
+    assertEnds(1, "~*", redis.port(), "--scan", "--until-caught-up");
     assertEquals(0, call(pontoon, "DBSIZE").number());
-    assertEnds(0, "", redis.port(), "--until-caught-up", "--skip-compare");
+    assertEnds(0, "second snapshot", redis.port(), "--until-caught-up");
 
-    call(redis, "ACL", "SETUSER", "default", "~*");
-    Process process = launcher.start(output, arguments(redis.port(), "--flush"));
-    awaitOutput(SAFE);
-    call(pontoon, "DEL", "b");
-    assertEquals(1, stop(process), () -> Processes.read(output));
-    awaitOutput("keys that Pontoon lacks");
+    for (String keys : List.of("~a", "~*")) {
+      call(redis, "ACL", "SETUSER", "default", keys);
+      Files.deleteIfExists(output);
+      Process process = launcher.start(output, arguments(redis.port(), "--flush"));
+      awaitOutput(SAFE);
+      call(pontoon, "DEL", "b");
+      assertEquals(1, stop(process), () -> Processes.read(output));
+      awaitOutput("keys that Pontoon lacks");
+    }
   }
 
   @Tag("long")

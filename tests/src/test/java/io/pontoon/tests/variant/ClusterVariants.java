@@ -86,7 +86,7 @@ final class ClusterVariants {
               .under("kill,restart,hand-over", 10),
           Variant.of(
                   "sessions are lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "sessions.read(loader.sessions());",
                   "loader.sessions();",
                   30,
@@ -94,7 +94,7 @@ final class ClusterVariants {
               .under("snapshot,kill", 10),
           Variant.of(
                   "a batch that comes again is carried out again",
-                  NODE + "replica/Sessions.java",
+                  NODE + "replica/batch/Sessions.java",
                   "return session != null && seq <= session.lastSeq;",
                   "return false;",
                   20,
@@ -107,7 +107,7 @@ final class ClusterVariants {
               .under("command-loss,pause,reset", 10),
           Variant.of(
                   "the first batch of a forgotten session opens it again",
-                  NODE + "replica/Sessions.java",
+                  NODE + "replica/batch/Sessions.java",
                   "return seq == 1 && acked >= forgotten ? Status.OK",
                   "return seq == 1 ? Status.OK",
                   300,
@@ -116,7 +116,7 @@ final class ClusterVariants {
               .under("pause,command-loss", 10),
           Variant.of(
                   "a router sends a batch again in another session",
-                  ROUTE + "GroupSession.java",
+                  ROUTE + "group/GroupSession.java",
                   "      i++;\n    }\n    dropAbandoned(now);\n",
                   "      i++;\n    }\n"
                       + "    if (ordered.size() > 0 && ordered.get(0).seq != 0 &&"
@@ -131,7 +131,7 @@ final class ClusterVariants {
               .under("pause,kill,reset", 10),
           Variant.of(
                   "a router calls refused what is on its way",
-                  ROUTE + "GroupSession.java",
+                  ROUTE + "group/GroupSession.java",
                   "        if (batch.surelyNotDone()) {\n",
                   "        if (!batch.maybe) {\n",
                   20,

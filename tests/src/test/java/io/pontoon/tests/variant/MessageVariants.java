@@ -39,7 +39,7 @@ final class MessageVariants {
               .under("slots,clog,command-loss", 6),
           Variant.of(
                   "mailboxes are lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "mailboxes.read(loader.part(5));",
                   "loader.part(5);",
                   60,

@@ -28,7 +28,7 @@ final class NodeVariants {
               .under("unreachable-learners", 0),
           Variant.of(
                   "a leadership transfer does not wake the group in its lane",
-                  NODE + "lane/Lanes.java",
+                  NODE + "lane/pool/Lanes.java",
                   "    lane.prepare(replica);\n    replica.transferLeadership(toReplica);",
                   "    replica.transferLeadership(toReplica);",
                   10,
@@ -77,7 +77,7 @@ final class NodeVariants {
               .under("eviction-by-another-lane", 0),
           Variant.of(
                   "the state's time is lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "    stamp = loader.stamp();\n",
                   "",
                   10,

@@ -161,7 +161,7 @@ final class RaftVariants {
               "stale read: INDEX"),
           Variant.of(
               "read proved by a round that began before it",
-              ROOM + "HeartbeatRounds.java",
+              ROOM + "timing/HeartbeatRounds.java",
               "    wanted = true;\n    return current + 1;",
               "    wanted = true;\n    return current;",
               420,
@@ -182,7 +182,7 @@ final class RaftVariants {
               "stale read: (INDEX|ALL)"),
           Variant.of(
                   "the lease runs from the answer",
-                  ROOM + "HeartbeatRounds.java",
+                  ROOM + "timing/HeartbeatRounds.java",
                   "leaseEnd = began[slot(trusted)] + leaseNanos;",
                   "leaseEnd = began[slot(current)] + leaseNanos;",
                   325,
@@ -190,14 +190,14 @@ final class RaftVariants {
               .under("leases", 0),
           Variant.of(
               "the lease never ends",
-              ROOM + "HeartbeatRounds.java",
+              ROOM + "timing/HeartbeatRounds.java",
               "leasedBy > 0 && now - leaseEnd < 0",
               "leasedBy > 0",
               70,
               "stale read: LEASE"),
           Variant.of(
               "lease kept when leadership is handed over",
-              ROOM + "HeartbeatRounds.java",
+              ROOM + "timing/HeartbeatRounds.java",
               "    forfeited = true;",
               "    forfeited = false;",
               520,

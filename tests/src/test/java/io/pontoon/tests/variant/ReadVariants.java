@@ -54,7 +54,7 @@ final class ReadVariants {
               .under("slots,partial", 4),
           Variant.of(
                   "cache bound counted from arrival",
-                  ROUTER + "cluster/GroupReads.java",
+                  ROUTER + "cluster/group/GroupReads.java",
                   "replySource.asOf(sentAt - reply.lagMillis() * 1_000_000L);",
                   "replySource.asOf(now);",
                   60,
@@ -62,7 +62,7 @@ final class ReadVariants {
               .under("partial", 4),
           Variant.of(
                   "hedge answered by the older replica",
-                  ROUTER + "cluster/GroupReads.java",
+                  ROUTER + "cluster/group/GroupReads.java",
                   "nodeSender.send(node, group, requestId, terms, 0, index, batch.commands);",
                   "batch.isAsked()\n"
                       + "            ? nodeSender.send(\n"

@@ -49,7 +49,7 @@ final class RuleVariants {
               .under("slots,groups", 4),
           Variant.of(
                   "a group's rules are lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));",
                   "loader.part(KeyspaceSnapshot.RULES_PART);",
                   30,

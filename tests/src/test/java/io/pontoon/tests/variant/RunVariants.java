@@ -16,7 +16,7 @@ final class RunVariants {
       List.of(
           Variant.of(
                   "a run goes on behind a refusal",
-                  NODE + "replica/BatchExecutor.java",
+                  NODE + "replica/machine/BatchExecutor.java",
                   "stopped = spec.isWrite() && ScriptRefusal",
                   "stopped = false && ScriptRefusal",
                   20,
@@ -24,7 +24,7 @@ final class RunVariants {
               .under("none", 3),
           Variant.of(
                   "a run goes on behind a command that waits for a lock",
-                  NODE + "replica/BatchExecutor.java",
+                  NODE + "replica/machine/BatchExecutor.java",
                   "        replies.add(reply);\n        continue;",
                   "        replies.add(reply);\n        stopped = false;\n        continue;",
                   20,
@@ -33,14 +33,22 @@ final class RunVariants {
           Variant.of(
                   "a run is sent though some keys were not reserved",
                   PIPELINE + "ReservedRuns.java",
-                  "complete ? run.count() : reserved(run)",
-                  "run.count()",
+                  "complete ? run.count : reserved(run)",
+                  "run.count",
                   30,
                   ORDER)
               .under("none", 3),
           Variant.of(
+                  "a run follows one whose keys are not reserved",
+                  PIPELINE + "Pipeline.java",
+                  "        && run.mayBeFollowed\n",
+                  "        && (run.mayBeFollowed || run.round == null)\n",
+                  60,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
                   "a read ignores reservations",
-                  NODE + "replica/RunState.java",
+                  NODE + "replica/machine/RunState.java",
                   "return !reservations.isEmpty() && reservations.hides(",
                   "return false && reservations.hides(",
                   60,
@@ -48,7 +56,7 @@ final class RunVariants {
               .under("none", 3),
           Variant.of(
                   "a write ignores reservations",
-                  NODE + "replica/RunState.java",
+                  NODE + "replica/machine/RunState.java",
                   "return reservations.hasOpen() && any(",
                   "return false && any(",
                   60,

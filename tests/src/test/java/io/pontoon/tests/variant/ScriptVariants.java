@@ -17,8 +17,8 @@ final class ScriptVariants {
           Variant.of(
                   "a script that its group refuses is not undone",
                   COMMANDS + "ScriptScope.java",
-                  "x.keyspace.undo();",
-                  "x.keyspace.keep();",
+                  "x.keyspace.journals().undo();",
+                  "x.keyspace.journals().keep();",
                   20,
                   TransactionVariants.TORN)
               .under("none", 3),
@@ -65,7 +65,7 @@ final class ScriptVariants {
               .under("none", 3),
           Variant.of(
                   "the sources of scripts are lost on a snapshot",
-                  "node/src/main/java/io/pontoon/node/replica/KeyspaceState.java",
+                  "node/src/main/java/io/pontoon/node/replica/machine/KeyspaceState.java",
                   "scripts.read(",
                   "new ScriptSources().read(",
                   30,

@@ -32,7 +32,7 @@ final class SlotVariants {
               .under("slots", 8),
           Variant.of(
                   "commands are carried out wherever their slot is",
-                  NODE + "replica/BatchExecutor.java",
+                  NODE + "replica/machine/BatchExecutor.java",
                   ": isElsewhere(spec, flags, redirected || looks)",
                   ": (redirected && isRedirected(spec, flags))",
                   50,
@@ -40,7 +40,7 @@ final class SlotVariants {
               .under("slots", 8),
           Variant.of(
                   "which slots are here is lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "slots.table().read(ByteBuffer.wrap(loader.part(0)));",
                   "loader.part(0);",
                   30,
@@ -65,7 +65,7 @@ final class SlotVariants {
               .under("slots,kill", 10),
           Variant.of(
                   "a router goes on in a session that its group has closed",
-                  ROUTE + "MovedCommands.java",
+                  ROUTE + "group/MovedCommands.java",
                   "      groupSession.begin();\n    }\n    for (MovedCommand",
                   "    }\n    for (MovedCommand",
                   50,

@@ -33,7 +33,7 @@ final class TransactionVariants {
               "^a lost update:"),
           Variant.of(
                   "watched keys are lost on a snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "watches.read(loader.part(1));",
                   "loader.part(1);",
                   60,
@@ -41,7 +41,7 @@ final class TransactionVariants {
               .under("snapshot,kill", 8),
           Variant.of(
               "who waits is served twice",
-              NODE + "command/BlockedCommands.java",
+              NODE + "blocked/BlockedCommands.java",
               "    stopWaiting(command);\n    bytes += charge;",
               "    if (command.reply != null) {\n      stopWaiting(command);\n    }\n"
                   + "    bytes += charge;",
@@ -53,17 +53,17 @@ final class TransactionVariants {
       List.of(
           Variant.of(
                   "strong reads ignore locks",
-                  NODE + "replica/BatchExecutor.java",
+                  NODE + "replica/machine/BatchExecutor.java",
                   "now, readSeed, false, waits);",
                   "now, readSeed, false, false);",
                   90,
                   TORN)
               .under("none", 3),
           Variant.of(
-                  "snapshot reads skip the test of rest",
-                  ROUTER + "scatter/ScatterGather.java",
-                  "unchangedNanos >= took + took / DRIFT_PART",
-                  "true",
+                  "snapshot reads ignore changed keys",
+                  ROUTER + "scatter/MarkedParts.java",
+                  "sink.onError(CHANGED);",
+                  "sink.onReply(from, offset, length);",
                   30,
                   TORN)
               .under("clog,slow-node", 3),
@@ -117,7 +117,7 @@ final class TransactionVariants {
               .under("router-kill", 3),
           Variant.of(
                   "locks are left out of the snapshot",
-                  NODE + "replica/KeyspaceState.java",
+                  NODE + "replica/machine/KeyspaceState.java",
                   "transactions.read(parts);",
                   "transactions.clear();",
                   50,
@@ -259,7 +259,7 @@ final class TransactionVariants {
               .under("watched-keys-split", 0),
           Variant.of(
                   "a late reply is kept only until it is sent",
-                  NODE + "command/BlockedCommands.java",
+                  NODE + "blocked/BlockedCommands.java",
                   "List<Command> taken = replied;",
                   "List<Command> taken = replied; taken.forEach(this::remove);",
                   10,
@@ -307,7 +307,7 @@ final class TransactionVariants {
               .under("killed-long-script", 0),
           Variant.of(
                   "a weak read sees a long script's uncommitted write",
-                  NODE + "replica/BatchExecutor.java",
+                  NODE + "replica/machine/BatchExecutor.java",
                   "locks || transactions.open() != null",
                   "locks",
                   10,
@@ -315,7 +315,7 @@ final class TransactionVariants {
               .under("killed-long-script", 0),
           Variant.of(
                   "a snapshot begins in the middle of a long script",
-                  NODE + "replica/KeyspaceStateMachine.java",
+                  NODE + "replica/machine/KeyspaceStateMachine.java",
                   "return transactions.open() == null;",
                   "return true;",
                   10,

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("integration")
 @Tag("long")
+@ResourceLock(World.BRIDGE_PREFIX)
 class LevelsTest {
   private static final Logger LOG = LoggerFactory.getLogger(LevelsTest.class);
   private static final int ROUNDS = Integer.getInteger("levels.rounds", 1_000);

@@ -18,11 +18,14 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What becomes of connections when packets vanish and nobody is told, as in real networks. */
 @Tag("integration")
+@Tag("long")
+@ResourceLock(World.BRIDGE_PREFIX)
 class PartitionTest {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionTest.class);
 

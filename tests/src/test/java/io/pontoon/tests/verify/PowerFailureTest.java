@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("integration")
 @Tag("long")
+@ResourceLock(World.BRIDGE_PREFIX)
 class PowerFailureTest {
   private static final Logger LOG = LoggerFactory.getLogger(PowerFailureTest.class);
   private static final int ANSWERS_WITHIN_SECONDS = 90;

@@ -19,6 +19,9 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** Every option has its default. */
   @WhenAbsent public static final ClusterSettings DEFAULTS = new ClusterSettings(0, List.of());
 
+  /** The name of the secret that signs outcome tokens. It is no option, so CONFIG ignores it. */
+  public static final String OUTCOME_KEY = "outcome-key";
+
   /** What an option was set to, normalized, and in which revision. */
   public record Value(String name, String text, long revision) {}
 
@@ -43,6 +46,7 @@ public record ClusterSettings(long revision, List<Value> values) {
   public ClusterSettings ofGroups() {
     List<Value> part =
         values.stream()
+            .filter(value -> !value.name.equals(OUTCOME_KEY))
             .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
             .toList();
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
@@ -61,5 +65,10 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** As {@link #text}, of an option that is a number or a size in bytes. */
   public long number(String name) {
     return Long.parseLong(text(name));
+  }
+
+  /** The secret that signs outcome tokens; empty until the controller has drawn one. */
+  public String outcomeKey() {
+    return find(OUTCOME_KEY).orElse("");
   }
 }

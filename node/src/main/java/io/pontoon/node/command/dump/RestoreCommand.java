@@ -107,7 +107,7 @@ public final class RestoreCommand {
       return;
     }
     long expireAt = expireAt();
-    if (x.keyspace.hasPassed(expireAt, x.now)) {
+    if (x.keyspace.expiry().hasPassed(expireAt, x.now)) {
       builder.discard();
       x.changes.remove(0);
     } else {
@@ -121,13 +121,14 @@ public final class RestoreCommand {
   }
 
   private void finish(long entry, long expireAt) {
-    long restored = expireAt == NO_EXPIRY ? entry : x.keyspace.setExpireAt(entry, expireAt);
-    if (x.keyspace.countsUse()) {
+    long restored =
+        expireAt == NO_EXPIRY ? entry : x.keyspace.expiry().setExpireAt(entry, expireAt);
+    if (x.keyspace.use().counts()) {
       if (frequency >= 0) {
-        x.keyspace.frequency(restored, (int) frequency);
+        x.keyspace.use().frequency(restored, (int) frequency);
       }
     } else if (idleSeconds > 0) {
-      x.keyspace.touch(restored, x.now - 1000 * Math.min(idleSeconds, x.now / 1000));
+      x.keyspace.use().touch(restored, x.now - 1000 * Math.min(idleSeconds, x.now / 1000));
       x.keyspace.clock(x.now);
     }
   }

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.dump;
 
+import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamWriter;
 import io.pontoon.common.rdb.TargetSpecific;
 import io.pontoon.common.rdb.ValueWriter;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
@@ -54,6 +56,29 @@ public final class StreamDump {
       dump.rest();
     }
     return dump.isWhole;
+  }
+
+  /**
+   * When each consumer was last active, in the order of the dump, for {@link
+   * RdbWriter#ACTIVE_TIMES}; empty if the stream has no consumer.
+   */
+  public static String activeTimes(Streams stream, long unixAhead) {
+    StringJoiner times = new StringJoiner(" ");
+    StreamGroups groups = stream.groups();
+    List<StreamGroup> all = new ArrayList<>();
+    groups.visit(all::add);
+    for (StreamGroup group : all) {
+      if (groups.released(group) > 0 && groups.find(group, new byte[0], 0, 0) == null) {
+        times.add("-1"); // the owner of the released entries
+      }
+      List<StreamConsumer> consumers = new ArrayList<>();
+      groups.visit(group, consumers::add);
+      for (StreamConsumer each : consumers) {
+        long unix = Math.max(0, each.activeAt + unixAhead);
+        times.add(Long.toString(each.activeAt == StreamConsumer.NEVER ? -1 : unix));
+      }
+    }
+    return times.toString();
   }
 
   private boolean fits(int bytes) {

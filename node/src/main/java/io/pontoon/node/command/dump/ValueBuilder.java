@@ -73,7 +73,7 @@ final class ValueBuilder implements ValueVisitor {
     Hashes hashes = x.keyspace.hashes();
     long hash = x.find(0);
     byte[] name = field.name();
-    if (field.expireAt() <= x.keyspace.expiryTime(x.now)) {
+    if (field.expireAt() <= x.keyspace.expiry().expiryTime(x.now)) {
       hashes.remove(hash, name, 0, name.length);
     } else if (hashes.find(hash, name, 0, name.length)) {
       hashes.expire(hash, name, 0, name.length, field.expireAt(), x.seed);

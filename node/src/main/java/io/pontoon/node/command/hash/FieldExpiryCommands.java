@@ -43,12 +43,6 @@ public final class FieldExpiryCommands {
     binder.bind("hgetdel", FieldExpiryCommands::getDel);
   }
 
-  private static boolean find(Execution x, long hash, int field) {
-    Args args = x.args;
-    return hash != ABSENT
-        && x.keyspace.hashes().find(hash, args.array(), args.offset(field), args.length(field));
-  }
-
   private static long remove(Execution x, long hash, int field) {
     Args args = x.args;
     x.changes.changed(0);
@@ -71,7 +65,7 @@ public final class FieldExpiryCommands {
   }
 
   private static boolean isOver(Execution x, long expireAt) {
-    return x.keyspace.hasPassed(expireAt, x.now);
+    return x.keyspace.expiry().hasPassed(expireAt, x.now);
   }
 
   private static void expire(Execution x, int unit, boolean span) {
@@ -83,7 +77,7 @@ public final class FieldExpiryCommands {
     x.reply.array(options.fields());
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
-      if (!find(x, hash, field)) {
+      if (!HashCommands.find(x, hash, field)) {
         x.reply.integer(NO_FIELD);
       } else if (!options.mayChange(x.keyspace.hashes().expireAt())) {
         x.reply.integer(NOT_MET);
@@ -102,7 +96,7 @@ public final class FieldExpiryCommands {
     }
     x.reply.array(options.fields());
     for (int i = 0; i < options.fields(); i++) {
-      if (!find(x, hash, options.field(i))) {
+      if (!HashCommands.find(x, hash, options.field(i))) {
         x.reply.integer(NO_FIELD);
         continue;
       }
@@ -122,7 +116,7 @@ public final class FieldExpiryCommands {
     x.reply.array(options.fields());
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
-      if (!find(x, hash, field)) {
+      if (!HashCommands.find(x, hash, field)) {
         x.reply.integer(NO_FIELD);
       } else if (x.keyspace.hashes().expireAt() == NO_EXPIRY) {
         x.reply.integer(NEVER);
@@ -143,7 +137,7 @@ public final class FieldExpiryCommands {
     x.reply.array(options.fields());
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
-      if (!find(x, hash, field)) {
+      if (!HashCommands.find(x, hash, field)) {
         x.reply.nil();
         continue;
       }
@@ -158,7 +152,7 @@ public final class FieldExpiryCommands {
   private static boolean valuesFit(Execution x, long hash, FieldOptions options) {
     long bytes = 0;
     for (int i = 0; i < options.fields(); i++) {
-      boolean found = find(x, hash, options.field(i));
+      boolean found = HashCommands.find(x, hash, options.field(i));
       bytes += BULK_HEAD + (found ? x.keyspace.hashes().valueLength() : 0);
     }
     return x.result.fits(bytes);
@@ -174,7 +168,7 @@ public final class FieldExpiryCommands {
     x.reply.array(options.fields());
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
-      if (find(x, hash, field)) {
+      if (HashCommands.find(x, hash, field)) {
         x.result.value(hashes);
         hash = remove(x, hash, field);
       } else {
@@ -193,7 +187,8 @@ public final class FieldExpiryCommands {
       return;
     }
     for (int i = 0; i < options.fields(); i++) {
-      if (!options.maySetKey(hash != ABSENT) || !options.maySet(find(x, hash, options.field(i)))) {
+      if (!options.maySetKey(hash != ABSENT)
+          || !options.maySet(HashCommands.find(x, hash, options.field(i)))) {
         x.reply.integer(0);
         return;
       }
@@ -202,13 +197,13 @@ public final class FieldExpiryCommands {
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
       if (isOver(x, options.expireAt())) {
-        hash = find(x, hash, field) ? remove(x, hash, field) : hash;
+        hash = HashCommands.find(x, hash, field) ? remove(x, hash, field) : hash;
         continue;
       }
       if (options.expireAt() != NO_EXPIRY) {
         x.changes.event("hexpire", 0);
       }
-      boolean keeps = options.keepsExpiry() && find(x, hash, field);
+      boolean keeps = options.keepsExpiry() && HashCommands.find(x, hash, field);
       hash = HashCommands.put(x, hash, field, keeps ? hashes.expireAt() : options.expireAt());
     }
     x.reply.integer(1);

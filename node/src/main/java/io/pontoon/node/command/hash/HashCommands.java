@@ -42,7 +42,7 @@ public final class HashCommands {
     binder.bind("hrandfield", HashCommands::randField);
   }
 
-  private static boolean find(Execution x, long hash, int field) {
+  static boolean find(Execution x, long hash, int field) {
     Args args = x.args;
     return hash != ABSENT
         && x.keyspace.hashes().find(hash, args.array(), args.offset(field), args.length(field));

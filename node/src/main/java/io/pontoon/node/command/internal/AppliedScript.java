@@ -61,7 +61,7 @@ final class AppliedScript {
   /** Whether no key need be checked: the group owns all slots, and nothing is locked. */
   private final boolean reachesAllKeys;
 
-  private final boolean hasShardSlots;
+  private final boolean isOfVersion7;
   private final boolean isTimed;
   private final long sentMicros;
 
@@ -106,7 +106,7 @@ final class AppliedScript {
     this.permissions = permissions;
     this.sliced = scope.sliced();
     this.uploaded = sliced == null && x.isUploaded() ? CommandCodec.sizeBound(x.args) : 0;
-    this.hasShardSlots = ScriptRequest.has(x.args, ScriptRequest.SHARD_SLOTS);
+    this.isOfVersion7 = ScriptRequest.has(x.args, ScriptRequest.VERSION_7);
     this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
     this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
@@ -125,7 +125,7 @@ final class AppliedScript {
     run =
         invocation.start(sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED, random.nextLong());
     run.permit(permissions);
-    run.knowsServer(hasShardSlots); // both come with cluster version 7
+    run.knowsServer(isOfVersion7);
     if (!x.acceptsNewOptions()) {
       run.clusterVersion(ClusterVersion.EXTENDED_COMMANDS - 1);
     }
@@ -236,7 +236,7 @@ final class AppliedScript {
     if (sliced != null) {
       sliced.published(CommandCodec.sizeBound(args));
     }
-    int slot = ScriptScope.homeOf(spec, args, hasShardSlots);
+    int slot = ScriptScope.homeOf(spec, args, isOfVersion7);
     if (hasWholeGroup && scope.hasChannels(slot)) {
       record(spec, args, true, 0);
       if (scope.publish(spec, args, slot) != null) {

@@ -117,9 +117,9 @@ final class ClientRecord {
   private void writeHead() {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     put(HEAD, head.putLong(connection).putLong(first).putLong(last).putLong(bytes).array());
-    long expireAt = x.keyspace.expireAt(hash);
+    long expireAt = x.keyspace.expiry().expireAt(hash);
     if (expireAt == NO_EXPIRY || expireAt - x.now <= EXPIRES_MILLIS - RENEWED_MILLIS) {
-      hash = x.keyspace.setExpireAt(hash, x.now + EXPIRES_MILLIS);
+      hash = x.keyspace.expiry().setExpireAt(hash, x.now + EXPIRES_MILLIS);
     }
   }
 

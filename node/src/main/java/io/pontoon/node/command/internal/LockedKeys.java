@@ -150,6 +150,7 @@ public final class LockedKeys {
   /** Whether {@link #waits} would return true; changes nothing. */
   public boolean mustWait(Execution x, CommandSpec spec, long now) {
     LockTable locks = x.transactions.locks();
+    locks.at(now);
     Args args = x.args;
     if (spec.isInternal() && !compound.is(spec) && !looks(spec)) {
       return false; // what ends transactions and waits must pass, and the others hold no keys
@@ -235,6 +236,7 @@ public final class LockedKeys {
    */
   public boolean resume(
       Execution x, CommandRunner commands, Redirects redirects, long now, long seed) {
+    x.transactions.locks().at(now);
     for (long id = x.transactions.locks().next(); id != 0; id = x.transactions.locks().next()) {
       x.transactions.remove(id);
       BlockedCommands.Command command = x.blocked.find(id);

@@ -62,12 +62,12 @@ final class OpenTransaction implements Transactions.Open {
       return false;
     }
     x.transactions.open(null);
-    x.announce(commit ? 0 : x.keyspace.suspendedBytes());
-    x.keyspace.endSuspended(commit);
+    x.announce(commit ? 0 : x.keyspace.journals().suspendedBytes());
+    x.keyspace.journals().endSuspended(commit);
     if (commit) {
       x.events.addAll(open.notices);
     }
-    x.transactions.rest().allChanged(); // for readers, its keys change only now
+    x.transactions.allKeysChanged(); // for readers, its keys change only now
     return true;
   }
 
@@ -92,9 +92,9 @@ final class OpenTransaction implements Transactions.Open {
     int events = x.events.mark();
     long before = x.keyspace.traffic().grown();
     x.settings().useThoseOf(id);
-    x.keyspace.resume();
+    x.keyspace.journals().resume();
     work.run();
-    x.keyspace.suspend();
+    x.keyspace.journals().suspend();
     x.settings().useNewest();
     x.events.withhold(events, notices);
     grown += x.keyspace.traffic().grown() - before;
@@ -105,7 +105,7 @@ final class OpenTransaction implements Transactions.Open {
   }
 
   private @Nullable String exceededLimit(Execution x) {
-    if (grown > BYTES_MAX || x.keyspace.suspendedBytes() > BYTES_MAX) {
+    if (grown > BYTES_MAX || x.keyspace.journals().suspendedBytes() > BYTES_MAX) {
       return "ERR the script writes more than 1 GiB in one shard group; not executed";
     }
     if (notices.size() > NOTICES_MAX) {

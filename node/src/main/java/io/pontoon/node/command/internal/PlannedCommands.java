@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -64,13 +65,13 @@ public final class PlannedCommands {
   private void trial(Execution x) {
     for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
       CommandSpec spec = compound.command(x.args, i);
-      boolean swapsInPlace = spec.name().equals("swapdb") && x.settings().extendedCommands();
+      boolean swapsInPlace = spec.across() == Across.SWAP && x.settings().extendedCommands();
       boolean changesEachKey = spec.isWrite() && !spec.hasKeys() && !swapsInPlace;
-      if (changesEachKey && x.keyspace.usedBytes() > FLUSHED_BYTES_MAX) {
+      if (changesEachKey && x.keyspace.memory().usedBytes() > FLUSHED_BYTES_MAX) {
         x.reply.error(
-            "ERR a script cannot call '"
-                + spec.name()
-                + "' while a shard group holds more than 32 MiB; call it outside of the script; not"
+            "ERR a script cannot call "
+                + spec.quoted()
+                + " while a shard group holds more than 32 MiB; call it outside of the script; not"
                 + " executed");
         return;
       }
@@ -139,7 +140,7 @@ public final class PlannedCommands {
     Args args = x.args;
     for (int i = compound.firstCommand(args) - 1; i >= 2; i--) {
       long entry = x.keyspace.find(args.array(), args.offset(i), args.length(i), time);
-      long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.dueAt(entry);
+      long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.expiry().dueAt(entry);
       if (due != Keyspace.NO_EXPIRY
           && due < x.now
           && !x.transactions.locks().isHeldToo(args.array(), args.offset(i), args.length(i))
@@ -152,10 +153,10 @@ public final class PlannedCommands {
 
   /** As {@link #runAll}, and undoes them. */
   private boolean tryAll(Execution x, int begin) {
-    x.keyspace.begin();
+    x.keyspace.journals().begin();
     x.changes.beginTrial();
     boolean hold = runAll(x, begin);
-    x.keyspace.undo();
+    x.keyspace.journals().undo();
     return hold;
   }
 

@@ -239,12 +239,12 @@ public final class PreparedTransactions {
       }
       return null;
     }
-    x.keyspace.begin();
+    x.keyspace.journals().begin();
     x.changes.beginTrial();
     x.events.invalidateInTrial(true);
     String error = runAll(x, id);
     x.events.invalidateInTrial(false);
-    x.keyspace.undo();
+    x.keyspace.journals().undo();
     return error;
   }
 

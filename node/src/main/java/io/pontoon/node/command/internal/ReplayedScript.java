@@ -45,7 +45,7 @@ final class ReplayedScript {
         commands.run(each);
         x.endCall(each);
       } else if ((flags & WHOLE_GROUP) != 0) {
-        boolean bySlot = ScriptRequest.has(x.args, ScriptRequest.SHARD_SLOTS);
+        boolean bySlot = ScriptRequest.has(x.args, ScriptRequest.VERSION_7);
         scope.publish(spec, each.args, ScriptScope.homeOf(spec, each.args, bySlot));
       } else {
         scope.deferred().add(spec, each.args);

@@ -119,10 +119,10 @@ public final class ScriptCommands {
     }
     Invocation invocation =
         Invocation.of(script, function, args, ScriptRequest.NUMKEYS, !x.spec().isWrite());
-    ScriptEffects.Totals before = scope.totals(x);
+    ScriptEffects.Totals before = effects.isRecorded() ? scope.totals(x) : null;
     int replyAt = x.reply.length();
     ScriptRefusal refusal = new AppliedScript(x, scope, commands, invocation, permissions).run();
-    if (refusal == null && effects.isRecorded()) {
+    if (refusal == null && before != null && effects.isRecorded()) {
       effects.end(scope.countedSince(x, before), x.reply, replyAt);
     }
     effects.abandon();

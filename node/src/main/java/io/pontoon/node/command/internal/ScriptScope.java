@@ -56,7 +56,7 @@ final class ScriptScope {
     replyStart = x.reply.length();
     x.events.postIfLarge(x.now);
     events = x.events.mark();
-    x.keyspace.begin();
+    x.keyspace.journals().begin();
   }
 
   /** Begins a slice; {@link #endSlice} must follow. */
@@ -179,13 +179,13 @@ final class ScriptScope {
       return end(ScriptRefusal.OVER_BUDGET);
     }
     if (refusal != null) {
-      x.keyspace.undo();
+      x.keyspace.journals().undo();
       x.events.rollBack(events);
       x.result.discard();
       x.reply.raw(refusal.reply());
       return false;
     }
-    x.keyspace.keep();
+    x.keyspace.journals().keep();
     advanceClock();
     return true;
   }

@@ -2,9 +2,11 @@ package io.pontoon.node.command.internal;
 
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Arrays;
 import java.util.Objects;
@@ -34,6 +36,9 @@ final class SlicedScript {
 
   /** The time that its commands see: as in Redis, no key expires while it runs. */
   private long time;
+
+  /** False for scripts from before cluster version 7, in which unused keys do expire. */
+  private boolean holdsExpiringKeys;
 
   SlicedScript(Transactions.Id id) {
     this.id = id;
@@ -71,7 +76,29 @@ final class SlicedScript {
     each.database(CommandCodec.flags(x.args.array(), at) >>> CommandCodec.DATABASE_SHIFT);
     each.beginWithin(x, compound.command(x.args, first), 0);
     time = x.now;
+    holdsExpiringKeys = ScriptRequest.has(each.args, ScriptRequest.VERSION_7);
+    if (holdsExpiringKeys) {
+      Keyspace keyspace = x.keyspace;
+      x.transactions
+          .locks()
+          .imply((key, offset, length, now) -> hasExpired(keyspace, key, offset, length, now));
+    }
     return scripts.run(each, scope);
+  }
+
+  /**
+   * Whether a key, or a field of it, has expired since the script began. The script may still use
+   * it, so other commands wait for the script before they are told that it is gone.
+   */
+  private boolean hasExpired(Keyspace keyspace, byte[] key, int offset, int length, long now) {
+    if (keyspace.expiry().nextExpiryHint() >= now) {
+      return false;
+    }
+    long entry = keyspace.find(key, offset, length, Long.MIN_VALUE);
+    long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : keyspace.expiry().dueAt(entry);
+    return due != Keyspace.NO_EXPIRY
+        && due < now
+        && (due >= time || keyspace.expiry().hasFieldsThatExpire(entry));
   }
 
   /** The script of the first part has been loaded. */
@@ -98,7 +125,10 @@ final class SlicedScript {
     if (part.keys().isEverything()) {
       return true;
     }
-    if (x.now > time && x.keyspace.nextExpiryHint() < x.now) {
+    if (holdsExpiringKeys) {
+      return x.transactions.lock(part, key, offset, length);
+    }
+    if (x.now > time && x.keyspace.expiry().nextExpiryHint() < x.now) {
       // If it is not locked yet and has expired since the script began, others may have been told.
       x.changes.removeExpired(key, offset, length, EXPIRED_FIELDS_MAX);
     }

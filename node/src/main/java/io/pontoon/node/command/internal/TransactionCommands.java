@@ -34,7 +34,15 @@ public final class TransactionCommands {
     binder.bind(table.internal("unwatch"), TransactionCommands::unwatch);
     binder.bind(functions.compound.transaction(true), functions::run);
     binder.bind(functions.compound.transaction(false), functions::run);
+    binder.bind(table.internal("snapshot_read"), functions::snapshotRead);
     return functions;
+  }
+
+  /** Routers of earlier releases ask how long the keys have been unchanged; -1 makes them lock. */
+  private void snapshotRead(Execution x) {
+    x.reply.array(2);
+    x.reply.integer(-1);
+    runAll(x);
   }
 
   static long watchId(Args args) {

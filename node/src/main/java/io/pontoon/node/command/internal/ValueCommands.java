@@ -80,7 +80,7 @@ public final class ValueCommands {
       return true;
     }
     int at = to.extend(HEAD);
-    ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.dueAt(entry));
+    ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.expiry().dueAt(entry));
     if (x.keyspace.wholeValues().hasTimesOfTheirOwn(entry)) {
       x.result.fail(GatheredCommand.FIELDS_EXPIRE);
       return false;

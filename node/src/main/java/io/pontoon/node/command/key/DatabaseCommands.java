@@ -2,6 +2,7 @@ package io.pontoon.node.command.key;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -13,11 +14,14 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.PrivateKeyspaceSizes;
+import io.pontoon.node.store.index.EntryVisitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Numbered databases as a whole: DBSIZE, FLUSHALL, FLUSHDB, SWAPDB, each over this group's keys
@@ -30,11 +34,12 @@ public final class DatabaseCommands {
   private DatabaseCommands() {}
 
   public static void bind(Binder binder, CommandTable table) {
-    binder.bind("dbsize", x -> x.reply.integer(x.keyspace.size(x.database())));
+    binder.bind("dbsize", x -> x.reply.integer(x.keyspace.databases().size(x.database())));
     binder.bind("flushall", DatabaseCommands::flush);
     binder.bind("flushdb", DatabaseCommands::flushDatabase);
     binder.bind("swapdb", DatabaseCommands::swap);
     binder.bind(table.internal("keyspace"), DatabaseCommands::sizes);
+    binder.bind(table.internal("private_sizes"), DatabaseCommands::privateSizes);
   }
 
   private static boolean isWay(Execution x) {
@@ -49,7 +54,7 @@ public final class DatabaseCommands {
     }
     x.changes.removingAll(false);
     byte[] catalog = catalog(x);
-    if (x.keyspace.isUndoable()) {
+    if (x.keyspace.journals().isUndoable()) {
       removeEach(x, x.scratch::addFound);
     } else {
       x.keyspace.clear();
@@ -65,7 +70,7 @@ public final class DatabaseCommands {
   private static byte[] catalog(Execution x) {
     long entry = find(x, CATALOG);
     int slot = x.keyspace.rules().slot(CATALOG);
-    if (entry == ABSENT || x.keyspace.nextHidden(slot) == slot) {
+    if (entry == ABSENT || x.keyspace.hidden().next(slot) == slot) {
       return null;
     }
     byte[] value = new byte[x.keyspace.valueLength(entry)];
@@ -78,11 +83,11 @@ public final class DatabaseCommands {
    */
   private static void flushDatabase(Execution x) {
     long keys = x.keyspace.size() - (catalog(x) == null ? 0 : 1);
-    if (keys == x.keyspace.size(x.database()) || x.args.count() > 0 && !isWay(x)) {
+    if (keys == x.keyspace.databases().size(x.database()) || x.args.count() > 0 && !isWay(x)) {
       flush(x);
       return;
     }
-    if (x.keyspace.size(x.database()) == 0) {
+    if (x.keyspace.databases().size(x.database()) == 0) {
       x.reply.ok(); // and the others need not be looked at
       return;
     }
@@ -92,11 +97,11 @@ public final class DatabaseCommands {
   }
 
   /** Removes the entries that {@code finder} adds to those found. */
-  private static void removeEach(Execution x, Keyspace.EntryVisitor finder) {
+  private static void removeEach(Execution x, EntryVisitor finder) {
     x.announceElements(x.keyspace.size());
     x.scratch.forgetFound();
     for (long cursor = 0; ; ) {
-      cursor = x.keyspace.scan(cursor, FLUSHED_AT_ONCE, finder);
+      cursor = x.keyspace.walk().scan(cursor, FLUSHED_AT_ONCE, finder);
       for (int i = 0; i < x.scratch.foundCount(); i++) {
         // Removing one entry moves no other: these handles stay good.
         x.keyspace.remove(x.scratch.found(i));
@@ -109,7 +114,7 @@ public final class DatabaseCommands {
   }
 
   private static void addOwn(Execution x, long entry) {
-    if (x.keyspace.database(entry) == x.database()) {
+    if (x.keyspace.databases().of(entry) == x.database()) {
       x.scratch.addFound(entry);
     }
   }
@@ -118,8 +123,8 @@ public final class DatabaseCommands {
   private static void sizes(Execution x) {
     x.reply.array(2 * Database.COUNT);
     for (int database = 0; database < Database.COUNT; database++) {
-      x.reply.integer(x.keyspace.size(database));
-      x.reply.integer(x.keyspace.expiring(database));
+      x.reply.integer(x.keyspace.databases().size(database));
+      x.reply.integer(x.keyspace.databases().expiring(database));
     }
   }
 
@@ -133,13 +138,14 @@ public final class DatabaseCommands {
     }
     Args args = new Args();
     for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
-      if (compound.command(x.args, i).name().equals("swapdb")) {
+      if (compound.command(x.args, i).across() == Across.SWAP) {
         int at = x.args.offset(i);
         CommandCodec.readArgs(x.args.array(), at, at + x.args.length(i), args);
         long keys = 0;
         for (int index = 0; index < args.count(); index++) {
           String number = args.text(index);
-          keys += Database.isNumber(number) ? x.keyspace.size(Integer.parseInt(number)) : 0;
+          keys +=
+              Database.isNumber(number) ? x.keyspace.databases().size(Integer.parseInt(number)) : 0;
         }
         if (keys > x.limits.elementsMax()) {
           return "ERR SWAPDB would have to rename more than "
@@ -167,7 +173,7 @@ public final class DatabaseCommands {
     if (one != other) {
       x.changes.swapping((int) one, (int) other);
       if (x.settings().extendedCommands()) {
-        x.keyspace.swapDatabases((int) one, (int) other);
+        x.keyspace.databases().swap((int) one, (int) other);
       } else {
         renameAll(x, (int) one, (int) other);
       }
@@ -178,7 +184,7 @@ public final class DatabaseCommands {
   /** SWAPDB before cluster version 6, whose snapshots cannot hold a swap. */
   private static void renameAll(Execution x, int one, int other) {
     for (int slot = 0; slot < Slots.COUNT; slot++) {
-      if (x.keyspace.slotSize(slot) > 0) {
+      if (x.keyspace.walk().slotSize(slot) > 0) {
         swap(x, slot, one, other);
       }
     }
@@ -202,20 +208,22 @@ public final class DatabaseCommands {
     List<byte[]> ofOther = new ArrayList<>();
     for (long cursor = 0; ; ) {
       cursor =
-          keyspace.scanSlot(
-              slot,
-              cursor,
-              FLUSHED_AT_ONCE,
-              entry -> {
-                int database = keyspace.database(entry);
-                byte[] name = new byte[keyspace.keyLength(entry)];
-                keyspace.readKey(entry, name, 0);
-                if (database == one) {
-                  ofOne.add(ByteBuffer.wrap(name));
-                } else if (database == other) {
-                  ofOther.add(name);
-                }
-              });
+          keyspace
+              .walk()
+              .scanSlot(
+                  slot,
+                  cursor,
+                  FLUSHED_AT_ONCE,
+                  entry -> {
+                    int database = keyspace.databases().of(entry);
+                    byte[] name = new byte[keyspace.keyLength(entry)];
+                    keyspace.readKey(entry, name, 0);
+                    if (database == one) {
+                      ofOne.add(ByteBuffer.wrap(name));
+                    } else if (database == other) {
+                      ofOther.add(name);
+                    }
+                  });
       if (cursor == 0) {
         break;
       }
@@ -246,5 +254,17 @@ public final class DatabaseCommands {
 
   private static void rename(Execution x, byte[] name, byte[] to) {
     x.keyspace.copies().rename(find(x, name), to, 0, to.length, x.seed);
+  }
+
+  /** Replies for each keyspace with its bytes, and with 1 if some keys are not counted yet. */
+  private static void privateSizes(Execution x) {
+    List<String> names = IntStream.range(0, x.args.count()).mapToObj(x.args::text).toList();
+    PrivateKeyspaceSizes sizes = x.keyspace.privateSizes();
+    sizes.refresh(x.keyspace, names);
+    x.reply.array(2 * names.size());
+    for (String name : names) {
+      x.reply.integer(sizes.bytes(name));
+      x.reply.integer(sizes.isComplete(name) ? 0 : 1);
+    }
   }
 }

@@ -44,7 +44,7 @@ public final class ExpiryCommands {
       expireAt = x.fromUnix(expireAt);
     }
     long entry = x.use(0);
-    if (entry == ABSENT || !mayChange(options, x.keyspace.expireAt(entry), expireAt)) {
+    if (entry == ABSENT || !mayChange(options, x.keyspace.expiry().expireAt(entry), expireAt)) {
       x.reply.integer(0);
       return;
     }
@@ -94,7 +94,7 @@ public final class ExpiryCommands {
 
   private static void persist(Execution x) {
     long entry = x.find(0);
-    if (entry == ABSENT || x.keyspace.expireAt(entry) == NO_EXPIRY) {
+    if (entry == ABSENT || x.keyspace.expiry().expireAt(entry) == NO_EXPIRY) {
       x.reply.integer(0);
       return;
     }
@@ -108,7 +108,7 @@ public final class ExpiryCommands {
       x.reply.integer(-2);
       return;
     }
-    long expireAt = x.keyspace.expireAt(entry);
+    long expireAt = x.keyspace.expiry().expireAt(entry);
     if (expireAt == NO_EXPIRY) {
       x.reply.integer(-1);
       return;

@@ -38,7 +38,7 @@ public final class NameCommands {
     }
     if (!same) {
       Args args = x.args;
-      x.announcePass(x.keyspace.roughBytes(entry));
+      x.announcePass(x.keyspace.memory().roughBytes(entry));
       x.keyspace.copies().rename(entry, args.array(), args.offset(1), args.length(1), x.seed);
       x.changes.changed(0);
       x.changes.changed(1);
@@ -76,11 +76,13 @@ public final class NameCommands {
       x.reply.integer(0);
       return;
     }
-    x.announcePass(x.keyspace.roughBytes(entry));
+    x.announcePass(x.keyspace.memory().roughBytes(entry));
     if (x.parser.isStandIn(0)) {
       x.keyspace.copies().rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {
-      x.keyspace.copies().copy(entry, to, 0, to.length, x.keyspace.expireAt(entry), x.seed);
+      x.keyspace
+          .copies()
+          .copy(entry, to, 0, to.length, x.keyspace.expiry().expireAt(entry), x.seed);
     }
     x.changes.changed(to);
     x.reply.integer(1);

@@ -82,13 +82,13 @@ public final class ObjectCommands {
     boolean whole =
         new ValueDump(x.keyspace, dump, x.unixAhead(), more -> dump.length() + more <= DUMPED_MAX)
             .write(entry);
-    long idle = x.keyspace.countsUse() ? 0 : x.keyspace.idleSeconds(entry, x.now);
+    long idle = x.keyspace.use().counts() ? 0 : x.keyspace.use().idleSeconds(entry, x.now);
     x.reply.simple(
         String.format(
             Locale.ROOT,
             "Value at:0x0 refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
             encoding(x, entry),
-            whole ? dump.length() - 1 : x.keyspace.usedBytes(entry, SAMPLES),
+            whole ? dump.length() - 1 : x.keyspace.memory().usedBytes(entry, SAMPLES),
             (x.toUnix(x.now) / 1000 - idle) % LRU_CLOCK_SECONDS,
             idle));
     x.result.repliedAtRandom();
@@ -111,10 +111,10 @@ public final class ObjectCommands {
     long entry = x.find(KEY);
     if (entry == ABSENT) {
       x.reply.nil();
-    } else if (x.keyspace.countsUse()) {
+    } else if (x.keyspace.use().counts()) {
       x.result.failOwn(NO_IDLE_TIME);
     } else {
-      x.result.ownInteger(x.keyspace.idleSeconds(entry, x.now));
+      x.result.ownInteger(x.keyspace.use().idleSeconds(entry, x.now));
     }
   }
 
@@ -122,8 +122,8 @@ public final class ObjectCommands {
     long entry = x.find(KEY);
     if (entry == ABSENT) {
       x.reply.nil();
-    } else if (x.keyspace.countsUse()) {
-      x.result.ownInteger(x.keyspace.frequency(entry, x.now));
+    } else if (x.keyspace.use().counts()) {
+      x.result.ownInteger(x.keyspace.use().frequency(entry, x.now));
     } else {
       x.result.failOwn(NO_FREQUENCY);
     }
@@ -150,7 +150,7 @@ public final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else {
-      x.reply.integer(x.keyspace.usedBytes(entry, samples));
+      x.reply.integer(x.keyspace.memory().usedBytes(entry, samples));
     }
   }
 

@@ -41,7 +41,7 @@ public final class ScanCommands {
     x.scratch.forgetFound();
     int pattern = isStar(x.args, 0) ? -1 : 0;
     for (long cursor = 0; ; ) {
-      cursor = x.keyspace.scan(cursor, COUNT_MAX, entry -> addIfWanted(x, entry, pattern));
+      cursor = x.keyspace.walk().scan(cursor, COUNT_MAX, entry -> addIfWanted(x, entry, pattern));
       if (cursor == 0) {
         break;
       }
@@ -125,7 +125,8 @@ public final class ScanCommands {
 
   /** {@code pattern}: the argument that holds it, or -1 for all keys. */
   private static void addIfWanted(Execution x, long entry, int pattern) {
-    if (x.keyspace.database(entry) != x.database() || !x.keyspace.isAlive(entry, x.now)) {
+    if (x.keyspace.databases().of(entry) != x.database()
+        || !x.keyspace.expiry().isAlive(entry, x.now)) {
       return;
     }
     if (pattern >= 0) {
@@ -178,7 +179,7 @@ public final class ScanCommands {
   }
 
   private static void randomKey(Execution x) {
-    long entry = x.keyspace.pick(x.database(), x.seed, x.now);
+    long entry = x.keyspace.walk().pick(x.database(), x.seed, x.now);
     if (entry == ABSENT) {
       x.reply.nil();
     } else {

@@ -3,7 +3,7 @@ package io.pontoon.node.command.key;
 import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.EntryVisitor;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * selected one count towards COUNT, so that a small database beside a large one takes few calls.
  */
 @NullMarked
-final class ScanPage implements Keyspace.EntryVisitor {
+final class ScanPage implements EntryVisitor {
   /** One call skips about so many keys of other databases at most: a few milliseconds. */
   private static final int SKIPPED_MAX = 1 << 16;
 
@@ -21,19 +21,19 @@ final class ScanPage implements Keyspace.EntryVisitor {
   }
 
   private final Execution x;
-  private final Keyspace.EntryVisitor visitor;
+  private final EntryVisitor visitor;
   private int examined;
   private int skipped;
 
   /** {@code visitor} gets the keys of the selected database. */
-  ScanPage(Execution x, Keyspace.EntryVisitor visitor) {
+  ScanPage(Execution x, EntryVisitor visitor) {
     this.x = x;
     this.visitor = visitor;
   }
 
   /** Examines about {@code count} keys from a cursor on; returns the next cursor, 0 at the end. */
   long walk(long cursor, int count) {
-    return walk(cursor, count, (from, most) -> x.keyspace.scan(from, most, this));
+    return walk(cursor, count, (from, most) -> x.keyspace.walk().scan(from, most, this));
   }
 
   /** Examines about {@code count} keys of a range; returns the position that it has reached. */
@@ -43,16 +43,17 @@ final class ScanPage implements Keyspace.EntryVisitor {
       return range.from();
     }
     long cursor = (long) range.from() << GroupCursor.ZERO_BITS;
-    long next = walk(cursor, count, (from, most) -> x.keyspace.scanTo(end, from, most, this));
+    long next =
+        walk(cursor, count, (from, most) -> x.keyspace.walk().scanTo(end, from, most, this));
     return next == 0 ? (long) end << ScanRange.HASH_BITS : next >>> GroupCursor.ZERO_BITS;
   }
 
   private long walk(long cursor, int count, Step step) {
-    long all = x.keyspace.size(x.database());
+    long all = x.keyspace.databases().size(x.database());
     long next = cursor;
     while (examined < all) {
       if (examined >= count || skipped >= Math.max(count, SKIPPED_MAX)) {
-        return x.keyspace.alignScan(next, 1L << GroupCursor.ZERO_BITS, this);
+        return x.keyspace.walk().alignScan(next, 1L << GroupCursor.ZERO_BITS, this);
       }
       next = step.scan(next, count - examined);
       if (next == 0) {
@@ -64,7 +65,7 @@ final class ScanPage implements Keyspace.EntryVisitor {
 
   @Override
   public void visit(long entry) {
-    if (x.keyspace.database(entry) == x.database()) {
+    if (x.keyspace.databases().of(entry) == x.database()) {
       examined++;
       visitor.visit(entry);
     } else {

@@ -20,7 +20,7 @@ public final class SlotCommands {
 
   private static void count(Execution x) {
     if (isSlot(x)) {
-      x.reply.integer(x.keyspace.slotSize((int) x.parser.number));
+      x.reply.integer(x.keyspace.walk().slotSize((int) x.parser.number));
     }
   }
 
@@ -42,18 +42,20 @@ public final class SlotCommands {
     int looked = 0;
     do {
       cursor =
-          x.keyspace.scanSlot(
-              slot,
-              cursor,
-              PAGE,
-              entry -> {
-                if (left[0] > 0
-                    && x.keyspace.database(entry) == x.database()
-                    && x.keyspace.isAlive(entry, x.now)) {
-                  left[0]--;
-                  x.scratch.addFound(entry);
-                }
-              });
+          x.keyspace
+              .walk()
+              .scanSlot(
+                  slot,
+                  cursor,
+                  PAGE,
+                  entry -> {
+                    if (left[0] > 0
+                        && x.keyspace.databases().of(entry) == x.database()
+                        && x.keyspace.expiry().isAlive(entry, x.now)) {
+                      left[0]--;
+                      x.scratch.addFound(entry);
+                    }
+                  });
       looked += PAGE;
     } while (cursor != 0 && left[0] > 0 && looked < LOOKED_AT_MAX);
     x.result.foundKeys();

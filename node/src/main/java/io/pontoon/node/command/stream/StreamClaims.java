@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -84,7 +83,7 @@ final class StreamClaims {
     if (x.parser.isInteger(
         CONSUMER + 1,
         Long.MIN_VALUE,
-        "ERR Invalid min-idle-time argument for " + x.spec().name().toUpperCase(Locale.ROOT))) {
+        "ERR Invalid min-idle-time argument for " + x.spec().title())) {
       idle = Math.max(0, x.parser.number);
       return true;
     }

@@ -182,9 +182,9 @@ public final class StreamReads {
     }
     if ((args.count() - streams) % 2 != 0) {
       return fail(
-          "ERR Unbalanced '"
-              + x.spec().name()
-              + "' list of streams: for each stream key an ID or '"
+          "ERR Unbalanced "
+              + x.spec().quoted()
+              + " list of streams: for each stream key an ID or '"
               + (byGroup ? ">" : "$")
               + "' must be specified.");
     }

@@ -87,7 +87,7 @@ final class BitOperation {
     Args args = x.args;
     x.announcePass((long) length * args.count());
     if (overwritesSource) {
-      x.keyspace.setExpireAt(x.find(1), NO_EXPIRY);
+      x.keyspace.expiry().setExpireAt(x.find(1), NO_EXPIRY);
       x.changes.changed(1);
     } else {
       x.changes.put(1, args.array(), 0, 0, NO_EXPIRY);

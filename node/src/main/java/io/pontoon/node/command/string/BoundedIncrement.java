@@ -175,7 +175,7 @@ final class BoundedIncrement {
       x.reply.error("ERR applied increment would " + (isFloat ? "be Infinity" : "overflow"));
       return;
     }
-    long current = entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry);
+    long current = entry == ABSENT ? NO_EXPIRY : x.keyspace.expiry().expireAt(entry);
     boolean setsExpiry = timeAt != 0 && !(onlyIfPersistent && current != NO_EXPIRY);
     byte[] text = after.toText().getBytes(StandardCharsets.US_ASCII);
     x.changes.put(0, text, 0, text.length, setsExpiry || persists ? expireAt : current);

@@ -73,7 +73,8 @@ public final class CounterCommands {
       x.keyspace.writeValue(entry, 0, digits, 0, length);
       x.changes.changed(0);
     } else {
-      x.changes.put(0, digits, 0, length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
+      x.changes.put(
+          0, digits, 0, length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expiry().expireAt(entry));
     }
     x.reply.integer(after);
   }
@@ -106,7 +107,7 @@ public final class CounterCommands {
     }
     byte[] text = after.toText().getBytes(StandardCharsets.US_ASCII);
     x.changes.put(
-        0, text, 0, text.length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry));
+        0, text, 0, text.length, entry == ABSENT ? NO_EXPIRY : x.keyspace.expiry().expireAt(entry));
     x.reply.bulk(text);
   }
 }

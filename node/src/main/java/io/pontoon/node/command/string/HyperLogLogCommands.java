@@ -64,7 +64,7 @@ public final class HyperLogLogCommands {
 
   private static void put(Execution x, long entry, HyperLogLog value) {
     HyperLogLog.outdate(value.bytes());
-    long expireAt = entry == ABSENT ? NO_EXPIRY : x.keyspace.expireAt(entry);
+    long expireAt = entry == ABSENT ? NO_EXPIRY : x.keyspace.expiry().expireAt(entry);
     x.changes.put(0, value.bytes(), 0, value.length(), expireAt);
   }
 

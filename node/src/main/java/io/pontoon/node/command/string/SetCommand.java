@@ -69,7 +69,9 @@ final class SetCommand {
       x.changes.put(
           0,
           1,
-          (options & KEEPTTL) != 0 && entry != ABSENT ? x.keyspace.expireAt(entry) : expireAt);
+          (options & KEEPTTL) != 0 && entry != ABSENT
+              ? x.keyspace.expiry().expireAt(entry)
+              : expireAt);
     }
     if ((options & GET) == 0) {
       if (refused) {
@@ -127,7 +129,7 @@ final class SetCommand {
     }
     for (int key = 1; key < end; key += 2) {
       long kept = (options & KEEPTTL) != 0 ? x.find(key) : ABSENT;
-      x.changes.put(key, key + 1, kept == ABSENT ? expireAt : x.keyspace.expireAt(kept));
+      x.changes.put(key, key + 1, kept == ABSENT ? expireAt : x.keyspace.expiry().expireAt(kept));
     }
     x.reply.integer(1);
   }
@@ -167,7 +169,7 @@ final class SetCommand {
     }
     if ((options & TIMES) != 0) {
       x.changes.expire(0, entry, expireAt);
-    } else if ((options & PERSIST) != 0 && x.keyspace.expireAt(entry) != NO_EXPIRY) {
+    } else if ((options & PERSIST) != 0 && x.keyspace.expiry().expireAt(entry) != NO_EXPIRY) {
       x.changes.expire(0, entry, NO_EXPIRY);
     }
   }

@@ -1,7 +1,6 @@
 package io.pontoon.node.command.zset;
 
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
-import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.index.ValueType.SORTED_SET;
 
 import io.pontoon.common.resp.Args;
@@ -73,15 +72,6 @@ public final class GeoCommands {
     return metres;
   }
 
-  /** Whether a member is there; its score can be read then. */
-  static boolean find(Execution x, long set, int member) {
-    Args args = x.args;
-    return set != ABSENT
-        && x.keyspace
-            .sortedSets()
-            .find(set, args.array(), args.offset(member), args.length(member));
-  }
-
   static void replyDistance(Execution x, double distance) {
     x.reply.bulk(fixed(distance, DISTANCE_DIGITS));
   }
@@ -109,12 +99,12 @@ public final class GeoCommands {
       return;
     }
     SortedSets sets = x.keyspace.sortedSets();
-    if (!find(x, set, 1)) {
+    if (!SortedSetCommands.find(x, set, 1)) {
       x.reply.nil();
       return;
     }
     double from = sets.score();
-    if (!find(x, set, 2)) {
+    if (!SortedSetCommands.find(x, set, 2)) {
       x.reply.nil();
       return;
     }
@@ -135,7 +125,7 @@ public final class GeoCommands {
     }
     x.reply.array(x.args.count() - 1);
     for (int i = 1; i < x.args.count(); i++) {
-      boolean there = find(x, set, i);
+      boolean there = SortedSetCommands.find(x, set, i);
       double score = there ? x.keyspace.sortedSets().score() : 0;
       if (there && asHash) {
         x.reply.bulk(Geohash.text(score));

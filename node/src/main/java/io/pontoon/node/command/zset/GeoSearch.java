@@ -131,7 +131,7 @@ final class GeoSearch {
   }
 
   private boolean readMember(int i) {
-    if (!GeoCommands.find(x, set, i)) {
+    if (!SortedSetCommands.find(x, set, i)) {
       x.reply.error("ERR could not decode requested zset member");
       return false;
     }

@@ -165,7 +165,7 @@ public final class SortedSetAlgebra {
       return false;
     }
     if (x.parser.number < 1) {
-      x.reply.error("ERR at least 1 input key is needed for '" + x.spec().name() + "' command");
+      x.reply.error("ERR at least 1 input key is needed for " + x.spec().quoted() + " command");
       return false;
     }
     if (x.parser.number > args.count() - first - 1) {

@@ -42,7 +42,8 @@ public final class SortedSetCommands {
     binder.bind("zscan", SortedSetCommands::scan);
   }
 
-  private static boolean find(Execution x, long set, int member) {
+  /** Whether a member is there; its score can be read then. */
+  static boolean find(Execution x, long set, int member) {
     Args args = x.args;
     return set != ABSENT
         && x.keyspace

@@ -54,8 +54,8 @@ final class TotalsCollector {
         if (keyspace != null) {
           counted += GroupTotals.signatureOf(replica.group());
           for (int database = 0; database < Database.COUNT; database++) {
-            keys[2 * database] += keyspace.size(database);
-            keys[2 * database + 1] += keyspace.expiring(database);
+            keys[2 * database] += keyspace.databases().size(database);
+            keys[2 * database + 1] += keyspace.databases().expiring(database);
           }
         }
       }

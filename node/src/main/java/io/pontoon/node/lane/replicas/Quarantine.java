@@ -1,8 +1,6 @@
 package io.pontoon.node.lane.replicas;
 
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.lane.Lane;
-import io.pontoon.node.replica.Replica;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -104,26 +102,5 @@ public final class Quarantine {
           replica,
           why);
     }
-  }
-
-  /** Halts the quarantined replicas of a lane, also those that get no frames. Any thread. */
-  public void enforce(Lane lane) {
-    lane.call(
-        () -> {
-          for (int i = 0; i < lane.replicas().size(); i++) {
-            halts(lane, lane.replicas().at(i));
-          }
-        });
-  }
-
-  /** Halts a replica if it is quarantined, and returns whether it is halted. On its lane. */
-  public boolean halts(Lane lane, Replica replica) {
-    State now = state.get();
-    if (!now.isEmpty() && !replica.isHalted() && now.holds(replica.info(), replica.replica())) {
-      lane.prepare(replica);
-      replica.halt();
-      lane.wake();
-    }
-    return replica.isHalted();
   }
 }

@@ -88,9 +88,4 @@ public final class SnapshotRateLimiter {
     writtenNanos = writtenNanos * MEMORY + Math.max(1, nanos);
     rate = Math.clamp(share * writtenBytes / writtenNanos * SECOND, RATE_MIN, RATE_MAX);
   }
-
-  /** Bytes per second. */
-  synchronized long rate() {
-    return (long) rate;
-  }
 }

@@ -106,7 +106,7 @@ public final class ConvertedEntry {
           removeIfExpired(in.nextSized(), x);
         }
       }
-      case CLEAR_SLOT -> x.keyspace.clearSlot((int) in.nextVarint(), Integer.MAX_VALUE);
+      case CLEAR_SLOT -> x.keyspace.walk().clearSlot((int) in.nextVarint(), Integer.MAX_VALUE);
       default -> throw new IllegalStateException("a converted section of kind " + payload[from]);
     }
   }
@@ -135,7 +135,7 @@ public final class ConvertedEntry {
   private static void removeIfExpired(byte[] key, Execution x) {
     long entry = x.keyspace.find(key, 0, key.length, Long.MIN_VALUE);
     if (entry != Keyspace.ABSENT) {
-      long expireAt = x.keyspace.expireAt(entry);
+      long expireAt = x.keyspace.expiry().expireAt(entry);
       if (expireAt != Keyspace.NO_EXPIRY && expireAt <= x.now) {
         x.keyspace.remove(entry);
       }

@@ -419,7 +419,7 @@ final class BatchExecutor {
       events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
       int runFlags = CommandCodec.runFlags(bytes, at);
-      keyspace.noTouch(CommandCodec.isNoTouch(bytes, at));
+      keyspace.use().ignores(CommandCodec.isNoTouch(bytes, at));
       reply.truncate(0);
       reply.protocol((flags & CommandCodec.RESP3) != 0);
       int began = at;
@@ -467,7 +467,7 @@ final class BatchExecutor {
         keyspace.prefetch().add(bytes, args.offset(0), args.length(0));
       }
     }
-    keyspace.loadPrefetched();
+    keyspace.prefetch().load();
   }
 
   private void afterCommand(long now, long seed) {
@@ -540,7 +540,8 @@ final class BatchExecutor {
     }
     events.endCommand();
     // A key that has expired has changed, though no entry has removed it yet.
-    addReply(spec, room, changed || (since >= 0 && keyspace.expirySeen() != Long.MIN_VALUE));
+    addReply(
+        spec, room, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
   }
 
   /** The longest reply to a read that still travels with the current batch. */
@@ -715,7 +716,7 @@ final class BatchExecutor {
   /** See {@link StateMachine#read}. */
   boolean read(
       EncodedCommands batch, long now, long unixAhead, boolean locks, BatchOrigin batchOrigin) {
-    keyspace.forgetExpirySeen();
+    keyspace.expiry().forgetExpirySeen();
     redirected = false;
     epoch = batchOrigin.epoch();
     since = batchOrigin.since();
@@ -733,7 +734,7 @@ final class BatchExecutor {
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.
-    if (keyspace.expirySeen() >= state.stamp) {
+    if (keyspace.expiry().expirySeen() >= state.stamp) {
       events.readers().clear();
       events.misses().clear();
       return false;

@@ -22,7 +22,6 @@ import io.pontoon.node.command.internal.PlannedCommands;
 import io.pontoon.node.command.internal.PreparedTransactions;
 import io.pontoon.node.command.internal.ScriptCommands;
 import io.pontoon.node.command.internal.SessionCommands;
-import io.pontoon.node.command.internal.SnapshotRead;
 import io.pontoon.node.command.internal.StagingCommands;
 import io.pontoon.node.command.internal.TransactionCommands;
 import io.pontoon.node.command.internal.ValueCommands;
@@ -108,7 +107,6 @@ public final class Commands implements CommandRunner {
             transactions,
             PlannedCommands.bind(binder, table, this),
             ScriptCommands.bind(binder, table, this));
-    SnapshotRead.bind(binder, table, transactions);
     SessionCommands.bind(binder, table, this);
     OutcomeCommands.bind(binder, table);
     blocking = BlockingCommands.bind(binder, table, this);
@@ -125,7 +123,7 @@ public final class Commands implements CommandRunner {
     CommandSpec spec = x.spec();
     CommandFunction function = spec.id() < byId.length ? byId[spec.id()] : null;
     if (function == null) {
-      x.reply.error("ERR '" + spec.name() + "' is not carried out by a node");
+      x.reply.error("ERR " + spec.quoted() + " is not carried out by a node");
     } else if (!spec.accepts(x.args.count())) {
       x.reply.error(CommandErrors.wrongArity(spec));
     } else if (spec.has(CommandSpec.Flag.FAST) || spec.isInternal() || !spec.hasKeys()) {

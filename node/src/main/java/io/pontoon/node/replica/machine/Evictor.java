@@ -108,7 +108,7 @@ final class Evictor {
   boolean canEvict(EvictionPolicy by) {
     return by.evicts()
         && !(foundNothing && by == policy)
-        && (by.sparesLasting() ? keyspace.expiring() : keyspace.size()) > 0;
+        && (by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size()) > 0;
   }
 
   boolean isDue() {
@@ -144,7 +144,7 @@ final class Evictor {
 
   /** Samples the ranks of the keys that this policy may evict. */
   KeyRanks ranks(EvictionPolicy by, long now) {
-    long keys = by.sparesLasting() ? keyspace.expiring() : keyspace.size();
+    long keys = by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size();
     if (keys == 0) {
       return KeyRanks.NONE;
     }
@@ -158,29 +158,30 @@ final class Evictor {
   }
 
   private long averageBytes() {
-    return keyspace.usedBytes() / Math.max(1, keyspace.size()) + 1;
+    return keyspace.memory().usedBytes() / Math.max(1, keyspace.size()) + 1;
   }
 
   private void sample(int count, long now) {
     // Where few keys expire, chance finds too few of them.
     for (int tries = 4 * count; tries > 0 && candidates.size() < count; tries--) {
       chance += 0x9e3779b97f4a7c15L;
-      long entry = keyspace.sample(KeyspaceStateMachine.mix(chance));
+      long entry = keyspace.walk().sample(KeyspaceStateMachine.mix(chance));
       if (entry != Keyspace.ABSENT) {
         consider(entry, now);
       }
     }
     int missing = count - candidates.size();
     if (missing > 0 && policy.sparesLasting()) {
-      keyspace.sampleExpiring(missing, entry -> consider(entry, now));
+      keyspace.expiry().sampleExpiring(missing, entry -> consider(entry, now));
     }
     candidates.sort(FIRST_TO_GO);
   }
 
   private void consider(long entry, long now) {
-    boolean may = !policy.sparesLasting() || keyspace.expireAt(entry) != Keyspace.NO_EXPIRY;
+    boolean may =
+        !policy.sparesLasting() || keyspace.expiry().expireAt(entry) != Keyspace.NO_EXPIRY;
     // Without its session a client's write could be carried out twice.
-    if (may && keyspace.database(entry) != Database.SESSIONS) {
+    if (may && keyspace.databases().of(entry) != Database.SESSIONS) {
       candidates.add(new Candidate(entry, rank(entry, now)));
     }
   }
@@ -188,9 +189,10 @@ final class Evictor {
   /** The lower, the sooner a key goes. */
   private long rank(long entry, long now) {
     return switch (policy) {
-      case ALLKEYS_LRU, VOLATILE_LRU -> Math.max(0, now / 1000 - keyspace.idleSeconds(entry, now));
-      case ALLKEYS_LFU, VOLATILE_LFU -> keyspace.frequency(entry, now);
-      case VOLATILE_TTL -> Math.max(0, keyspace.expireAt(entry));
+      case ALLKEYS_LRU, VOLATILE_LRU ->
+          Math.max(0, now / 1000 - keyspace.use().idleSeconds(entry, now));
+      case ALLKEYS_LFU, VOLATILE_LFU -> keyspace.use().frequency(entry, now);
+      case VOLATILE_TTL -> Math.max(0, keyspace.expiry().expireAt(entry));
       case NOEVICTION, ALLKEYS_RANDOM, VOLATILE_RANDOM -> 0;
     };
   }
@@ -202,7 +204,7 @@ final class Evictor {
     for (int i = 0; i < candidates.size() && count < most && wanted > 0; i++) {
       long entry = candidates.get(i).entry();
       if (entry != last && name(entry)) { // chance may have met it twice
-        wanted -= keyspace.usedBytes(entry, ELEMENTS) + INDEX_BYTES;
+        wanted -= keyspace.memory().usedBytes(entry, ELEMENTS) + INDEX_BYTES;
         count++;
       }
       last = entry;
@@ -229,7 +231,7 @@ final class Evictor {
   /** {@code execution}: at the entry's time. */
   void apply(byte[] payload, int from, int to, int keys, Execution execution) {
     ByteReader names = new ByteReader(payload, from, to);
-    long before = keyspace.usedBytes();
+    long before = keyspace.memory().usedBytes();
     for (int i = 0; i < keys; i++) {
       int keyLength = names.nextLength();
       int at = names.skip(keyLength);
@@ -238,7 +240,7 @@ final class Evictor {
         execution.changes.evict(payload, at, keyLength);
       }
     }
-    bytesBefore -= before - keyspace.usedBytes();
+    bytesBefore -= before - keyspace.memory().usedBytes();
     underWay = 0;
   }
 }

@@ -39,7 +39,9 @@ final class ExpirySweep {
   void propose(long now, boolean anyway, LogPayload.Builder next) {
     names.clear();
     count = 0;
-    keyspace.expired(now - 1, KEYS_MAX, this::name); // a key still exists in its last millisecond
+    keyspace
+        .expiry()
+        .expired(now - 1, KEYS_MAX, this::name); // a key still exists in its last millisecond
     if (count > 0 || anyway) {
       next.addSweep(count, names.array(), names.length());
     }
@@ -65,7 +67,7 @@ final class ExpirySweep {
   /** While a slot moves, pages of a hash may be missing that tell of its fields. */
   private boolean isWhole(long entry, byte[] key, int offset, int length) {
     return entry == Keyspace.ABSENT
-        || !keyspace.hasFieldsThatExpire(entry)
+        || !keyspace.expiry().hasFieldsThatExpire(entry)
         || held.test(keyspace.rules().slot(key, offset, length));
   }
 

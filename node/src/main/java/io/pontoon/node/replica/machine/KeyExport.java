@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.command.dump.StreamDump;
 import io.pontoon.node.command.dump.ValueDump;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
@@ -50,12 +51,12 @@ public final class KeyExport {
   public void writeSlot(Keyspace keyspace, int slot) {
     long cursor = 0;
     do {
-      cursor = keyspace.scanSlot(slot, cursor, 64, entry -> writeKey(keyspace, entry));
+      cursor = keyspace.walk().scanSlot(slot, cursor, 64, entry -> writeKey(keyspace, entry));
     } while (cursor != 0);
   }
 
   void writeKey(Keyspace keyspace, long entry) {
-    if (!keyspace.isAlive(entry, stamp)) {
+    if (!keyspace.expiry().isAlive(entry, stamp)) {
       return;
     }
     int length = keyspace.keyLength(entry);
@@ -76,7 +77,13 @@ public final class KeyExport {
       database = its;
       to.database(its);
     }
-    long expireAt = keyspace.expireAt(entry);
+    if (keyspace.type(entry) == ValueType.STREAM) {
+      String times = StreamDump.activeTimes(keyspace.streams().open(entry), unixAhead);
+      if (!times.isEmpty()) {
+        to.about(RdbWriter.ACTIVE_TIMES, times);
+      }
+    }
+    long expireAt = keyspace.expiry().expireAt(entry);
     if (expireAt != Keyspace.NO_EXPIRY) {
       to.expireAt(expireAt + unixAhead);
     }

@@ -157,7 +157,7 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
           return complete;
         }
         case UPLOAD -> {} // only a state machine needs them
-        case KEYS -> keyspace.load(block, 1, block.length - 1);
+        case KEYS -> keyspace.loader().load(block, 1, block.length - 1);
         default ->
             throw new IllegalArgumentException("a snapshot block of unknown kind " + block[0]);
       }

@@ -46,11 +46,11 @@ final class KeyspaceState {
     this.settings = new GroupSettings(keyspace);
     this.slots = new SlotStateMachine(keyspace, slotsAtFirst);
     this.mailboxes = slots.mailboxes();
-    keyspace.sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
+    keyspace.memory().sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
   }
 
   long usedBytes() {
-    return keyspace.usedBytes()
+    return keyspace.memory().usedBytes()
         + sessions.bytes()
         + watches.bytes()
         + blocked.bytes()
@@ -96,7 +96,7 @@ final class KeyspaceState {
         scriptClock.write(),
         slots.rules().write(),
         uploads.write(),
-        keyspace.writeDatabases());
+        keyspace.databases().write());
   }
 
   /** A digest of everything but the keys. */
@@ -109,18 +109,17 @@ final class KeyspaceState {
 
   KeyspaceSnapshot snapshot() {
     return new KeyspaceSnapshot(
-        stamp, parts(true), sessions.write(), uploads.contents(), keyspace.snapshot());
+        stamp, parts(true), sessions.write(), uploads.contents(), keyspace.views().snapshot());
   }
 
   KeyspaceDigest digest() {
-    return new KeyspaceDigest(stamp, parts(false), sessions, keyspace.digestWalk());
+    return new KeyspaceDigest(stamp, parts(false), sessions, keyspace.views().digestWalk());
   }
 
   /** Prepares for the blocks of a snapshot. */
   void reset() {
     keyspace.clear();
-    transactions.rest().recent().reset();
-    transactions.rest().allChanged();
+    transactions.recentChanges().reset();
     loader = new KeyspaceSnapshot.Loader();
   }
 
@@ -157,7 +156,7 @@ final class KeyspaceState {
     scriptClock.read(loader.part(7));
     slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
     uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
-    keyspace.readDatabases(loader.part(KeyspaceSnapshot.DATABASES_PART));
+    keyspace.databases().read(loader.part(KeyspaceSnapshot.DATABASES_PART));
     sessions.read(loader.sessions());
   }
 
@@ -169,7 +168,7 @@ final class KeyspaceState {
       throw new IllegalArgumentException("a snapshot without the bytes of an upload");
     }
     loader = null;
-    keyspace.loadEnded();
+    keyspace.loader().loadEnded();
     slots.loaded();
   }
 }

@@ -125,7 +125,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     state.stamp = Math.max(state.stamp, reader.stamp());
     state.settings.extendedCommands(reader.extendedCommands());
     transactions.at(index);
-    transactions.rest().recent().entry(index);
+    transactions.recentChanges().entry(index);
     boolean asksDigest = false;
     for (int section = 0; reader.next(); section++) {
       BatchOrigin batchOrigin = origins == null ? null : origins[section];
@@ -193,7 +193,7 @@ public final class KeyspaceStateMachine implements StateMachine {
       blocked.keysLeft(inSlot, state.stamp);
     }
     state.stamp = Math.max(state.stamp, slots.apply(change, state.stamp));
-    transactions.rest().allChanged();
+    transactions.allKeysChanged();
     slotChanged.accept(change);
   }
 
@@ -204,12 +204,11 @@ public final class KeyspaceStateMachine implements StateMachine {
       state.watches.keysLeft(moves);
       blocked.keysLeft(moves, state.stamp);
     }
-    transactions.rest().allChanged();
+    transactions.allKeysChanged();
   }
 
   @Override
   public void begin(long now) {
-    transactions.rest().begin(now);
     executor.beginCycle(now);
   }
 
@@ -225,13 +224,13 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public long bufferBytes() {
-    return executor.bufferBytes() + keyspace.bufferBytes();
+    return executor.bufferBytes() + keyspace.memory().bufferBytes();
   }
 
   @Override
   public void shrinkBuffers() {
     executor.shrinkBuffers();
-    keyspace.shrinkBuffers();
+    keyspace.memory().shrinkBuffers();
   }
 
   @Override
@@ -332,8 +331,8 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public boolean isDue(long now) {
-    return keyspace.nextExpiryHint() < keyspace.expiryTime(now)
-        || keyspace.nextHidden(0) >= 0
+    return keyspace.expiry().nextExpiryHint() < keyspace.expiry().expiryTime(now)
+        || keyspace.hidden().next(0) >= 0
         || slots.hasPagesToFree()
         || evictor.isDue()
         || uploads.hasAbandoned(now)
@@ -397,7 +396,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public void tidy() {
-    keyspace.tidy();
+    keyspace.memory().tidy();
     executor.longReplies.expire();
   }
 

@@ -9,8 +9,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ReplayCost {
-  /** Plain commands apply faster than this, so that only their bytes trigger snapshots. */
-  private static final long USUAL_NANOS_PER_BYTE = 30;
+  /**
+   * Plain commands apply faster than this, also on a busy machine, so that only their bytes trigger
+   * snapshots, and timing them needs no system call.
+   */
+  private static final long USUAL_NANOS_PER_BYTE = 80;
 
   /** Fast entries offset slow ones by at most this, which absorbs pauses of the lane's thread. */
   private static final long CREDIT_NANOS = 100_000_000;

@@ -38,7 +38,7 @@ public final class RunState {
   RunState(CommandTable table, Transactions transactions) {
     this.table = table;
     this.transactions = transactions;
-    this.changes = transactions.rest().recent();
+    this.changes = transactions.recentChanges();
     this.footprint = new Footprint(table);
   }
 

@@ -7,6 +7,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.GroupRules;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.SnapshotLoader;
 import io.pontoon.node.store.index.ValueType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ public final class SnapshotExport {
   private Keyspace scratch() {
     Keyspace keyspace = new Keyspace();
     keyspace.rules(rules);
-    keyspace.readDatabases(databases);
+    keyspace.databases().read(databases);
     keyspace.clock(part.stamp());
     return keyspace;
   }
@@ -93,20 +94,20 @@ public final class SnapshotExport {
       for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {
         small.begin();
         if (block[0] == KeyspaceSnapshot.KEYS) {
-          keyspace.load(block, 1, block.length - 1, small);
+          keyspace.loader().load(block, 1, block.length - 1, small);
         } else if (head.block(block, keyspace)) {
           rules = GroupRules.rulesOf(head.part(KeyspaceSnapshot.RULES_PART));
           keyspace.rules(rules);
           databases = head.part(KeyspaceSnapshot.DATABASES_PART);
-          keyspace.readDatabases(databases);
+          keyspace.databases().read(databases);
         }
       }
-      keyspace.loadEnded();
+      keyspace.loader().loadEnded();
     }
   }
 
   /** Writes and drops each small value, and notes where the others are. */
-  private final class Small implements Keyspace.Selection {
+  private final class Small implements SnapshotLoader.Selection {
     private final Keyspace keyspace;
     private Span span;
 
@@ -148,8 +149,8 @@ public final class SnapshotExport {
   /** Writes all large values of the slots from {@code from} to {@code end}, exclusive. */
   private void writeLarge(int from, int end) throws IOException {
     try (Keyspace keyspace = scratch()) {
-      Keyspace.Selection selection =
-          new Keyspace.Selection() {
+      SnapshotLoader.Selection selection =
+          new SnapshotLoader.Selection() {
             @Override
             public boolean takes(ValueType type, int slot, boolean paged, int length) {
               return (paged || !type.isKey()) && slot >= from && slot < end && slots.get(slot);
@@ -166,10 +167,10 @@ public final class SnapshotExport {
           snapshot.skipBlock();
         } else {
           byte[] block = snapshot.nextBlock();
-          keyspace.load(block, 1, block.length - 1, selection);
+          keyspace.loader().load(block, 1, block.length - 1, selection);
         }
       }
-      keyspace.loadEnded();
+      keyspace.loader().loadEnded();
       for (int slot = from; slot < end; slot++) {
         keys.writeSlot(keyspace, slot);
       }

@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.QuarantineHalt;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.Quarantine;
 import io.pontoon.node.lane.replicas.Quarantine.Held;
@@ -125,7 +126,7 @@ public final class Refill {
   private void changed() {
     Lanes all = lanes;
     if (all != null) {
-      all.all().forEach(quarantine::enforce);
+      all.all().forEach(lane -> QuarantineHalt.enforce(quarantine, lane));
       thread.execute(
           () -> {
             save();

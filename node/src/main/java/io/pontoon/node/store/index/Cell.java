@@ -1,6 +1,5 @@
 package io.pontoon.node.store.index;
 
-import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -13,6 +12,9 @@ import io.pontoon.node.store.memory.NativeMemory;
  * never copies a long value.
  */
 public final class Cell {
+  /** The expiry of an entry that never expires. */
+  public static final long NO_EXPIRY = -1;
+
   public static final int ACCESS_MASK = 0xffffff;
 
   private static final int FLAGS = 4;
@@ -54,14 +56,14 @@ public final class Cell {
   /** The capacity of a new cell with this content. The cell's own depends on its history. */
   public static long leastCapacity(long cell) {
     return CellArena.capacityFor(
-        size(keyLength(cell), valueLength(cell), expireAt(cell) != Keyspace.NO_EXPIRY));
+        size(keyLength(cell), valueLength(cell), expireAt(cell) != NO_EXPIRY));
   }
 
   /** Writes all that stands before the key. */
   public static void begin(
       long cell, int type, int keyLength, int valueLength, long expireAt, int access, int epoch) {
     NativeMemory.putInt(cell, access & ACCESS_MASK | epoch << 24);
-    boolean expiring = expireAt != Keyspace.NO_EXPIRY;
+    boolean expiring = expireAt != NO_EXPIRY;
     if (needsWide(keyLength, valueLength)) {
       NativeMemory.putInt(cell + FLAGS, type | WIDE | (expiring ? EXPIRING : 0));
       NativeMemory.putInt(cell + WIDE_KEY_LENGTH, keyLength);
@@ -92,7 +94,7 @@ public final class Cell {
   public static long expireAt(long cell) {
     int flags = NativeMemory.getByte(cell + FLAGS);
     if ((flags & EXPIRING) == 0) {
-      return Keyspace.NO_EXPIRY;
+      return NO_EXPIRY;
     }
     return NativeMemory.getLong(cell + ((flags & WIDE) != 0 ? WIDE_EXPIRY : NARROW_HEADER));
   }
@@ -103,7 +105,7 @@ public final class Cell {
   }
 
   public static void expireAt(long cell, long expireAt) {
-    boolean expiring = expireAt != Keyspace.NO_EXPIRY;
+    boolean expiring = expireAt != NO_EXPIRY;
     assert hasRoomForExpiry(cell, expiring);
     int flags = NativeMemory.getByte(cell + FLAGS);
     NativeMemory.putByte(cell + FLAGS, expiring ? flags | EXPIRING : flags & ~EXPIRING);

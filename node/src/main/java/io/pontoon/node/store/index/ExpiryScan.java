@@ -1,7 +1,6 @@
 package io.pontoon.node.store.index;
 
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.store.Keyspace;
 
 /** Finds the entries whose time is up, table by table; remembers where it was. */
 public final class ExpiryScan {
@@ -12,13 +11,13 @@ public final class ExpiryScan {
     this.index = index;
   }
 
-  /** See {@link Keyspace#expired}. */
-  public int expired(long now, int max, Keyspace.EntryVisitor visitor) {
+  /** See {@link KeyExpiry#expired}. */
+  public int expired(long now, int max, EntryVisitor visitor) {
     if (index.expiry().earliest() > now) {
       return 0;
     }
     int[] visited = new int[1];
-    Keyspace.EntryVisitor counting =
+    EntryVisitor counting =
         entry -> {
           if (visited[0] < max) {
             visitor.visit(entry);

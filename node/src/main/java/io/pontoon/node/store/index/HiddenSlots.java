@@ -8,6 +8,9 @@ public final class HiddenSlots {
   private final BitSet slots = new BitSet(Slots.COUNT);
   private int count;
 
+  /**
+   * Whether the keys of a slot are not seen by what goes through all keys: they are not here yet.
+   */
   public void set(int slot, boolean hide) {
     if (slots.get(slot) != hide) {
       slots.set(slot, hide);

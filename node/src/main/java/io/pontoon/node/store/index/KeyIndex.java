@@ -1,9 +1,10 @@
 package io.pontoon.node.store.index;
 
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.SparseLongs;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,8 +34,6 @@ public final class KeyIndex {
 
   public static final long END = 2 * KEYS_END;
 
-  private static final long HASH_MASK = (1L << HASH_BITS) - 1;
-
   /** Sixteen million tables in one slot: beyond it the tables grow instead. */
   private static final int DEPTH_MAX = 24;
 
@@ -44,6 +43,7 @@ public final class KeyIndex {
   private long seed;
   private final ExpiryIndex expiry = new ExpiryIndex();
   private final SlotWalk walk;
+  private final byte[] nameStart = new byte[Database.PREFIX];
 
   private final SparseLongs single = new SparseLongs(Slots.COUNT, BucketTable.NONE);
   private final SparseLongs counts = new SparseLongs(Slots.COUNT, 0);
@@ -94,8 +94,13 @@ public final class KeyIndex {
         + directoryBytes;
   }
 
+  /**
+   * The hash leaves out the database's prefix. After SWAPDB, groups may store a key under different
+   * prefixes, and a scan's position must stay valid when its slot moves between them.
+   */
   public long hash(byte[] name, int offset, int length) {
-    return KeyHash.of(name, offset, length, seed);
+    int prefix = Database.prefixLength(name, offset, length);
+    return KeyHash.of(name, offset + prefix, length - prefix, seed);
   }
 
   /** Places every entry by another seed, which invalidates all positions. */
@@ -123,7 +128,16 @@ public final class KeyIndex {
 
   private long hashOf(long entry, long by) {
     long cell = arena.address(entry);
-    return KeyHash.of(Cell.keyAt(cell), Cell.keyLength(cell), by);
+    long name = Cell.keyAt(cell);
+    int length = Cell.keyLength(cell);
+    int prefix = 0;
+    if (length >= Database.PREFIX) {
+      for (int i = 0; i < Database.PREFIX; i++) {
+        nameStart[i] = (byte) NativeMemory.getByte(name + i);
+      }
+      prefix = Database.prefixLength(nameStart, 0, length);
+    }
+    return KeyHash.of(name + prefix, length - prefix, by);
   }
 
   public static long position(int slot, long hash) {
@@ -145,7 +159,7 @@ public final class KeyIndex {
         at, BucketTable.capacity(table), BucketTable.tag(hash, BucketTable.depth(table)), entry);
     counts.add(slot, 1);
     keys(slot, 1);
-    expiryChanged(slot, at, Keyspace.NO_EXPIRY, expireAt);
+    expiryChanged(slot, at, Cell.NO_EXPIRY, expireAt);
   }
 
   private void keys(int slot, int more) {
@@ -175,7 +189,7 @@ public final class KeyIndex {
     long at = arena.address(BucketTable.cell(table));
     int capacity = BucketTable.capacity(table);
     BucketTable.remove(at, capacity, BucketTable.tag(hash, BucketTable.depth(table)), entry);
-    expiryChanged(slot, at, expireAt, Keyspace.NO_EXPIRY);
+    expiryChanged(slot, at, expireAt, Cell.NO_EXPIRY);
     keys(slot, -1);
     if (counts.add(slot, -1) == 0) {
       dropTables(slot);
@@ -267,9 +281,8 @@ public final class KeyIndex {
     for (int place = BucketTable.capacity(table) - 1; place >= 0; place--) {
       long word = BucketTable.word(at, place);
       if (word != 0) {
-        long cell = arena.address(BucketTable.entryOf(word));
         entries[count] = BucketTable.entryOf(word);
-        hashes[count] = KeyHash.of(Cell.keyAt(cell), Cell.keyLength(cell), seed);
+        hashes[count] = hashOf(entries[count], seed);
         ones += (int) (hashes[count++] << depth >>> 63);
       }
     }
@@ -286,7 +299,7 @@ public final class KeyIndex {
           BucketTable.tag(hashes[i], depth + 1),
           entries[i]);
       long expireAt = Cell.expireAt(arena.address(entries[i]));
-      if (expireAt != Keyspace.NO_EXPIRY) {
+      if (expireAt != Cell.NO_EXPIRY) {
         BucketTable.addExpiring(to, 1);
         BucketTable.bound(to, Math.min(BucketTable.bound(to), expireAt));
       }
@@ -363,11 +376,11 @@ public final class KeyIndex {
   }
 
   private void expiryChanged(int slot, long at, long before, long after) {
-    if (before != Keyspace.NO_EXPIRY) {
+    if (before != Cell.NO_EXPIRY) {
       BucketTable.addExpiring(at, -1);
       expiring--;
     }
-    if (after != Keyspace.NO_EXPIRY) {
+    if (after != Cell.NO_EXPIRY) {
       BucketTable.addExpiring(at, 1);
       expiring++;
       if (after < BucketTable.bound(at)) {

@@ -1,6 +1,5 @@
 package io.pontoon.node.store.index;
 
-import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.memory.CellArena;
 
 /**
@@ -21,12 +20,12 @@ public final class SlotWalk {
    * from, {@link KeyIndex#END} when none is left. All entries before an answered position were
    * visited by this or earlier calls, but for those that came meanwhile.
    */
-  public long scan(long position, int count, Keyspace.EntryVisitor visitor) {
+  public long scan(long position, int count, EntryVisitor visitor) {
     return scan(position, KeyIndex.END, count, visitor);
   }
 
   /** As above, up to a position where a slot begins. */
-  public long scan(long position, long end, int count, Keyspace.EntryVisitor visitor) {
+  public long scan(long position, long end, int count, EntryVisitor visitor) {
     int left = Math.max(1, count);
     while (position < end) {
       int slot = (int) (position >>> KeyIndex.HASH_BITS);
@@ -56,7 +55,7 @@ public final class SlotWalk {
   }
 
   /** Visits all entries from {@code position} up to {@code end}, which are within one slot. */
-  public void visitRange(long position, long end, Keyspace.EntryVisitor visitor) {
+  public void visitRange(long position, long end, EntryVisitor visitor) {
     int slot = (int) (position >>> KeyIndex.HASH_BITS);
     while (position < end && index.slotSize(slot) > 0) {
       long hash = position << 64 - KeyIndex.HASH_BITS;
@@ -75,7 +74,7 @@ public final class SlotWalk {
    * Visits entries whose time is up in the table at {@code position}, and learns anew when its next
    * one is due. Returns how many entries it looked at.
    */
-  int expired(long position, long now, Keyspace.EntryVisitor visitor) {
+  int expired(long position, long now, EntryVisitor visitor) {
     int slot = (int) (position >>> KeyIndex.HASH_BITS);
     if (index.slotSize(slot) == 0) {
       return 0;
@@ -133,13 +132,13 @@ public final class SlotWalk {
     return largest;
   }
 
-  private long expiredIn(long table, long at, long now, Keyspace.EntryVisitor visitor) {
+  private long expiredIn(long table, long at, long now, EntryVisitor visitor) {
     long bound = Long.MAX_VALUE;
     for (int place = BucketTable.capacity(table) - 1; place >= 0; place--) {
       long word = BucketTable.word(at, place);
       if (word != 0) {
         long expireAt = Cell.expireAt(arena.address(BucketTable.entryOf(word)));
-        if (expireAt != Keyspace.NO_EXPIRY) {
+        if (expireAt != Cell.NO_EXPIRY) {
           bound = Math.min(bound, expireAt);
           if (expireAt <= now) {
             visitor.visit(BucketTable.entryOf(word));
@@ -150,7 +149,7 @@ public final class SlotWalk {
     return bound;
   }
 
-  private int visit(long table, int from, int to, Keyspace.EntryVisitor visitor) {
+  private int visit(long table, int from, int to, EntryVisitor visitor) {
     long at = arena.address(BucketTable.cell(table));
     int capacity = BucketTable.capacity(table);
     int first = BucketTable.home(from, capacity);

@@ -37,7 +37,7 @@ public final class MovedValues {
             : keyspace.wholeValues().writeWhole(entry, most, value);
     if (fits) {
       to.putByte(stages ? STAGED : WHOLE);
-      to.putVarint(keyspace.dueAt(entry) + 1);
+      to.putVarint(keyspace.expiry().dueAt(entry) + 1);
       to.putSized(value.array(), 0, value.length());
     }
     return fits;

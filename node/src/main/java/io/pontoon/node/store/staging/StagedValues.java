@@ -86,7 +86,7 @@ public final class StagedValues {
     ByteBuffer.wrap(to.array())
         .position(at)
         .put((byte) keyspace.type(entry).code())
-        .putLong(keyspace.dueAt(entry));
+        .putLong(keyspace.expiry().dueAt(entry));
     return null;
   }
 

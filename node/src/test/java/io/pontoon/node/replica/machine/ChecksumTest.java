@@ -206,7 +206,7 @@ class ChecksumTest {
     same.apply(2, entry(5, 1, 1_000, "get k"), null);
     assertEquals(expected, digest(same), "a batch that comes again changes nothing");
     byte[] key = "k".getBytes(StandardCharsets.US_ASCII);
-    same.keyspace().setExpireAt(same.keyspace().find(key, 0, 1, 0), 1_499);
+    same.keyspace().expiry().setExpireAt(same.keyspace().find(key, 0, 1, 0), 1_499);
     assertNotEquals(expected, digest(same), "what did not come through the log is seen too");
   }
 

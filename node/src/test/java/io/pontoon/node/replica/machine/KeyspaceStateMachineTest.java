@@ -244,7 +244,7 @@ class KeyspaceStateMachineTest {
     }
     assertTrue(sweeps > 1, "not all in one go");
     assertTrue(before - machine.usedBytes() > 2_000_000, "freed");
-    assertEquals(0, machine.keyspace().slotEntries(Slots.plain(new byte[] {'h'})));
+    assertEquals(0, machine.keyspace().walk().slotEntries(Slots.plain(new byte[] {'h'})));
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.pontoon.node.snapshot.SnapshotWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -37,8 +38,23 @@ class SnapshotExportTest {
   private final TwoReplicas group = new TwoReplicas();
   private final BitSet slots = new BitSet();
 
+  /** For each exported consumer, how long it was seen after its last delivery; -1 without one. */
+  private final List<Long> inactive = new ArrayList<>();
+
   SnapshotExportTest() {
     slots.set(0, Slots.COUNT);
+  }
+
+  @Test
+  void aConsumerKeepsTheTimeOfItsLastDelivery() throws IOException {
+    group.write("XADD s 1-1 f v");
+    group.write("XGROUP CREATE s g 0");
+    group.write("XREADGROUP GROUP g busy STREAMS s >");
+    group.now += 700;
+    group.write("XREADGROUP GROUP g busy STREAMS s >");
+    group.write("XGROUP CREATECONSUMER s g idle");
+    exported(1 << 20);
+    assertEquals(List.of(700L, -1L), inactive);
   }
 
   @AfterEach
@@ -166,7 +182,7 @@ class SnapshotExportTest {
   }
 
   /** Keys by database and name, their expiry, and their values in words, counted. */
-  private static final class Told implements RdbReader.Content, ValueVisitor, StreamVisitor {
+  private final class Told implements RdbReader.Content, ValueVisitor, StreamVisitor {
     private final TreeMap<String, String> keys = new TreeMap<>();
     private String key;
     private final StringBuilder value = new StringBuilder();
@@ -256,7 +272,9 @@ class SnapshotExportTest {
     public void pending(long millis, long sequence, long deliveredAt, long deliveries) {}
 
     @Override
-    public void consumer(byte[] name, long seenAt, long activeAt) {}
+    public void consumer(byte[] name, long seenAt, long activeAt) {
+      inactive.add(activeAt < 0 ? -1 : seenAt - activeAt);
+    }
 
     @Override
     public void owned(long millis, long sequence) {}

@@ -39,7 +39,7 @@ class HiddenSlotsProperties {
       for (int round = 0; round < 6; round++) {
         int tag = random.nextInt(TAGS);
         boolean hide = random.nextInt(3) > 0;
-        keyspace.hide(slot(tag), hide);
+        keyspace.hidden().set(slot(tag), hide);
         if (hide) {
           hidden.add(slot(tag));
         } else {
@@ -49,10 +49,10 @@ class HiddenSlotsProperties {
         seen.removeIf(key -> hidden.contains(Slots.plain(bytes(key))));
         assertEquals(seen.size(), keyspace.size());
         assertEquals(seen, scan(keyspace, 1 + random.nextInt(20)));
-        long picked = keyspace.pick(0, random.nextLong(), 0);
+        long picked = keyspace.walk().pick(0, random.nextLong(), 0);
         assertTrue(
             picked == Keyspace.ABSENT ? seen.isEmpty() : seen.contains(key(keyspace, picked)));
-        assertEquals(hidden.stream().min(Integer::compare).orElse(-1), keyspace.nextHidden(0));
+        assertEquals(hidden.stream().min(Integer::compare).orElse(-1), keyspace.hidden().next(0));
       }
       forget(keyspace, random, keys);
     }
@@ -62,7 +62,7 @@ class HiddenSlotsProperties {
     Set<String> found = new TreeSet<>();
     long cursor = 0;
     do {
-      cursor = keyspace.scan(cursor, count, entry -> found.add(key(keyspace, entry)));
+      cursor = keyspace.walk().scan(cursor, count, entry -> found.add(key(keyspace, entry)));
     } while (cursor != 0);
     return found;
   }
@@ -81,16 +81,16 @@ class HiddenSlotsProperties {
     Set<String> found = new TreeSet<>();
     long cursor = 0;
     do {
-      cursor = keyspace.scanSlot(slot, cursor, 3, entry -> found.add(key(keyspace, entry)));
+      cursor = keyspace.walk().scanSlot(slot, cursor, 3, entry -> found.add(key(keyspace, entry)));
     } while (cursor != 0);
     assertEquals(mine, found);
     int some = random.nextInt(mine.size() + 2);
-    assertEquals(Math.min(some, mine.size()), keyspace.clearSlot(slot, some));
-    assertEquals(mine.size() - Math.min(some, mine.size()), keyspace.slotSize(slot));
-    keyspace.clearSlot(slot, Integer.MAX_VALUE);
+    assertEquals(Math.min(some, mine.size()), keyspace.walk().clearSlot(slot, some));
+    assertEquals(mine.size() - Math.min(some, mine.size()), keyspace.walk().slotSize(slot));
+    keyspace.walk().clearSlot(slot, Integer.MAX_VALUE);
     keys.removeAll(mine);
     for (int tag = 0; tag < TAGS; tag++) {
-      keyspace.hide(slot(tag), false);
+      keyspace.hidden().set(slot(tag), false);
     }
     assertEquals(keys, scan(keyspace, 10));
   }

@@ -340,6 +340,42 @@ public final class Batch {
     public void onError(Failure failure) {
       sink.onError(failure);
     }
+
+    @Override
+    public boolean passesOn() {
+      return sink.passesOn();
+    }
+  }
+
+  /**
+   * Hides the marks of the batch that a read joins when it is sent again. That batch's index may
+   * have been learned after the read began, so "unchanged" would prove nothing.
+   */
+  private record Resent(ReplySink sink) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      sink.onError(failure);
+    }
+
+    @Override
+    public void onMoved() {
+      sink.onMoved();
+    }
+
+    @Override
+    public boolean passesOn() {
+      return sink.passesOn();
+    }
+
+    @Override
+    public boolean isForClient() {
+      return sink.isForClient();
+    }
   }
 
   /** Copies commands out of the batch, in ascending order of their places. */
@@ -354,8 +390,11 @@ public final class Batch {
         from = end;
         end = CommandCodec.readArgs(bytes, from, length, args);
       }
-      return new MovedCommand(
-          Arrays.copyOfRange(bytes, from, end), ordered, deadline, sinks[place], null);
+      ReplySink sink = sinks[place];
+      if (since >= 0 && !(sink instanceof Resent)) {
+        sink = new Resent(sink);
+      }
+      return new MovedCommand(Arrays.copyOfRange(bytes, from, end), ordered, deadline, sink, null);
     }
   }
 

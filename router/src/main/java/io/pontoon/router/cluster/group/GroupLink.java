@@ -79,7 +79,8 @@ public final class GroupLink {
     this.groupQueue = new GroupQueue(group, firstSerial, settings, meters);
     this.reads = groupQueue.reads;
     this.ordered = groupQueue.ordered;
-    this.requestErrors = new RequestErrors(group, leaderCache, groupQueue, meters);
+    this.requestErrors =
+        new RequestErrors(group, leaderCache, groupQueue, meters, nodeSender::outcomeKey);
     this.groupSession =
         new GroupSession(
             settings,

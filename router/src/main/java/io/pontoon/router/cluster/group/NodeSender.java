@@ -60,4 +60,9 @@ public interface NodeSender {
 
   /** The node believed to lead a group; 0 when none is known. */
   int leader(int group);
+
+  /** The key that signs {@link OutcomeToken}s; empty while the cluster has none. */
+  default String outcomeKey() {
+    return "";
+  }
 }

@@ -95,7 +95,11 @@ final class OpenReads {
   }
 
   void markChanges(long known) {
-    ReadBatch batch = open[ReadTerms.Mode.INDEX.ordinal()];
+    markChanges(open[ReadTerms.Mode.INDEX.ordinal()], known);
+    markChanges(open[ReadTerms.Mode.ALL.ordinal()], known);
+  }
+
+  private static void markChanges(ReadBatch batch, long known) {
     if (batch != null && batch.commands.since < 0) {
       batch.commands.since = known;
     }

@@ -8,6 +8,7 @@ import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.OutcomeToken;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ScriptAsRead;
+import java.util.function.Supplier;
 
 /**
  * Ends batches that a group has refused for good or not replied to in time: each client gets an
@@ -18,8 +19,15 @@ final class RequestErrors {
   private final LeaderCache leaderCache;
   private final GroupQueue groupQueue;
   private final RouteMeters meters;
+  private final Supplier<String> outcomeKey;
 
-  RequestErrors(int group, LeaderCache leaderCache, GroupQueue groupQueue, RouteMeters meters) {
+  RequestErrors(
+      int group,
+      LeaderCache leaderCache,
+      GroupQueue groupQueue,
+      RouteMeters meters,
+      Supplier<String> outcomeKey) {
+    this.outcomeKey = outcomeKey;
     this.group = group;
     this.leaderCache = leaderCache;
     this.groupQueue = groupQueue;
@@ -141,7 +149,8 @@ final class RequestErrors {
     for (int i = 0; batch.followed && i < batch.count(); i++) {
       if (batch.sink(i) != null) {
         CommandTrace trace = new CommandTrace(session, batch.seq, i, known, 0, false);
-        Failure unknown = new OutcomeToken.OfCommand(false, group, trace).error(unknownText());
+        Failure unknown =
+            new OutcomeToken.OfCommand(false, group, trace).error(outcomeKey.get(), unknownText());
         batch.sink(i).onError(batch.surelyNotDone() ? down() : unknown);
       }
     }
@@ -174,7 +183,8 @@ final class RequestErrors {
         sink.onError(down());
         batch.follow(i, null);
       } else {
-        Failure error = new OutcomeToken.OfCommand(resp3, group, trace).error(unknownText());
+        Failure error =
+            new OutcomeToken.OfCommand(resp3, group, trace).error(outcomeKey.get(), unknownText());
         batch.follow(i, sink.onOverdue(error));
       }
     }

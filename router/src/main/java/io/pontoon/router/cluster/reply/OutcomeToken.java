@@ -4,15 +4,21 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.wire.CommandTrace;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The second word of an error {@code INDETERMINATE}: by it any router can ask what became of the
- * write. It holds all that is needed, so no router has to remember it.
+ * write. It holds all that is needed, so no router has to remember it. It is signed with the
+ * cluster's key, because an edited token could name another client's write.
  */
 public sealed interface OutcomeToken {
 
@@ -32,13 +38,19 @@ public sealed interface OutcomeToken {
       boolean resp3, long loop, long number, List<Integer> groups, List<Long> known, byte[] recipe)
       implements OutcomeToken {}
 
-  /** The error for the client. */
-  default Failure error(String text) {
-    return new Failure(Failure.Kind.INDETERMINATE, "INDETERMINATE " + word() + " " + text);
+  /** The error for the client; {@code key} as for {@link #word}. */
+  default Failure error(String key, String text) {
+    return new Failure(Failure.Kind.INDETERMINATE, "INDETERMINATE " + word(key) + " " + text);
   }
 
-  /** The word that {@link #parse} reads. */
-  default String word() {
+  /** Whether {@code word}, from which this token was parsed, bears the signature of the key. */
+  default boolean isSigned(String word, String key) {
+    return MessageDigest.isEqual(
+        word(key).getBytes(StandardCharsets.UTF_8), word.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The word that {@link #parse} reads. It has no signature if the key is empty. */
+  default String word(String key) {
     ByteWriter to = new ByteWriter(64);
     to.extend(2);
     switch (this) {
@@ -60,9 +72,23 @@ public sealed interface OutcomeToken {
         to.putSized(transaction.recipe(), 0, transaction.recipe().length);
       }
     }
+    if (!key.isEmpty()) {
+      byte[] signature = signature(key, to.toBytes());
+      to.putSized(signature, 0, signature.length / 2);
+    }
     byte[] bytes = to.toBytes();
     ByteBuffer.wrap(bytes).putShort(checksum(bytes));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  private static byte[] signature(String key, byte[] bytes) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
+      return mac.doFinal(bytes);
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("every Java runtime has HmacSHA256", missing);
+    }
   }
 
   private static short checksum(byte[] bytes) {
@@ -71,11 +97,13 @@ public sealed interface OutcomeToken {
     return (short) crc.getValue();
   }
 
-  /** Null when the word is no token. */
+  /** Null when the word is no token. The signature is not checked. */
   static OutcomeToken parse(String word) {
     try {
       byte[] bytes = Base64.getUrlDecoder().decode(word);
-      if (bytes.length < 4 || ByteBuffer.wrap(bytes).getShort() != checksum(bytes)) {
+      if (bytes.length < 4
+          || word.endsWith("=")
+          || ByteBuffer.wrap(bytes).getShort() != checksum(bytes)) {
         return null;
       }
       ByteReader from = new ByteReader(bytes, 2, bytes.length);

@@ -1,5 +1,9 @@
 package io.pontoon.router.cluster.reply;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Parses RESP replies of nodes. */
 public final class ReplyScan {
   private ReplyScan() {}
@@ -57,5 +61,17 @@ public final class ReplyScan {
         return next;
       }
     }
+  }
+
+  /** The strings of the array that begins at {@code at}. */
+  public static List<ByteBuffer> strings(byte[] from, int at) {
+    List<ByteBuffer> strings = new ArrayList<>();
+    int next = afterLine(from, at);
+    for (long left = number(from, at); left > 0; left--) {
+      int content = afterLine(from, next);
+      strings.add(ByteBuffer.wrap(from, content, (int) number(from, next)));
+      next = after(from, next);
+    }
+    return strings;
   }
 }

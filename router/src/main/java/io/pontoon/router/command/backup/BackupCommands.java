@@ -165,6 +165,7 @@ public final class BackupCommands {
 
   private void ask(Piece piece, ReplySink sink) {
     loop.clusterClient()
+        .admin()
         .askForBackup(
             piece.node,
             piece.group,

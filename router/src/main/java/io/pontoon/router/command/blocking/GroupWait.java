@@ -7,11 +7,12 @@ import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.RouterLoop;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One blocking command at one group, from when it is sent until the group has no wait for it.
+ * One command that may wait at one group, until the group has no wait for it.
  *
  * <p>It outlives its client's interest. Once it is {@linkplain #abandon abandoned} it follows the
  * command past any deadline, cancels the wait, retries the cancellation until the group has applied
@@ -36,10 +37,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   /** Acts for the client. After {@link #finished}, {@link #ended} or {@link #failed} it is done. */
   interface Owner {
     /** The command waits at its group; the reply is a {@link Blocked} marker. */
-    void blocked(byte[] from, int offset, int length);
+    default void blocked(byte[] from, int offset, int length) {}
 
     /** See {@link Effect#TURN}. */
-    void turn(byte[] from, int offset, int length);
+    default void turn(byte[] from, int offset, int length) {}
 
     /** The command's reply, or {@link Blocked#AGAIN} if it must be sent again. */
     void finished(byte[] from, int offset, int length);
@@ -47,8 +48,23 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     /** After {@link #end}: the group has cancelled the wait without executing the command. */
     void ended();
 
-    /** The group does not respond; the wait is abandoned. */
-    void failed(String error);
+    /** After {@link #end}: the group has no record of the wait, or is gone. */
+    default void forgotten() {
+      ended();
+    }
+
+    /** The group does not respond. The wait is abandoned, unless the owner {@link #follows} it. */
+    void failed(Failure failure);
+
+    /** Whether the owner still wants the result after {@link #failed}, which may then repeat. */
+    default boolean follows() {
+      return false;
+    }
+
+    /** See {@link ReplySink#isForClient}; asked only for a lasting effect. */
+    default boolean isForClient() {
+      return true;
+    }
   }
 
   private final RouterLoop loop;
@@ -89,6 +105,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     late.expect(id, this);
   }
 
+  long id() {
+    return id;
+  }
+
   PutBacks.@Nullable Pop pop() {
     return pop;
   }
@@ -100,6 +120,12 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   boolean isBlocked() {
     return group != 0;
+  }
+
+  /** Takes over a command that is known to wait at this group. */
+  void blockedAt(int at) {
+    group = at;
+    late.waits(group, id);
   }
 
   /** Cancels the wait; the owner still gets the reply if the group has one already. */
@@ -136,7 +162,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       close();
       release();
     } else if (late.isRemoved(group)) {
-      cancelled();
+      cancelled(Owner::forgotten);
     } else if (!unblockInFlight) {
       unblockInFlight = late.end(group, id, new Unblock());
       if (!unblockInFlight) {
@@ -153,7 +179,8 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  private void close() {
+  /** Stops waiting for a result, and leaves the wait to its group. */
+  void close() {
     done = true;
     late.over(group, id);
   }
@@ -206,10 +233,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  private void cancelled() {
+  private void cancelled(Consumer<Owner> tell) {
     close();
     if (owner != null) {
-      owner.ended();
+      tell.accept(owner);
     } else if (pop != null) {
       pop.end();
     }
@@ -239,7 +266,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   @Override
   public boolean isForClient() {
-    return effect == Effect.LASTING;
+    return effect == Effect.LASTING && (owner == null || owner.isForClient());
   }
 
   /** {@code unblocking}: whether the cause is an error for the cancellation. */
@@ -248,19 +275,24 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     if (done || told == null) {
       return;
     }
+    if (told.follows()) {
+      told.failed(cause);
+      return;
+    }
     int at = cause.token() instanceof OutcomeToken.OfCommand sent ? sent.group() : group;
     outcomeWanted = effect == Effect.LASTING;
     Failure error =
         outcomeWanted
             ? OutcomeToken.ofWaiting(cause.token(), at, resp3, id, unblocking)
                 .error(
+                    loop.clusterClient().outcomeKey(),
                     "group "
                         + at
                         + " did not confirm within the deadline; the wait is cancelled, but the"
                         + " command may or may not be executed before that")
             : late.cancelledError(at, resp3);
     abandon();
-    told.failed(error.text());
+    told.failed(error);
   }
 
   /** The group's reply to the cancellation. */
@@ -271,9 +303,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       if (done) {
         return;
       }
-      if (Blocked.is(Blocked.ENDED, from, offset, length)
-          || Blocked.is(Blocked.AGAIN, from, offset, length)) {
-        cancelled();
+      if (Blocked.is(Blocked.ENDED, from, offset, length)) {
+        cancelled(Owner::ended);
+      } else if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+        cancelled(Owner::forgotten);
       } else if (owner == null && ReplyScan.isError(from, offset)) {
         onMoved(); // the error may be for the cancellation itself
       } else {
@@ -282,9 +315,9 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
 
     @Override
-    public ReplySink onOverdue(Failure failure) {
+    public @Nullable ReplySink onOverdue(Failure failure) {
       fail(failure, true);
-      return this;
+      return done && owner != null && owner.follows() ? null : this;
     }
 
     @Override
@@ -301,7 +334,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
     @Override
     public boolean isForClient() {
-      return effect == Effect.LASTING;
+      return GroupWait.this.isForClient();
     }
   }
 

@@ -3,10 +3,8 @@ package io.pontoon.router.command.blocking;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.Blocked;
-import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.env.Randomness;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
@@ -20,7 +18,6 @@ import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -83,7 +80,7 @@ public final class LateCommands implements LateReplies {
   /** Those without a reply, by id. */
   private final Map<Long, Receiver> expected = new LinkedHashMap<>();
 
-  /** Those of them that wait for a transaction. */
+  /** Those of them that wait for a transaction, until their deadline. */
   private final Map<Long, LockedCommand> locked = new LinkedHashMap<>();
 
   private final Map<Integer, Group> groups = new LinkedHashMap<>();
@@ -124,6 +121,7 @@ public final class LateCommands implements LateReplies {
   /** A command is expected no longer; {@code group}: where it waited, 0 if it did not. */
   void over(int group, long id) {
     expected.remove(id);
+    locked.remove(id);
     if (group != 0) {
       of(group).waiting.remove(id);
     }
@@ -173,6 +171,7 @@ public final class LateCommands implements LateReplies {
   Failure cancelledError(int group, boolean resp3) {
     return OutcomeToken.ofCancelled(group, resp3, self)
         .error(
+            loop.clusterClient().outcomeKey(),
             "group "
                 + group
                 + " did not confirm within the deadline; the command is cancelled and any element"
@@ -213,131 +212,9 @@ public final class LateCommands implements LateReplies {
 
   @Override
   public void waits(int group, long id, MovedCommand command, boolean again) {
-    LockedCommand waiting = new LockedCommand(group, id, command);
-    expect(id, waiting);
-    waits(group, id);
-    locked.put(id, waiting);
+    locked.put(id, new LockedCommand(loop, this, group, id, command));
     if (again) {
       of(group).askedBy = 0;
-    }
-  }
-
-  /** A command that waits for a transaction. */
-  private final class LockedCommand implements Receiver, ReplySink {
-    private final int group;
-    private final long id;
-    private final MovedCommand command;
-    private boolean givesUp;
-
-    /** The command's own sink, or the one that follows it once it is overdue. */
-    private ReplySink sink;
-
-    LockedCommand(int group, long id, MovedCommand command) {
-      this.group = group;
-      this.id = id;
-      this.command = command;
-      this.sink = command.sink();
-    }
-
-    private boolean end() {
-      over(group, id);
-      GroupLink link = loop.clusterClient().link(group);
-      if (locked.remove(id) == null) {
-        return false;
-      }
-      if (link != null) {
-        link.waitEnded();
-      }
-      return true;
-    }
-
-    @Override
-    public boolean onLate(byte[] from, int offset, int length) {
-      boolean unknown = Blocked.is(Blocked.AGAIN, from, offset, length);
-      if (unknown && givesUp || !end()) {
-        return !unknown;
-      }
-      if (unknown) {
-        Failure error =
-            unknown(
-                null,
-                "group "
-                    + group
-                    + " no longer has a record of the command, which waited for a transaction; it"
-                    + " may or may not be executed");
-        ReplySink follower = sink.onOverdue(error);
-        if (follower != null) {
-          follower.onError(error);
-        }
-      } else if (!Moved.is(from, offset, length)) {
-        sink.onReply(from, offset, length);
-      } else if (sink == command.sink()) {
-        loop.clusterClient().reroute(command, loop.now());
-      } else {
-        sink.onMoved();
-      }
-      return true;
-    }
-
-    private Failure unknown(OutcomeToken sent, String text) {
-      boolean resp3 = (command.flags() & CommandCodec.RESP3) != 0;
-      return OutcomeToken.ofWaiting(sent, group, resp3, id, true).error(text);
-    }
-
-    /** The deadline has passed. */
-    void giveUp() {
-      if (!givesUp && isRemoved(group)) {
-        onLate(Blocked.AGAIN, 0, Blocked.AGAIN.length);
-      } else {
-        givesUp = givesUp || LateCommands.this.end(group, id, this);
-      }
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (!Blocked.is(Blocked.ENDED, from, offset, length)) {
-        givesUp = false;
-        onLate(from, offset, length);
-      } else if (end()) {
-        sink.onError(
-            Failure.of(
-                "BUSY a transaction holds keys of group "
-                    + group
-                    + " for longer than the deadline; not executed"));
-      }
-    }
-
-    /** A command that is followed stays here, and the timer asks again to end it. */
-    @Override
-    public ReplySink onOverdue(Failure failure) {
-      if (locked.containsKey(id)) {
-        String text =
-            "the command has waited for a transaction in group "
-                + group
-                + ", which does not answer; it may or may not be executed, now or later";
-        sink = sink.onOverdue(unknown(failure.token(), text));
-        if (sink != null) {
-          return this;
-        }
-        end();
-      }
-      return null;
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      onOverdue(failure);
-      givesUp = false;
-    }
-
-    @Override
-    public boolean isForClient() {
-      return sink != null && sink.isForClient();
-    }
-
-    @Override
-    public void onMoved() {
-      givesUp = false;
     }
   }
 
@@ -434,14 +311,13 @@ public final class LateCommands implements LateReplies {
     if (groups.isEmpty()) {
       return;
     }
-    List<LockedCommand> overdue = new ArrayList<>();
     long extension = locked.isEmpty() ? 0 : deadlineExtension(now);
-    for (LockedCommand each : locked.values()) {
-      if (now - extension >= each.command.deadline()) {
-        overdue.add(each);
-      }
+    List<LockedCommand> overdue =
+        locked.values().stream().filter(each -> now - extension >= each.deadline()).toList();
+    for (LockedCommand each : overdue) {
+      locked.remove(each.id());
+      each.giveUp();
     }
-    overdue.forEach(LockedCommand::giveUp);
     ClusterClient cluster = loop.clusterClient();
     for (Map.Entry<Integer, Group> each : groups.entrySet()) {
       Group group = each.getValue();

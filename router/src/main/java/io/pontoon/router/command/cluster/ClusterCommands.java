@@ -117,6 +117,7 @@ public final class ClusterCommands {
       boolean resp3 = client.state().resp3;
       client
           .clusterClient()
+          .admin()
           .askStatus(
               status -> {
                 RespWriter own = new RespWriter(4096).protocol(resp3);
@@ -149,14 +150,16 @@ public final class ClusterCommands {
       return true;
     }
     boolean resp3 = client.state().resp3;
-    clusterClient.askForChange(
-        request.words(),
-        ControllerCommands.isHarmless(spec),
-        answer -> {
-          RespWriter own = new RespWriter(512).protocol(resp3);
-          ControllerCommands.reply(answer, own);
-          sink.onReply(own.array(), 0, own.length());
-        });
+    clusterClient
+        .admin()
+        .askForChange(
+            request.words(),
+            ControllerCommands.isHarmless(spec),
+            answer -> {
+              RespWriter own = new RespWriter(512).protocol(resp3);
+              ControllerCommands.reply(answer, own);
+              sink.onReply(own.array(), 0, own.length());
+            });
     return false;
   }
 }

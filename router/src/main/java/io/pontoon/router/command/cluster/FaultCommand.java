@@ -64,23 +64,25 @@ final class FaultCommand {
 
   /** Continues with {@code then} if at least one node has executed the request. */
   private void send(Action action, List<LinkFault> faults, Consumer<Result> then) {
-    cluster.askForFaults(
-        action,
-        faults,
-        result -> {
-          if (action != Action.STATUS && !result.silent().isEmpty()) {
-            fail(
-                "INDETERMINATE no reply from "
-                    + names(result.silent())
-                    + "; the other nodes have executed it. Check FAULT LIST, or send it again");
-          } else if (result.replies().isEmpty()) {
-            fail("CLUSTERDOWN no node is reachable; not executed. Check NODES");
-          } else if (result.replies().values().stream().noneMatch(FaultReply::allowed)) {
-            failNotAllowed(result.replies().keySet());
-          } else {
-            then.accept(result);
-          }
-        });
+    cluster
+        .admin()
+        .askForFaults(
+            action,
+            faults,
+            result -> {
+              if (action != Action.STATUS && !result.silent().isEmpty()) {
+                fail(
+                    "INDETERMINATE no reply from "
+                        + names(result.silent())
+                        + "; the other nodes have executed it. Check FAULT LIST, or send it again");
+              } else if (result.replies().isEmpty()) {
+                fail("CLUSTERDOWN no node is reachable; not executed. Check NODES");
+              } else if (result.replies().values().stream().noneMatch(FaultReply::allowed)) {
+                failNotAllowed(result.replies().keySet());
+              } else {
+                then.accept(result);
+              }
+            });
   }
 
   private void ifAllAllow(Consumer<Result> then) {

@@ -25,17 +25,19 @@ import org.jspecify.annotations.NullMarked;
 public record MigrationReply(List<Map<String, Object>> active, Map<String, Object> stats) {
   /** Passes the reply to {@code then}, later. The router must have a map. */
   public static void request(ClusterClient cluster, Consumer<MigrationReply> then) {
-    cluster.askForChange(
-        List.of("MIGRATE", "STATUS"),
-        true,
-        answer -> {
-          ClusterMap map = cluster.table().map();
-          if (map.moves().isEmpty()) {
-            then.accept(of(answer, map, List.of()));
-          } else {
-            cluster.askStatus(status -> then.accept(of(answer, map, copies(status))));
-          }
-        });
+    cluster
+        .admin()
+        .askForChange(
+            List.of("MIGRATE", "STATUS"),
+            true,
+            answer -> {
+              ClusterMap map = cluster.table().map();
+              if (map.moves().isEmpty()) {
+                then.accept(of(answer, map, List.of()));
+              } else {
+                cluster.admin().askStatus(status -> then.accept(of(answer, map, copies(status))));
+              }
+            });
   }
 
   private static List<ReplicaStatus.Copy> copies(ClusterStatus cluster) {

@@ -62,16 +62,18 @@ final class RuleRequest {
       return;
     }
     long found = rules().latest();
-    cluster.askForChange(
-        List.of("LOCALITY", adds ? "ADD" : "REMOVE", pattern, Long.toString(found)),
-        true,
-        result -> {
-          if (result.done()) {
-            await(found, Long.parseLong(result.text()));
-          } else {
-            fail(UNCONFIRMED);
-          }
-        });
+    cluster
+        .admin()
+        .askForChange(
+            List.of("LOCALITY", adds ? "ADD" : "REMOVE", pattern, Long.toString(found)),
+            true,
+            result -> {
+              if (result.done()) {
+                await(found, Long.parseLong(result.text()));
+              } else {
+                fail(UNCONFIRMED);
+              }
+            });
   }
 
   /** {@code latest}: the meta group's latest change when it replied. */

@@ -156,7 +156,7 @@ public final class Transactions {
       request.answer(QUEUED); // it will never be executed
       return false;
     }
-    String refusal = cluster.sizeRefusal(bytes);
+    String refusal = cluster.transfers().sizeRefusal(bytes);
     refusal = refusal != null ? refusal : transaction.reserve(cluster.large(), bytes);
     if (refusal != null) {
       transaction.abort();

@@ -21,8 +21,8 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.ReplyRecipe;
 import io.pontoon.router.scatter.ScatterGather;
-import io.pontoon.router.scatter.TransactionParts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +51,9 @@ public final class Outcomes {
   private final ClientReads own = new ClientReads();
   private final Args args = new Args();
 
+  /** Tokens from before the upgrade have no signature, and stay valid until they expire. */
+  private long unsignedUntil = Long.MIN_VALUE;
+
   public Outcomes(CommandTable table, RouterLoop loop) {
     this.table = table;
     this.loop = loop;
@@ -62,10 +65,28 @@ public final class Outcomes {
     handlers.bind("client|outcome", this::ask);
   }
 
+  /** Called every 100 ms. */
+  public void onTimer(long now) {
+    RouteTable routes = loop.clusterClient().table();
+    if (routes != null && routes.map().version() < ClusterVersion.SIGNED_OUTCOMES) {
+      unsignedUntil = now + KEPT_NANOS;
+    }
+  }
+
+  /** Null unless a router of this cluster has issued the word. */
+  private OutcomeToken verified(String word) {
+    OutcomeToken token = OutcomeToken.parse(word);
+    return token != null
+            && (token.isSigned(word, loop.clusterClient().outcomeKey())
+                || (loop.now() < unsignedUntil && token.isSigned(word, "")))
+        ? token
+        : null;
+  }
+
   private void ask(Request request) {
     ClientContext client = request.client();
     PendingReply pendingReply = request.reply();
-    OutcomeToken token = OutcomeToken.parse(request.args().text(1));
+    OutcomeToken token = verified(request.args().text(1));
     RouteTable routes = loop.clusterClient().table();
     if (routes == null || routes.map().version() < ClusterVersion.TRANSACTIONS) {
       client.fail(pendingReply, routes == null ? Routing.NO_MAP : NOT_KNOWN);
@@ -107,7 +128,10 @@ public final class Outcomes {
           } else if (outcome != Outcome.FORGOTTEN && loop.now() - until < 0) {
             loop.later(5 * AGAIN_NANOS, () -> follow(token, sink, until));
           } else {
-            sink.onError(token.error("the groups no longer have the transaction's reply"));
+            sink.onError(
+                token.error(
+                    loop.clusterClient().outcomeKey(),
+                    "the groups no longer have the transaction's reply"));
           }
         };
     new Several(token, then).ask();
@@ -243,9 +267,7 @@ public final class Outcomes {
     private byte[] reply(List<byte[]> replies) {
       RespWriter to = new RespWriter(64).protocol(token.resp3());
       boolean all = replies.stream().allMatch(reply -> reply.length > 0);
-      return all && TransactionParts.compose(token.recipe(), replies, table, to)
-          ? to.toBytes()
-          : null;
+      return all && ReplyRecipe.compose(token.recipe(), replies, table, to) ? to.toBytes() : null;
     }
   }
 }

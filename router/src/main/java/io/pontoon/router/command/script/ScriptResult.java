@@ -91,7 +91,8 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public String denial(CommandSpec spec, Args args) {
-    return client.loop().authorization().refusalInScript(client, spec, args);
+    String denied = client.loop().authorization().refusalInScript(client, spec, args);
+    return denied != null ? denied : client.admission().memoryRefusal(spec, args);
   }
 
   @Override

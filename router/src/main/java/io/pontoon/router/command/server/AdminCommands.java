@@ -81,6 +81,7 @@ final class AdminCommands {
       boolean resp3 = client.state().resp3;
       client
           .clusterClient()
+          .admin()
           .askStatus(
               cluster -> {
                 RespWriter own = new RespWriter(1024).protocol(resp3);
@@ -257,7 +258,9 @@ final class AdminCommands {
     boolean resp3 = client.state().resp3;
     boolean status = InfoReply.needsStatus(sections);
     boolean asksNodes = status || sections.contains("keyspace");
-    if (asksNodes && !InfoReply.needsReplicas(sections) && client.clusterClient().prefersTotals()) {
+    if (asksNodes
+        && !InfoReply.needsReplicas(sections)
+        && client.clusterClient().admin().prefersTotals()) {
       reportTotals(
           sections,
           client,
@@ -271,6 +274,7 @@ final class AdminCommands {
       }
       client
           .clusterClient()
+          .admin()
           .askStatus(cluster -> answer(info.text(sections, null, cluster, migration), resp3, sink));
       return false;
     }
@@ -287,6 +291,7 @@ final class AdminCommands {
         });
     client
         .clusterClient()
+        .admin()
         .askStatus(
             cluster -> {
               both.cluster = cluster;
@@ -301,6 +306,7 @@ final class AdminCommands {
       Set<String> sections, ClientContext client, BiConsumer<long[], ClusterStatus> then) {
     client
         .clusterClient()
+        .admin()
         .askTotals(
             cluster -> {
               long[] keys = cluster.keys();

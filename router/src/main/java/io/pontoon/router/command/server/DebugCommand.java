@@ -134,7 +134,7 @@ final class DebugCommand implements LocalCommand {
 
   /** Pontoon's own command. INFO raft shows the checksums when they have been computed. */
   private static void checksum(ClientContext client, RespWriter to) {
-    if (client.clusterClient().askForChecksums() == 0) {
+    if (client.clusterClient().admin().askForChecksums() == 0) {
       to.error("CLUSTERDOWN no node is connected; not executed");
     } else {
       to.ok();

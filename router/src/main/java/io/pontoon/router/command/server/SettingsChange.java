@@ -59,16 +59,18 @@ final class SettingsChange {
     long found = settings().revision();
     List<String> words = new ArrayList<>(List.of("CONFIG", "SET", Long.toString(found)));
     values.forEach((name, value) -> Collections.addAll(words, name, value));
-    cluster.askForChange(
-        words,
-        true,
-        result -> {
-          if (result.done()) {
-            awaitMap(found, Long.parseLong(result.text()));
-          } else {
-            again(this::request);
-          }
-        });
+    cluster
+        .admin()
+        .askForChange(
+            words,
+            true,
+            result -> {
+              if (result.done()) {
+                awaitMap(found, Long.parseLong(result.text()));
+              } else {
+                again(this::request);
+              }
+            });
   }
 
   private ClusterSettings settings() {

@@ -1,5 +1,6 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.common.command.Effects.Counts;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
@@ -11,7 +12,6 @@ import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.request.Admission;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
-import io.pontoon.router.status.CommandStats;
 import io.pontoon.router.status.GroupView;
 import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
@@ -25,11 +25,6 @@ import org.jspecify.annotations.NullMarked;
 /** {@code STATS}, and the sections {@code node} and {@code storage} of INFO. */
 @NullMarked
 final class StatsReply {
-  private static final List<String> SETS =
-      List.of("set", "setex", "psetex", "setnx", "getset", "mset", "msetnx", "msetex");
-  private static final List<String> DELETES =
-      List.of("del", "delete", "unlink", "getdel", "delex", "delifeq");
-
   private final RouterFacts facts;
 
   StatsReply(RouterFacts facts) {
@@ -93,28 +88,20 @@ final class StatsReply {
 
   Map<String, Object> storage(ClusterStatus cluster) {
     Map<String, Long> totals = facts.statistics().totals(cluster);
-    Map<String, CommandStats> commands = facts.statistics().commands();
     long hits = totals.getOrDefault("keyspace_hits", 0L);
     long misses = totals.getOrDefault("keyspace_misses", 0L);
     long keys = keys(cluster);
     Map<String, Object> fields = ReplyValue.map();
     fields.put("hits", hits);
     fields.put("misses", misses);
-    fields.put("sets", successes(commands, SETS));
-    fields.put("deletes", successes(commands, DELETES));
+    fields.put("sets", facts.statistics().successes(Counts.SETS));
+    fields.put("deletes", facts.statistics().successes(Counts.DELETES));
     fields.put("expired", totals.get("expired_keys"));
     fields.put("uptime_seconds", uptimeSeconds());
     fields.put("hit_rate", ratio((double) hits / Math.max(1, hits + misses)));
     fields.put("key_count", keys);
     fields.put("memory_keys", keys);
     return fields;
-  }
-
-  private static long successes(Map<String, CommandStats> commands, List<String> names) {
-    return commands.entrySet().stream()
-        .filter(command -> names.contains(command.getKey()))
-        .mapToLong(command -> command.getValue().replies() - command.getValue().errors())
-        .sum();
   }
 
   /** Each group counts once, by the replica that has applied the most. */

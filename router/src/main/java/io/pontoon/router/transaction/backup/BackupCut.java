@@ -219,6 +219,7 @@ public final class BackupCut {
         return;
       }
       cluster()
+          .admin()
           .askForBackup(
               cluster().leader(group),
               group,
@@ -309,7 +310,7 @@ public final class BackupCut {
   /** A node may forget its snapshot. */
   public void end(long backupLoop, long number, int group, int node) {
     BackupRequest.Kind end = BackupRequest.Kind.END;
-    cluster().askForBackup(node, group, backupLoop, number, end, 0, reply -> {});
+    cluster().admin().askForBackup(node, group, backupLoop, number, end, 0, reply -> {});
   }
 
   /**

@@ -96,21 +96,23 @@ final class BackupPreparation {
     TreeSet<Integer> awaited = new TreeSet<>(groups);
     for (int group : groups) {
       int leader = cluster.link(group) == null ? 0 : cluster.leader(group);
-      cluster.askForBackup(
-          leader,
-          group,
-          0,
-          0,
-          BackupRequest.Kind.PAUSE_MOVES,
-          0,
-          reply -> {
-            if (reply.status() != BackupReply.Status.DONE) {
-              notReady.add(group);
-            }
-            if (awaited.remove(group) && awaited.isEmpty()) {
-              finish();
-            }
-          });
+      cluster
+          .admin()
+          .askForBackup(
+              leader,
+              group,
+              0,
+              0,
+              BackupRequest.Kind.PAUSE_MOVES,
+              0,
+              reply -> {
+                if (reply.status() != BackupReply.Status.DONE) {
+                  notReady.add(group);
+                }
+                if (awaited.remove(group) && awaited.isEmpty()) {
+                  finish();
+                }
+              });
     }
   }
 

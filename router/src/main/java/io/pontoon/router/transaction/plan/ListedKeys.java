@@ -5,7 +5,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.router.cluster.reply.ReplyScan;
-import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +40,7 @@ final class ListedKeys {
         && !ReplyScan.isError(reply, 0)
         && reply.length <= PAGE_BYTES_MAX) {
       int page = ReplyScan.after(reply, ReplyScan.afterLine(reply, 0));
-      keys = new HashSet<>(TransactionParts.strings(reply, page));
+      keys = new HashSet<>(ReplyScan.strings(reply, page));
       deletions = List.of(table.find("del").id(), table.find("unlink").id());
       database = flags >>> CommandCodec.DATABASE_SHIFT;
     }

@@ -4,9 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
-import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -15,14 +13,13 @@ import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.KeySplit;
-import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.ReplyRecipe;
+import io.pontoon.router.transaction.Attempt;
 import io.pontoon.router.transaction.PartRequest;
 import io.pontoon.router.transaction.PrepareRound;
 import io.pontoon.router.transaction.PrepareRound.Order;
 import io.pontoon.router.transaction.TransactionBatch;
-import io.pontoon.router.transaction.TransactionContext;
 import io.pontoon.router.transaction.TransactionCoordinator;
-import io.pontoon.router.transaction.Veto;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -42,7 +39,7 @@ import java.util.function.IntFunction;
  * <p>It waits for a lock only while it holds none in a group with a higher number, so there is no
  * deadlock: locks are taken in ascending order, and from then on neither trials nor prepares wait.
  */
-final class PlannedAttempt implements PrepareRound.Owner {
+final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** Groups abort a transaction that has sent no part for ten seconds. */
   private static final long RENEWAL_NANOS = 2_000_000_000;
 
@@ -51,14 +48,10 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
 
-  private final TransactionContext context;
-  private final TransactionBatch<PlannedTransaction> batch;
   private final PlannedBatch history;
-  private final PlannedTransaction first;
   private final RouteTable routes;
   private final Plan plan;
   private final Planner planner;
-  private final PrepareRound round;
 
   /** By group: the keys that the client watches, and those to lock before planning. */
   private final Map<Integer, List<byte[]>> watched;
@@ -89,10 +82,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
       TransactionCoordinator coordinator,
       TransactionBatch<PlannedTransaction> batch,
       PlannedBatch history) {
-    this.context = coordinator.context();
-    this.batch = batch;
+    super(coordinator.endings(), batch);
     this.history = history;
-    this.first = batch.first();
     this.routes = context.routes();
     this.began = context.loop.now();
     this.plan =
@@ -102,7 +93,6 @@ final class PlannedAttempt implements PrepareRound.Owner {
             mayStream(),
             history.locksAll());
     this.planner = new Planner(context, this, plan, routes);
-    this.round = new PrepareRound(coordinator.endings(), this);
     this.watched = KeySplit.byGroup(first.watched, routes);
     this.locks =
         history.locksAll()
@@ -141,10 +131,6 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   boolean isOverMemory() {
     return history.isOverMemory();
-  }
-
-  boolean isOver() {
-    return round.isOver();
   }
 
   void begin() {
@@ -239,7 +225,7 @@ final class PlannedAttempt implements PrepareRound.Owner {
         Order.NO_WAIT,
         each -> each == group ? part(group, IN_PLACE, script, List.of()) : renewal(each),
         () -> {
-          ByteBuffer reply = TransactionParts.strings(sliceReply, 0).getFirst();
+          ByteBuffer reply = ReplyScan.strings(sliceReply, 0).getFirst();
           then.accept(Arrays.copyOfRange(sliceReply, reply.position(), reply.limit()));
         });
   }
@@ -251,11 +237,12 @@ final class PlannedAttempt implements PrepareRound.Owner {
 
   @Override
   public void onGranted(int group, byte[] replies) {
-    batch.members().forEach(each -> each.session.granted());
+    granted();
     sliceReply = ReplyScan.number(replies, 0) > 0 ? replies : sliceReply;
   }
 
   /** The procedure has run, or got a reply. */
+  @Override
   protected void progressed() {
     progressedAt = context.loop.now();
   }
@@ -379,8 +366,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
     plan.encode(group, calls, checked, context.compound)
         .write(context.compound, id, List.of(), context.args);
     GroupLink link = context.link(group);
-    Answer answer =
-        new Answer(
+    ReplySink answer =
+        answer(
             group,
             reply -> {
               int time = ReplyScan.afterLine(reply, 0);
@@ -392,15 +379,10 @@ final class PlannedAttempt implements PrepareRound.Owner {
             },
             rejected);
     if (link == null) {
-      moved();
+      moved(group);
     } else if (!context.read(link, context.compound.trial(), context.args, answer)) {
       fail(Failure.busy(group));
     }
-  }
-
-  /** Has any replica of the group run a command on values that were fetched. */
-  void evaluate(int group, boolean resp3, Args command, Consumer<byte[]> then) {
-    context.evaluate(group, resp3, command, new Answer(group, then, this::failed));
   }
 
   /** See {@link Planner#detach}. */
@@ -414,25 +396,12 @@ final class PlannedAttempt implements PrepareRound.Owner {
     return !isOver();
   }
 
-  /** Ends an attempt that some group has not granted and never will. */
-  private void giveUp(Runnable then) {
-    if (isOver()) {
-      return;
-    }
-    round.abort();
+  @Override
+  protected void aborted() {
     if (isLong || hasChunks) {
       history.worked(progressedAt - began);
     }
     onGiveUp.run();
-    then.run();
-  }
-
-  void fail(Failure error) {
-    giveUp(() -> batch.fail(error));
-  }
-
-  void retry(long nanos, Failure error) {
-    giveUp(() -> batch.retry(nanos, error));
   }
 
   void restartDeadline() {
@@ -446,28 +415,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
                 + " bring; not executed"));
   }
 
-  private void moved() {
-    context.loop.clusterClient().mapIsStale();
-    retry(
-        PrepareRound.PAUSE_NANOS,
-        Failure.of(
-            "CLUSTERDOWN The cluster is down: a slot has been migrating for longer than the"
-                + " deadline; not executed"));
-  }
-
   @Override
-  public void onVeto(int group, Veto veto) {
-    switch (veto) {
-      case Veto.Refused(Refusal why) -> refused(why);
-      case Veto.Stale(int index) -> stale(group, index);
-      case Veto.Rejected(Failure failure) -> failed(failure);
-      case Veto.Failed(Failure failure) -> failed(failure);
-      case Veto.QueueFull _ -> fail(Failure.busy(group));
-      case Veto.Outdated _, Veto.NoGroup _ -> moved();
-    }
-  }
-
-  private void failed(Failure failure) {
+  protected void failed(Failure failure) {
     if (failure.is(Failure.Kind.TRYAGAIN)) {
       retry(PrepareRound.PAUSE_NANOS, failure);
     } else if (failure.is(Failure.Kind.OOM) && batch.members().size() == 1 && !isOverMemory()) {
@@ -477,20 +426,8 @@ final class PlannedAttempt implements PrepareRound.Owner {
     }
   }
 
-  private void refused(Refusal why) {
-    switch (why) {
-      case LOCKED -> conflict();
-      case MOVED -> moved();
-      case ENDED ->
-          retry(
-              0,
-              Failure.of(
-                  "BUSY the transaction was aborted repeatedly until the deadline; not executed"));
-      case CHANGED -> giveUp(this::watchFailed);
-    }
-  }
-
-  private void conflict() {
+  @Override
+  protected void conflict(int group) {
     if (hasChunks) {
       giveUp(() -> history.conflictOfChunks(plan.keysOfAllChunks()));
       return;
@@ -501,79 +438,20 @@ final class PlannedAttempt implements PrepareRound.Owner {
                 plan.keys(), history.locks().isEmpty() ? 0 : PrepareRound.PAUSE_NANOS));
   }
 
-  private void watchFailed() {
-    RespWriter writer = context.writer(first.session.resp3());
-    writer.nilArray();
-    byte[] nil = writer.toBytes();
-    first.sink.onReply(nil, 0, nil.length);
-    batch.release();
-  }
-
-  /** The group's call with this index does not have the reply that the plan expects. */
-  private void stale(int group, int index) {
+  @Override
+  protected void stale(int group, int index) {
     Call call = index == Conditions.EXPIRED ? null : plan.calls(group).get(index);
     if (call != null
         && (call.expected == Conditions.NO_ERROR || call.isInferred)
         && history.mayAssume(call.spec)) {
       giveUp(() -> history.distrust(call.spec));
     } else {
-      conflict();
+      conflict(group);
     }
   }
 
   @Override
-  public void onNoVote(int group, Failure failure) {
-    if (!round.isPreparing()) {
-      fail(TransactionContext.silent(group));
-      return;
-    }
-    round.resolve();
-    for (PlannedTransaction each : batch.members()) {
-      byte[] recipe = TransactionParts.none(routes, groups()).recipe(0, false, each.reply);
-      each.sink.onError(round.inDoubt(failure, each.session.resp3(), recipe));
-    }
-    batch.release();
-  }
-
-  /** A group's reply to a trial or an evaluation. */
-  private final class Answer implements ReplySink {
-    private final int group;
-    private final Consumer<byte[]> then;
-    private final Consumer<Failure> rejected;
-
-    Answer(int group, Consumer<byte[]> then, Consumer<Failure> rejected) {
-      this.rejected = rejected;
-      this.group = group;
-      this.then = then;
-    }
-
-    @Override
-    public void onReply(byte[] from, int offset, int length) {
-      if (isOver()) {
-        return;
-      }
-      Veto veto = Veto.in(from, offset, length);
-      progressed();
-      if (veto == null) {
-        then.accept(Arrays.copyOfRange(from, offset, offset + length));
-      } else if (veto instanceof Veto.Rejected(Failure failure)) {
-        rejected.accept(failure);
-      } else {
-        onVeto(group, veto);
-      }
-    }
-
-    @Override
-    public void onError(Failure failure) {
-      if (isOver()) {
-        return;
-      }
-      failed(failure.isIndeterminate() ? TransactionContext.silent(group) : failure);
-    }
-
-    @Override
-    public void onMoved() {
-      moved();
-    }
+  protected byte[] recipe(PlannedTransaction member, int place, boolean isExec) {
+    return ReplyRecipe.known(member.reply);
   }
 }

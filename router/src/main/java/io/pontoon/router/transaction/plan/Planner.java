@@ -340,7 +340,7 @@ public final class Planner {
           flags,
           () -> {
             RespWriter writer = context.writer(isResp3(flags));
-            parts.write(false, context.randomness, writer);
+            parts.replies().write(false, context.randomness, writer);
             then.accept(writer.toBytes());
           });
       return;
@@ -509,7 +509,7 @@ public final class Planner {
               List.of(key),
               fetched -> {
                 if (fetched[0] == '*') {
-                  ByteBuffer value = TransactionParts.strings(fetched, 0).getFirst();
+                  ByteBuffer value = ReplyScan.strings(fetched, 0).getFirst();
                   Args args =
                       Args.of(
                           List.of(

@@ -118,7 +118,7 @@ public final class ElementPlan implements Transfer {
 
   @Override
   public Step next() {
-    parts.beginReplies();
+    parts.replies().begin();
     return new Decided(
         isPop(spec) ? pop() : spec.across() == Across.MOVE_MEMBER ? moveMember() : moveElement());
   }
@@ -144,13 +144,26 @@ public final class ElementPlan implements Transfer {
 
   /** The command with one key in the place of all of its keys. */
   public static Args only(CommandSpec spec, Args args, byte[] key) {
+    return replace(spec, args, key, true);
+  }
+
+  /** The command with one of its keys in the place of all those behind it. */
+  public static Args upTo(CommandSpec spec, Args args, byte[] key) {
+    return replace(spec, args, key, false);
+  }
+
+  private static Args replace(CommandSpec spec, Args args, byte[] key, boolean fromFirst) {
     List<byte[]> words = new ArrayList<>();
     for (int i = 0; i < args.count(); i++) {
       words.add(args.bytes(i));
     }
+    boolean replaces = fromFirst;
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
-      words.set(keys.index(), key);
+      replaces |= Arrays.equals(words.get(keys.index()), key);
+      if (replaces) {
+        words.set(keys.index(), key);
+      }
     }
     return Args.of(words);
   }

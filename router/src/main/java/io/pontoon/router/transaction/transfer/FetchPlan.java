@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.scatter.FetchedValues;
 import io.pontoon.router.scatter.TransactionParts;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +19,7 @@ final class FetchPlan implements Transfer {
   private final TransferRows rows;
   private final CommandSpec spec;
   private final Args command;
-  private final TransactionParts parts;
+  private final FetchedValues values;
   private final List<List<byte[]>> unnamed;
   private CommandSpec fetch;
 
@@ -36,30 +37,30 @@ final class FetchPlan implements Transfer {
     this.rows = rows;
     this.spec = spec;
     this.command = command;
-    this.parts = parts;
+    this.values = new FetchedValues(parts);
     this.unnamed = unnamed;
     this.fetch = smallOnly ? rows.fetchSmall() : rows.fetch();
   }
 
   @Override
   public void ask() {
-    unnamed.forEach(keys -> keys.forEach(parts::needs));
-    parts.fetch(fetch);
+    unnamed.forEach(keys -> keys.forEach(values::needs));
+    values.fetch(fetch);
     fetch = rows.fetch();
   }
 
   @Override
   public Step next() {
-    return new Evaluate(parts.withValues(encodedCommand()));
+    return new Evaluate(values.withValues(encodedCommand()));
   }
 
   @Override
   public Step resume(byte[] result) {
     if (ReplyScan.number(result, 0) > 1) {
-      return new Decided(parts.take(result, rows.assign(), rows.event()));
+      return new Decided(values.take(result, rows.assign(), rows.event()));
     }
     unnamed.add(
-        TransactionParts.strings(result, ReplyScan.afterLine(result, 0)).stream()
+        ReplyScan.strings(result, ReplyScan.afterLine(result, 0)).stream()
             .map(key -> Arrays.copyOfRange(result, key.position(), key.limit()))
             .toList());
     return new NeedsKeys();

@@ -191,7 +191,7 @@ final class StagingPlan implements Transfer {
   /** Reads the sizes, and decides what goes where. */
   private void begin() {
     id = transactionId.get();
-    parts.beginReplies();
+    parts.replies().begin();
     sizes.replaceAll(
         (name, unknown) -> {
           byte[] size = parts.partOf(name.array()).next();
@@ -274,7 +274,7 @@ final class StagingPlan implements Transfer {
   private Stage takePiece() {
     Move transfer = transfers.getFirst();
     byte[] replies = transfer.source.part.replies;
-    List<ByteBuffer> reply = TransactionParts.strings(replies, ReplyScan.afterLine(replies, 0));
+    List<ByteBuffer> reply = ReplyScan.strings(replies, ReplyScan.afterLine(replies, 0));
     position = bytes(reply.getFirst());
     if (position.length == 0) {
       transfers.removeFirst();

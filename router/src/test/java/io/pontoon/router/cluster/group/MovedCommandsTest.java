@@ -30,7 +30,7 @@ class MovedCommandsTest {
     long[] sessions = {0};
     groupQueue = new GroupQueue(1, 0, settings, meters);
     groupQueue.epoch(1);
-    RequestErrors requestErrors = new RequestErrors(3, leaderCache, groupQueue, meters);
+    RequestErrors requestErrors = new RequestErrors(3, leaderCache, groupQueue, meters, () -> "");
     groupSession =
         new GroupSession(
             settings, groupQueue, requestErrors, () -> ++sessions[0], (session, batch) -> false);

@@ -8,7 +8,6 @@ import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimRandom;
-import io.pontoon.tests.sim.work.LevelWork;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,7 +31,7 @@ public final class BeyondSimulation {
       new Settings(3, 3, 12, 4, LASTS, EnumSet.of(FaultKind.CLOCK_BEYOND, FaultKind.PARTITION))
           .withLevels();
 
-  private static final LevelWork.Lookers LOOKERS = new LevelWork.Lookers(4, ReadLevel.STRONG);
+  private static final Plan.Lookers LOOKERS = new Plan.Lookers(4, ReadLevel.STRONG);
 
   private BeyondSimulation() {}
 

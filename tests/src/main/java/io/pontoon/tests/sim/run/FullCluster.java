@@ -18,7 +18,6 @@ import io.pontoon.tests.sim.SimProcess;
 import io.pontoon.tests.sim.SimRouter;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.Trace;
-import io.pontoon.tests.sim.work.LevelWork;
 import io.pontoon.tests.together.Spread;
 import java.util.Comparator;
 import java.util.List;
@@ -78,7 +77,7 @@ final class FullCluster implements ScaleCluster {
         zones,
         List.of(),
         false,
-        LevelWork.Lookers.NONE,
+        Plan.Lookers.NONE,
         false,
         false,
         Spread.NONE,

@@ -7,7 +7,6 @@ import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimRandom;
-import io.pontoon.tests.sim.work.LevelWork;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +14,7 @@ import java.util.List;
 public final class LevelledSimulation {
   private static final long MILLI = 1_000_000;
 
-  private static final LevelWork.Lookers LOOKERS = new LevelWork.Lookers(4, ReadLevel.ANY);
+  private static final Plan.Lookers LOOKERS = new Plan.Lookers(4, ReadLevel.ANY);
 
   private LevelledSimulation() {}
 

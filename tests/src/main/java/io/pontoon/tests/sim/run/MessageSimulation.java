@@ -1,9 +1,9 @@
 package io.pontoon.tests.sim.run;
 
 import io.pontoon.tests.sim.Plan;
-import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
+import io.pontoon.tests.sim.work.WorldClients;
 
 /**
  * The same as {@link Simulation}, in worlds whose clients publish, subscribe and cache, see {@link
@@ -21,6 +21,6 @@ public final class MessageSimulation {
     Settings settings =
         new Settings(5, 2, 2, 4, seconds * 1_000_000_000L, FaultKind.parse(faults))
             .withClientsOfNodes();
-    return Simulation.run(Plan.draw(seed, settings), traced, SimWorld::addMessages);
+    return Simulation.run(Plan.draw(seed, settings), traced, WorldClients::addMessages);
   }
 }

@@ -6,6 +6,7 @@ import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.work.WorldClients;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -70,17 +71,18 @@ public final class Simulation {
     return run(Plan.draw(seed, settings).with(faults), traced);
   }
 
-  public static Outcome run(Plan plan, boolean traced) {
-    return run(plan, traced, world -> {});
+  static Outcome run(Plan plan, boolean traced) {
+    return run(plan, traced, clients -> {});
   }
 
-  public static Outcome run(Plan plan, boolean traced, Consumer<SimWorld> prepare) {
+  public static Outcome run(Plan plan, boolean traced, Consumer<WorldClients> prepare) {
     Trace trace = new Trace(traced);
     SimWorld world = new SimWorld(plan, trace);
-    prepare.accept(world);
+    WorldClients clients = new WorldClients(world);
+    prepare.accept(clients);
     SimFailure failure = null;
     try {
-      world.run();
+      clients.run();
     } catch (SimFailure failed) {
       failure = failed;
       trace.say(world.time(), failed::getMessage);
@@ -96,7 +98,7 @@ public final class Simulation {
         world.nemesis().struck(),
         trace.hash(),
         world.time(),
-        world.commands(),
+        clients.commands(),
         world.turned(),
         List.copyOf(world.undecided()),
         trace.lines());

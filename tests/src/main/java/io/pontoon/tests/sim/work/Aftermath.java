@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /**
  * What must hold once nothing goes wrong any more: all answer again, all agree, nothing is lost.
  */
-public final class Aftermath {
+final class Aftermath {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
 
@@ -52,14 +52,18 @@ public final class Aftermath {
 
   private final SimWorld world;
   private final List<SimClient> clients;
+  private final Journal journal;
+  private final Workload workload;
 
-  public Aftermath(SimWorld world, List<SimClient> clients) {
+  Aftermath(SimWorld world, List<SimClient> clients, Journal journal, Workload workload) {
+    this.journal = journal;
+    this.workload = workload;
     this.world = world;
     this.clients = clients;
   }
 
   /** Each group carries out a write for somebody at each router. */
-  public void groupsAnswer() {
+  void groupsAnswer() {
     long deadline = world.time() + ANSWERS_WITHIN;
     while (clients.stream().anyMatch(client -> !client.isIdle())) {
       goOn(deadline, "a client's last commands have no answer");
@@ -118,7 +122,7 @@ public final class Aftermath {
 
     private PendingCommand count(int group) {
       PendingCommand pendingCommand =
-          world.journal().one(client.number(), world.keyOf(group), Action.INCR, null);
+          journal.one(client.number(), world.keyOf(group), Action.INCR, null);
       pendingCommand.whenAnswered(() -> answered.add(group));
       return pendingCommand;
     }
@@ -149,7 +153,7 @@ public final class Aftermath {
    * Every key that was worked on with others can be written, and all of them are whole. What still
    * happens while they are read may look like a fault: then they are read once more.
    */
-  public void judge(SeveralKeysWork severalKeys) {
+  void judge(SeveralKeysWork severalKeys) {
     try {
       ends(severalKeys).judge();
     } catch (BrokenPromise once) {
@@ -181,7 +185,7 @@ public final class Aftermath {
   }
 
   /** Every process sees those alive that run, and no others; the map has them where they are. */
-  public void membersAgree() {
+  void membersAgree() {
     long deadline = world.time() + AGREES_WITHIN;
     while (!wrongView().isEmpty()) {
       if (world.time() > deadline) {
@@ -224,7 +228,7 @@ public final class Aftermath {
   }
 
   /** Every group has a leader, and all its replicas that live have applied the same. */
-  public void replicasAgree() {
+  void replicasAgree() {
     long deadline = world.time() + AGREES_WITHIN;
     while (!isSteady()) {
       if (world.time() > deadline) {
@@ -342,21 +346,21 @@ public final class Aftermath {
   }
 
   /** What every key ends at, so that what is lost shows. */
-  public void readAll() {
+  void readAll() {
     SimClient reader = clients.getFirst();
     List<PendingCommand> reads = new ArrayList<>();
-    for (String key : world.journal().keys()) {
-      reads.add(world.workload().last(reader, key));
+    for (String key : journal.keys()) {
+      reads.add(workload.last(reader, key));
     }
     Set<String> left = new LinkedHashSet<>();
-    reads.add(world.workload().queues().left(left, 0));
-    reads.add(world.workload().queues().left(left, 1));
+    reads.add(workload.queues().left(left, 0));
+    reads.add(workload.queues().left(left, 1));
     boolean[] done = {false};
     reader.ask(reads, () -> done[0] = true);
     long deadline = world.time() + ANSWERS_WITHIN;
     while (!done[0]) {
       goOn(deadline, "the last reads have no answer");
     }
-    world.workload().queues().judge(left);
+    workload.queues().judge(left);
   }
 }

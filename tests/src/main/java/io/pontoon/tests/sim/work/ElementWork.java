@@ -12,8 +12,8 @@ import java.util.List;
  * is in a set, a member's score, the last entry of a stream. Elements are so long that all three
  * come to lie in pages. Only these clients use these keys.
  */
-public final class ElementWork implements Work.OfSingleCommands {
-  public static final int CLIENTS = 2;
+final class ElementWork implements Work.OfSingleCommands {
+  static final int CLIENTS = 2;
 
   private static final String SET = "set";
   private static final String SORTED_SET = "zset";
@@ -27,7 +27,7 @@ public final class ElementWork implements Work.OfSingleCommands {
   private long asked;
   private long added;
 
-  public ElementWork(Journal journal) {
+  ElementWork(Journal journal) {
     this.journal = journal;
   }
 

@@ -10,8 +10,8 @@ import java.util.List;
  * What clients ask of keys that expire soon: they read and set a few of them, often both in one
  * pipeline. Only these clients use these keys.
  */
-public final class ExpiringWork implements Work.OfSingleCommands {
-  public static final int CLIENTS = 3;
+final class ExpiringWork implements Work.OfSingleCommands {
+  static final int CLIENTS = 3;
   private static final int KEYS = 2;
   private static final int COMMANDS_A_GENERATION = 150;
 
@@ -19,7 +19,7 @@ public final class ExpiringWork implements Work.OfSingleCommands {
   private long asked;
   private long values;
 
-  public ExpiringWork(Journal journal) {
+  ExpiringWork(Journal journal) {
     this.journal = journal;
   }
 

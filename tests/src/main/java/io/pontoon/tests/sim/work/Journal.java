@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** What all clients asked and were told, and what is to be thought of it. */
-public final class Journal {
+final class Journal {
   /** Keys that begin so are lists. */
   static final String LIST = "list";
 
@@ -38,12 +38,11 @@ public final class Journal {
   private final Map<String, Long> lifetimes = new HashMap<>();
 
   private final Set<String> expiring = new HashSet<>();
-  private int sessions;
   private long acknowledged;
   private long refused;
   private long unknown;
 
-  public Journal(SimWorld world) {
+  Journal(SimWorld world) {
     this.world = world;
     this.history = History.ofOneThread(world::now);
   }
@@ -198,11 +197,6 @@ public final class Journal {
     }
   }
 
-  /** A new connection. */
-  public int newSession() {
-    return sessions++;
-  }
-
   /** A position between what was before and what comes. */
   long mark() {
     return history.mark();
@@ -272,12 +266,12 @@ public final class Journal {
   }
 
   /** Every key that was ever used. */
-  public Set<String> keys() {
+  Set<String> keys() {
     return history.levelledByKey().keySet();
   }
 
   /** Judges it all; the world must be at its end. */
-  public void check() {
+  void check() {
     checkExpiring();
     history
         .byKey()

@@ -4,6 +4,8 @@ import io.pontoon.tests.check.Demand;
 import io.pontoon.tests.check.ReadLevel;
 import io.pontoon.tests.check.level.Handover;
 import io.pontoon.tests.sim.ConnectionState;
+import io.pontoon.tests.sim.ConnectionState.Token;
+import io.pontoon.tests.sim.Plan.Lookers;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
@@ -25,23 +27,6 @@ public final class LevelWork {
   /** So many tokens go round; an old one must be as good as a new one. */
   private static final int TOKENS = 8;
 
-  /**
-   * A session's knowledge, as text.
-   *
-   * @param asked position at which it was asked for
-   */
-  public record Token(String text, int session, long asked) {}
-
-  /**
-   * Clients that do nothing but read: nothing holds them up when writes are.
-   *
-   * @param count so many of those that choose levels
-   * @param level at which they all read; ANY: with a bound
-   */
-  public record Lookers(int count, ReadLevel level) {
-    public static final Lookers NONE = new Lookers(0, ReadLevel.STRONG);
-  }
-
   /** A level as it is asked for. */
   private record Choice(ReadLevel level, int lagMillis) {
     List<String> words() {
@@ -59,7 +44,7 @@ public final class LevelWork {
   private final Lookers lookers;
   private final List<Token> tokens = new ArrayList<>();
 
-  public LevelWork(Journal journal, Lookers lookers) {
+  LevelWork(Journal journal, Lookers lookers) {
     this.journal = journal;
     this.lookers = lookers;
   }

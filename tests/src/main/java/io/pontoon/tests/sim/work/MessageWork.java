@@ -36,9 +36,9 @@ import java.util.function.Consumer;
  *   <li>no router disconnects anybody because nodes die or slots move.
  * </ul>
  */
-public final class MessageWork {
+final class MessageWork {
   /** One of each slot that matters; the first has the channels. */
-  public static final List<String> KEYS = List.of("", "{a}", "{b}", "{c}");
+  static final List<String> KEYS = List.of("", "{a}", "{b}", "{c}");
 
   private static final long MILLI = 1_000_000;
   private static final int FIRST_CLIENT = 2_000;
@@ -132,11 +132,11 @@ public final class MessageWork {
   private int keys;
   private long judged;
 
-  public MessageWork(SimWorld world) {
+  MessageWork(SimWorld world) {
     this.world = world;
   }
 
-  public List<SimClient> clients() {
+  List<SimClient> clients() {
     List<SimClient> clients = new ArrayList<>();
     for (int i = 0; i < SENDERS; i++) {
       clients.add(new SimClient(world, FIRST_CLIENT + i, new Sender(), 0.3, 30 * MILLI));
@@ -150,7 +150,7 @@ public final class MessageWork {
   }
 
   /** How many deliveries were owed. */
-  public long judged() {
+  long judged() {
     return judged;
   }
 
@@ -362,7 +362,7 @@ public final class MessageWork {
   }
 
   /** When all is well again. What is owed may take some more seconds: keys have yet to expire. */
-  public void judge() {
+  void judge() {
     long deadline = world.time() + 20_000 * MILLI;
     while (missing() != null && world.time() < deadline) {
       world.until(world.time() + 500 * MILLI);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
  * try to see those out of order. In a world without faults none of them may get an error.
  */
 @NullMarked
-public final class PipelineWork {
+final class PipelineWork {
   private static final long MILLI = 1_000_000;
   private static final long STEP = 100 * MILLI;
   private static final long DRAINS_WITHIN = 30_000 * MILLI;
@@ -59,7 +59,7 @@ public final class PipelineWork {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private int connections;
 
-  public PipelineWork(SimWorld world) {
+  PipelineWork(SimWorld world) {
     this.world = world;
     this.faultless = world.plan().isFaultless();
     this.history = new PipelineHistory(History.ofOneThread(world::now), faultless);
@@ -84,15 +84,15 @@ public final class PipelineWork {
     return pipelines;
   }
 
-  public PipelineHistory history() {
+  PipelineHistory history() {
     return history;
   }
 
-  public void start() {
+  void start() {
     clients.forEach(PipelineClient::start);
   }
 
-  public void stop() {
+  void stop() {
     clients.forEach(PipelineClient::stop);
   }
 
@@ -120,7 +120,7 @@ public final class PipelineWork {
   }
 
   /** Reads all keys and checks the history, once the world has healed. */
-  public void check() {
+  void check() {
     drain(world.time() + DRAINS_WITHIN);
     world.until(world.time() + DELIVERS_WITHIN);
     readAll();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the queues of {@link QueueClients} once a world has healed. */
 @NullMarked
-public final class QueueAudit {
+final class QueueAudit {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
 
@@ -38,7 +38,7 @@ public final class QueueAudit {
   private final long healed;
 
   /** To be created as soon as all groups answer again. */
-  public QueueAudit(SimWorld world, QueueClients queues) {
+  QueueAudit(SimWorld world, QueueClients queues) {
     this.world = world;
     this.queues = queues;
     this.healed = world.time();
@@ -46,7 +46,7 @@ public final class QueueAudit {
   }
 
   /** No worker stays blocked past its timeout or on a key with elements. Then all of them leave. */
-  public void workersAreServed() {
+  void workersAreServed() {
     eventually(SERVED_WITHIN, () -> busy(queues.producers()));
     List<PendingCommand> pushes = new ArrayList<>();
     for (QueueWorker worker : queues.workers()) {
@@ -61,7 +61,7 @@ public final class QueueAudit {
   }
 
   /** Nothing is lost, nothing is kept for clients that have left, and new elements stay. */
-  public void nothingIsLost() {
+  void nothingIsLost() {
     eventually(SERVED_WITHIN, this::deliveries);
     pushToEveryKey();
     eventually(SERVED_WITHIN, this::deliveries);

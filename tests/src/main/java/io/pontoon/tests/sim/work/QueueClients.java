@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * elements for them. {@link QueueAudit} checks what they saw.
  */
 @NullMarked
-public final class QueueClients implements Work {
+final class QueueClients implements Work {
   private static final long MILLI = 1_000_000;
   private static final int FIRST_WORKER = 3_000;
   private static final int FIRST_OTHER = 4_000;
@@ -43,7 +43,7 @@ public final class QueueClients implements Work {
   private int others;
   private int elements;
 
-  public QueueClients(SimWorld world, int count) {
+  QueueClients(SimWorld world, int count) {
     this.world = world;
     SimRandom random = world.chance().stream("queues");
     kinds.add(BlockingCall.Kind.POP);
@@ -68,13 +68,13 @@ public final class QueueClients implements Work {
   }
 
   /** Workers and producers. */
-  public List<SimClient> clients() {
+  List<SimClient> clients() {
     List<SimClient> all = new ArrayList<>(producers);
     workers.forEach(worker -> all.add(worker.client()));
     return all;
   }
 
-  public QueueHistory history() {
+  QueueHistory history() {
     return history;
   }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The keys of queue workers. Of each type some share a slot, and the others have their own. */
 @NullMarked
-public final class QueueKeys {
+final class QueueKeys {
   static final List<String> LISTS = List.of("{work}a", "{work}b", "work-c", "work-d");
 
   /** Lists to which elements are moved. Producers push to them and workers pop from them, too. */
@@ -16,7 +16,7 @@ public final class QueueKeys {
   static final List<String> SORTED_SETS = List.of("{work}y", "{work}z", "work-x");
   static final List<String> STREAMS = List.of("{work}s", "{work}t", "work-u");
 
-  public static final List<String> ALL =
+  static final List<String> ALL =
       Stream.of(LISTS, DESTINATIONS, SORTED_SETS, STREAMS).flatMap(List::stream).toList();
 
   /** What the name of every element begins with. */

@@ -34,7 +34,7 @@ public final class ScanWork implements Work {
       IntStream.range(0, 600).mapToObj(i -> "{z}" + i + "~scan").toList();
 
   /** The keys that faults should move. */
-  public static final List<String> KEYS =
+  static final List<String> KEYS =
       Stream.concat(SPREAD.stream(), TAGGED.stream().limit(20)).toList();
 
   private static final List<String> ALL = Stream.concat(SPREAD.stream(), TAGGED.stream()).toList();
@@ -48,7 +48,7 @@ public final class ScanWork implements Work {
   private String cursor = "0";
   private int passes;
 
-  public ScanWork(SimWorld world) {
+  ScanWork(SimWorld world) {
     this.world = world;
   }
 

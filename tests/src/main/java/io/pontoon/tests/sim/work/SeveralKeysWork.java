@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Simulated clients that work on several keys at once. */
-public final class SeveralKeysWork implements Work {
+final class SeveralKeysWork implements Work {
   /** The numbers of these clients, so that no others draw otherwise because of them. */
   private static final int FIRST_CLIENT = 1_000;
 
@@ -27,13 +27,13 @@ public final class SeveralKeysWork implements Work {
   private final SimWorld world;
   private final SeveralKeys severalKeys;
 
-  public SeveralKeysWork(SimWorld world, Spread spread) {
+  SeveralKeysWork(SimWorld world, Spread spread) {
     this.world = world;
     boolean backups = spread == Spread.ALL_GROUPS;
     this.severalKeys = new SeveralKeys(spread, History.ofOneThread(world::now), backups);
   }
 
-  public List<SimClient> clients() {
+  List<SimClient> clients() {
     List<SimClient> clients = new ArrayList<>();
     for (int i = 0; i < severalKeys.tasks() * CLIENTS_OF_A_TASK; i++) {
       clients.add(new SimClient(world, FIRST_CLIENT + i, this, 0, world.plan().thinkNanos()));
@@ -41,11 +41,11 @@ public final class SeveralKeysWork implements Work {
     return clients;
   }
 
-  public List<String> keys() {
+  List<String> keys() {
     return severalKeys.keys();
   }
 
-  public long carriedOut() {
+  long carriedOut() {
     return severalKeys.carriedOut();
   }
 

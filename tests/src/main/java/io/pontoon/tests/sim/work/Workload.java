@@ -37,12 +37,12 @@ public final class Workload implements Work.OfSingleCommands {
   /**
    * @param levels null when no client chooses how strong its reads are
    */
-  public Workload(Journal journal, LevelWork levels) {
+  Workload(Journal journal, LevelWork levels) {
     this.journal = journal;
     this.levels = levels;
   }
 
-  public long asked() {
+  long asked() {
     return asked;
   }
 

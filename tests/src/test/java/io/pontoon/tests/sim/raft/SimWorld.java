@@ -96,7 +96,7 @@ final class SimWorld {
   }
 
   /** Answers the hash of all that happened. */
-  public long run() {
+  long run() {
     try {
       replicas.forEach(this::start);
       new SimClients(this).begin();

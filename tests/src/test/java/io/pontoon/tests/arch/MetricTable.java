@@ -1,11 +1,13 @@
-package io.pontoon.common.metrics;
+package io.pontoon.tests.arch;
+
+import io.pontoon.common.metrics.MetricName;
 
 /** The rows of {@link MetricName} as people read them. */
-public final class MetricTable {
+final class MetricTable {
   private MetricTable() {}
 
   /** The table in Markdown, for the docs. */
-  public static String markdown() {
+  static String markdown() {
     StringBuilder table =
         new StringBuilder(
             "| metric | of | kind | label | meaning |\n| --- | --- | --- | --- | --- |\n");

@@ -1,0 +1,49 @@
+package io.pontoon.common.command;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How a write is reported: the fields {@code event} and {@code counts} of its row. In the row,
+ * {@code event} is the event's name in lower case, or one of the other rules in upper case.
+ *
+ * @param event the name for {@link Rule#NAMED}; else empty
+ */
+@NullMarked
+public record Effects(Rule rule, String event, Counts counts) {
+  /** Of reads and of internal rows. */
+  static final Effects NONE = new Effects(Rule.BY_HANDLER, "", Counts.NONE);
+
+  /** Which keyspace events the changed keys get, besides {@code new} and {@code del}. */
+  public enum Rule {
+    /** The event that the row names. */
+    NAMED,
+    /** Those that the handler names, if any. */
+    BY_HANDLER,
+    /** {@code set}, and {@code expire} if the key has an expiry. */
+    SET,
+    /** As {@link #SET}; the options follow the value and may include KEEPTTL. */
+    SET_WITH_OPTIONS,
+    /** {@code expire} before {@code set}; the options follow the counted pairs. */
+    SET_PAIRS_WITH_OPTIONS,
+    /** {@code del}, {@code expire} or {@code persist}, by the key's state afterwards. */
+    LIFETIME,
+    RENAME,
+    MOVE,
+    COPY,
+    RESTORE,
+    /** A push and a pop, at the ends that the arguments name or else from right to left. */
+    MOVE_ELEMENT,
+    MOVE_MEMBER,
+    /** {@code lpop} or {@code rpop}, by the argument after the keys. */
+    POP_LIST,
+    /** {@code zpopmin} or {@code zpopmax}, by the argument after the keys. */
+    POP_SORTED_SET
+  }
+
+  /** The counter of {@code STATS} and {@code INFO storage} that a successful call adds to. */
+  public enum Counts {
+    NONE,
+    SETS,
+    DELETES
+  }
+}

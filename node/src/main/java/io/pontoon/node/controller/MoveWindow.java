@@ -1,0 +1,54 @@
+package io.pontoon.node.controller;
+
+import io.pontoon.node.placement.PlacementLimits;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Limits the concurrent slot moves. Moves beyond what the cluster completes in a short time only
+ * queue: clients wait for their frozen slots, and their pieces are sent again. Used on the
+ * controller's thread.
+ */
+@NullMarked
+final class MoveWindow {
+  private static final long PERIOD_NANOS = 1_000_000_000;
+
+  /** The window holds the moves that complete in this time, so a move takes about as long. */
+  private static final long MOVE_NANOS = 125_000_000;
+
+  /** Without clients it is this much larger. */
+  private static final int IDLE_FACTOR = 3;
+
+  private static final int PER_NODE_MIN = 4;
+
+  /** Fewer slots would not share their messages and syncs. */
+  private static final int SIZE_MIN = 64;
+
+  private long periodStart;
+  private int arrivals;
+  private int measured;
+  private int size = PlacementLimits.UNLIMITED;
+
+  void arrived() {
+    arrivals++;
+  }
+
+  /** {@code moving} is the number of moves in progress. */
+  void tick(long now, int activeNodes, int moving, boolean hasClients) {
+    if (now - periodStart >= PERIOD_NANOS) {
+      // Moves that are stuck, for example behind a long script, must not hold up all others.
+      measured =
+          arrivals == 0
+              ? (hasClients ? 2 * moving : moving)
+              : (int) (arrivals * MOVE_NANOS / (now - periodStart));
+      periodStart = now;
+      arrivals = 0;
+    }
+    int least = Math.max(SIZE_MIN, PER_NODE_MIN * activeNodes);
+    size = Math.max(least, hasClients ? measured : IDLE_FACTOR * measured);
+  }
+
+  /** The maximum number of concurrent slot moves in the cluster. */
+  int size() {
+    return size;
+  }
+}

@@ -1,0 +1,94 @@
+package io.pontoon.node.store;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.DatabaseMap;
+import io.pontoon.node.store.index.DatabaseSizes;
+import io.pontoon.node.store.memory.NativeMemory;
+import org.jspecify.annotations.NullMarked;
+
+/** The numbered databases of a keyspace: their sizes, and the names of their keys after swaps. */
+@NullMarked
+public final class Databases {
+  private final Keyspace keyspace;
+
+  Databases(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /** The numbered database of a key. */
+  public int of(long entry) {
+    return map().visible(sizes().of(keyspace.cell(entry)));
+  }
+
+  /** As {@link Keyspace#size}, of one numbered database. */
+  public long size(int database) {
+    if (map().stored(database) != 0) {
+      return sizes().size(map().stored(database), keyspace.hidden());
+    }
+    long size = keyspace.size();
+    for (int other = 1; other < Database.ALL; other++) {
+      size -= sizes().size(other, keyspace.hidden());
+    }
+    return size;
+  }
+
+  /** As {@link KeyExpiry#expiring}, of one numbered database. */
+  public long expiring(int database) {
+    if (map().stored(database) != 0) {
+      return sizes().expiring(map().stored(database));
+    }
+    long expiring = keyspace.expiry().expiring();
+    for (int other = 1; other < Database.ALL; other++) {
+      expiring -= sizes().expiring(other);
+    }
+    return expiring;
+  }
+
+  /** Exchanges the keys of two databases in constant time. */
+  public void swap(int one, int other) {
+    keyspace.journals().swapping(map());
+    keyspace.databaseMap(map().swapped(one, other));
+  }
+
+  /** The name under which a key is stored, which {@link #swap} does not change. */
+  public byte[] storedName(byte[] name) {
+    return map().storedName(name, 0, name.length);
+  }
+
+  /** The present name of the key that is stored under this one. */
+  public byte[] visibleName(byte[] stored) {
+    return map().visibleName(stored, 0, stored.length);
+  }
+
+  /** The effect of all {@link #swap} calls, for snapshots; no bytes when there is none. */
+  public byte[] write() {
+    return map().write();
+  }
+
+  /** Restores what {@link #write} wrote, before the snapshot's keys are loaded. */
+  public void read(byte[] written) {
+    keyspace.databaseMap(DatabaseMap.read(written));
+  }
+
+  boolean isRenamed(long entry) {
+    return !map().isIdentity()
+        && keyspace.type(entry).isKey()
+        && of(entry) != sizes().of(keyspace.cell(entry));
+  }
+
+  byte[] visibleName(long entry) {
+    long cell = keyspace.cell(entry);
+    byte[] stored = new byte[Cell.keyLength(cell)];
+    NativeMemory.copyOut(Cell.keyAt(cell), stored, 0, stored.length);
+    return map().visibleName(stored, 0, stored.length);
+  }
+
+  private DatabaseMap map() {
+    return keyspace.databaseMap();
+  }
+
+  private DatabaseSizes sizes() {
+    return keyspace.writer().databases();
+  }
+}

@@ -1,0 +1,93 @@
+package io.pontoon.node.store;
+
+import io.pontoon.node.store.index.DatabaseMap;
+import org.jspecify.annotations.NullMarked;
+
+/** Makes the changes of a keyspace undoable, within one log entry or over several. */
+@NullMarked
+public final class Journals {
+  private final Keyspace keyspace;
+  private final UndoJournal journal = new UndoJournal();
+
+  /** For changes that stay undoable over several log entries; see {@link #resume}. */
+  private final UndoJournal openJournal = new UndoJournal();
+
+  private boolean isUndoable;
+
+  /** The journal that is in use while {@link #isUndoable}. */
+  private UndoJournal current = journal;
+
+  Journals(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /**
+   * From now on all changes can be undone, until {@link #undo} or {@link #keep}. {@link
+   * Keyspace#clear} cannot be undone.
+   */
+  public void begin() {
+    isUndoable = true;
+    current = journal;
+    keyspace.writer().keepsIn(journal);
+  }
+
+  /** Whether {@link #undo} may follow. */
+  public boolean isUndoable() {
+    return isUndoable;
+  }
+
+  /** Undoes everything since {@link #begin}. */
+  public void undo() {
+    keyspace.writer().keepsIn(null);
+    journal.undo(keyspace);
+    keep();
+  }
+
+  /** What has changed since {@link #begin} stays. */
+  public void keep() {
+    journal.clear();
+    isUndoable = false;
+    keyspace.writer().keepsIn(null);
+  }
+
+  /**
+   * As {@link #begin} until {@link #suspend}, and adds to the changes made between earlier such
+   * pairs. They stay undoable until {@link #endSuspended}. Meanwhile nobody else may change their
+   * keys for good, no page may be freed, and no snapshot may begin.
+   */
+  public void resume() {
+    isUndoable = true;
+    current = openJournal;
+    keyspace.writer().keepsIn(openJournal);
+  }
+
+  public void suspend() {
+    isUndoable = false;
+    keyspace.writer().keepsIn(null);
+  }
+
+  /** The memory that {@link #endSuspended} will free. */
+  public long suspendedBytes() {
+    return openJournal.bytes();
+  }
+
+  /** Keeps or undoes all changes that were made after a {@link #resume}. */
+  public void endSuspended(boolean keep) {
+    if (!keep) {
+      openJournal.undo(keyspace);
+    }
+    openJournal.clear();
+  }
+
+  /** Databases are about to be swapped. */
+  void swapping(DatabaseMap before) {
+    if (isUndoable) {
+      current.swapping(before);
+    }
+  }
+
+  void close() {
+    journal.close();
+    openJournal.close();
+  }
+}

@@ -1,0 +1,164 @@
+package io.pontoon.router.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.protocol.AdminReply;
+import io.pontoon.common.protocol.BackupReply;
+import io.pontoon.common.protocol.BackupRequest;
+import io.pontoon.common.protocol.FaultReply;
+import io.pontoon.common.protocol.FaultRequest;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.LinkFault;
+import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.group.ClientSettings;
+import io.pontoon.router.cluster.group.RouteTable;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** One event loop's requests to nodes that are not commands of groups. Used on that loop only. */
+@NullMarked
+public final class ControlClient {
+  private static final int DETAILED_GROUPS_MAX = 8;
+
+  /** A status request does not wait longer than this for silent nodes. */
+  private static final long STATUS_NANOS_MAX = 1_000_000_000L;
+
+  final AdminClient changes;
+  private final RoutingMap current;
+  private final NodeLinks nodes;
+  private final Clock clock;
+  private final Runnable wake;
+  private final StatusCollector statusCollector;
+  private final StatusCollector totalsCollector;
+  private final BackupRequests backups = new BackupRequests(STATUS_NANOS_MAX);
+  private final FaultRequests faults;
+
+  ControlClient(
+      RoutingMap current, NodeLinks nodes, ClientSettings settings, Clock clock, Runnable wake) {
+    this.current = current;
+    this.nodes = nodes;
+    this.clock = clock;
+    this.wake = wake;
+    long patience = Math.min(settings.deadline(), STATUS_NANOS_MAX);
+    this.statusCollector = new StatusCollector(patience, false);
+    this.totalsCollector = new StatusCollector(patience, true);
+    this.faults = new FaultRequests(nodes, clock, settings.deadline());
+    this.changes =
+        new AdminClient(
+            (id, request) -> nodes.find(id) != null && nodes.find(id).ask(request), settings);
+  }
+
+  /** Requests the status of all nodes and passes it to {@code then}. */
+  public void askStatus(Consumer<ClusterStatus> then) {
+    RouteTable table = current.table();
+    if (table == null) {
+      then.accept(ClusterStatus.NOBODY);
+    } else {
+      statusCollector.ask(table.map(), nodes::find, clock.monotonicNanos(), then);
+    }
+  }
+
+  /**
+   * Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices.
+   */
+  public boolean prefersTotals() {
+    RouteTable table = current.table();
+    return table != null
+        && table.map().version() >= ClusterVersion.GROUP_TOTALS
+        && table.groups().length > DETAILED_GROUPS_MAX;
+  }
+
+  /** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
+  public void askTotals(Consumer<ClusterStatus> then) {
+    totalsCollector.ask(current.map(), nodes::find, clock.monotonicNanos(), then);
+  }
+
+  /**
+   * Sends a request to the leader of the meta group and passes the result to {@code then}.
+   *
+   * @param harmless whether it may be executed twice
+   */
+  public void askForChange(List<String> words, boolean harmless, Consumer<AdminResult> then) {
+    changes.ask(words, harmless, clock.monotonicNanos(), then);
+  }
+
+  /** The same for a change of users; the result tells the revision that the leader found. */
+  public void askForChange(UserChange users, Consumer<AdminResult> then) {
+    changes.ask(users, clock.monotonicNanos(), then);
+  }
+
+  /**
+   * Asks a node for the snapshot by which a group takes part in a backup, see {@link
+   * BackupRequest}; {@code then} is told {@code LATER} when it does not answer.
+   */
+  public void askForBackup(
+      int node,
+      int group,
+      long loop,
+      long number,
+      BackupRequest.Kind kind,
+      long offset,
+      Consumer<BackupReply> then) {
+    long now = clock.monotonicNanos();
+    backups.ask(nodes.find(node), group, loop, number, kind, offset, now, then);
+    wake.run();
+  }
+
+  /** Sends a request of {@code FAULT} to all nodes of the map. */
+  public void askForFaults(
+      FaultRequest.Action action, List<LinkFault> injected, Consumer<FaultRequests.Result> then) {
+    faults.send(current.map().nodes(), action, injected, then);
+    wake.run();
+  }
+
+  /** Requests checksums of all groups; returns the number of nodes asked. */
+  public int askForChecksums() {
+    int asked = 0;
+    for (NodeLink node : nodes.all()) {
+      asked += node.askForStatus(new NodeStatus.Request(0, true)) ? 1 : 0;
+    }
+    return asked;
+  }
+
+  /**
+   * Takes a node's reply to one of these requests.
+   *
+   * @throws IllegalArgumentException for a frame of any other kind
+   */
+  void onFrame(int node, byte kind, ByteBuf body) {
+    wake.run();
+    switch (kind) {
+      case Frame.STATUS -> {
+        NodeStatus.Part part = Frame.message(NodeStatus.Part.class, body);
+        statusCollector.onPart(node, part);
+        totalsCollector.onPart(node, part);
+      }
+      case Frame.CHANGE_REPLY ->
+          changes.onReply(node, Frame.message(AdminReply.class, body), clock.monotonicNanos());
+      case Frame.FAULT_REPLY -> faults.onReply(node, Frame.message(FaultReply.class, body));
+      case Frame.BACKUP_REPLY -> backups.onReply(node, Frame.message(BackupReply.class, body));
+      default ->
+          throw new IllegalArgumentException("a frame of kind " + kind + " is not for routers");
+    }
+  }
+
+  /** Returns whether any request waits. */
+  boolean onTimer(long now) {
+    boolean waits = statusCollector.onTimer(now);
+    waits |= totalsCollector.onTimer(now);
+    waits |= changes.onTimer(now);
+    waits |= backups.onTimer(now);
+    waits |= faults.onTimer(now);
+    return waits;
+  }
+
+  void onNodeDown(int node) {
+    statusCollector.onDown(node);
+    totalsCollector.onDown(node);
+    changes.onNodeDown(node, clock.monotonicNanos());
+    backups.onNodeDown(node);
+  }
+}

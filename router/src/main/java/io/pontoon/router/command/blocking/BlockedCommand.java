@@ -1,0 +1,730 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.BlockedClient;
+import io.pontoon.router.request.BlockedMoves;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.scatter.ScatterGather;
+import io.pontoon.router.scatter.StreamParts;
+import io.pontoon.router.transaction.transfer.ElementPlan;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's command that may wait for its keys, with one {@link BlockedPart} for each group.
+ *
+ * <p>A <em>direct</em> command has its keys in one group, which stores and executes it: it only
+ * waits and delivers. Any other waits in the queue of each key. A group tells it when it is its
+ * turn at a key, and then it takes what is there. If another client was quicker, it keeps its
+ * places.
+ */
+@NullMarked
+final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter {
+  private static final long AGAIN_NANOS = 10_000_000;
+  private static final int REFUSALS_MAX = 20;
+  private static final int LOOKS_MAX = 8;
+  private static final long PAUSE_NANOS = 50_000_000;
+
+  enum Phase {
+    NEW,
+    /** It asks the groups whether a key has an element, or is queued to do so. */
+    LOOK,
+    /** It waits at its groups, or to take or wait again. It takes nothing itself meanwhile. */
+    WAIT,
+    /** It pops one key or runs a transaction, whose result decides: it may have an element. */
+    TAKE,
+    /** It holds popped elements until the client's earlier commands have their replies. */
+    DELIVER,
+    ENDED;
+
+    boolean mayBecome(Phase next) {
+      return switch (this) {
+        case NEW -> next == LOOK || next == WAIT || next == TAKE;
+        case LOOK -> next != NEW && next != DELIVER;
+        case WAIT -> next != NEW && next != WAIT;
+        case TAKE -> next != NEW && next != LOOK;
+        case DELIVER -> next == DELIVER || next == ENDED;
+        case ENDED -> false;
+      };
+    }
+  }
+
+  /** A key at which it is the command's turn; null for all of them together. */
+  private static final class Turn {
+    final @Nullable BlockedPart at;
+    final byte @Nullable [] key;
+
+    /** Whether the keys in front of {@link #key} are tried first, as Redis does. */
+    final boolean withEarlier;
+
+    Turn(@Nullable BlockedPart at, byte @Nullable [] key, boolean withEarlier) {
+      this.at = at;
+      this.key = key;
+      this.withEarlier = withEarlier;
+    }
+  }
+
+  private static final Turn FIRST = new Turn(null, null, false);
+
+  private final BlockingCommands blocking;
+  private final RouterLoop loop;
+  private final Routing routing;
+  private final Request request;
+  private final ClientContext client;
+  private final ClientSession session;
+  private final CommandSpec spec;
+  private final Args command;
+
+  /** Carries it out as a numbered write, perhaps with one key alone; null when it is none. */
+  private final @Nullable BiConsumer<Args, ReplySink> numbered;
+
+  private final PendingReply pendingReply;
+
+  /** Null unless what it takes must be put back when its client cannot be answered. */
+  private final @Nullable PopForm popForm;
+
+  private final List<BlockedPart> parts = new ArrayList<>();
+  private final ArrayDeque<Turn> turns = new ArrayDeque<>();
+
+  /** The XREAD of each group, in which its part replaces {@code $} by the id that it stood for. */
+  private List<Args> streams;
+
+  private Phase phase = Phase.NEW;
+  private boolean isDirect;
+
+  /** What it looks for or takes; {@link #FIRST} while it waits. */
+  private Turn tried = FIRST;
+
+  /** The attempt to take something that is in flight; null for none. */
+  private @Nullable Taken taking;
+
+  /** Its place among the commands that take by a transaction; null for none. */
+  private TakeQueue.@Nullable Place place;
+
+  /** Puts back the elements that it holds in {@link Phase#DELIVER}. */
+  private Runnable putBack = () -> {};
+
+  /** Whether a group has stored a part, so that the client's timeout runs. */
+  private boolean hasBlocked;
+
+  /** The client waits no longer: unless it gets something after all, it gets the error or nil. */
+  private boolean ending;
+
+  private @Nullable String endError;
+
+  /** A direct command's nil, as its group has encoded it. */
+  private byte @Nullable [] nil;
+
+  private int looks;
+
+  /** Null unless it is a move that has blocked. */
+  private BlockedMoves.@Nullable Move move;
+
+  /** Stops counting this client as a use of its keys. */
+  private Runnable endUsage = () -> {};
+
+  /** See {@link BlockingCommands#countActivePops}. */
+  private boolean active;
+
+  /** How often in a row a group had too much to do. */
+  private int refusals;
+
+  BlockedCommand(
+      BlockingCommands blocking,
+      Routing routing,
+      Request own,
+      @Nullable BiConsumer<Args, ReplySink> numbered) {
+    this.blocking = blocking;
+    this.loop = own.client().loop();
+    this.routing = routing;
+    this.request = own;
+    this.client = own.client();
+    this.session = own.session();
+    this.spec = own.spec();
+    this.command = own.args();
+    this.streams = List.of(command);
+    this.numbered = numbered;
+    this.pendingReply = own.reply();
+    // A numbered write's reply stays in its session, where the client can ask for it again.
+    this.popForm = numbered == null ? PopForm.of(spec, command, session.database()) : null;
+  }
+
+  private void enter(Phase next) {
+    if (!phase.mayBecome(next)) {
+      throw new IllegalStateException(spec.quoted() + " cannot go from " + phase + " to " + next);
+    }
+    phase = next;
+  }
+
+  /** Whether it has its result, or needs none. */
+  private boolean isOver() {
+    return phase == Phase.DELIVER || phase == Phase.ENDED;
+  }
+
+  /** Sends the whole command to the group that has all its keys. */
+  void beginDirect() {
+    client.blocked().await(this);
+    blocking.count(1);
+    isDirect = true;
+    enter(Phase.WAIT);
+    parts.add(new BlockedPart(blocking, this, request));
+    parts.getFirst().send();
+    client.endWaitIfLeft();
+  }
+
+  /**
+   * Begins a command that the router drives: one with keys in several groups, or a numbered one.
+   */
+  void beginAcross() {
+    client.blocked().await(this);
+    blocking.count(1);
+    if (isRead() && StreamParts.wantsOnlyNew(spec, command)) {
+      enter(Phase.WAIT);
+      await();
+    } else if (isStream() || numbered != null || !ElementPlan.isWellFormed(spec, command)) {
+      take(FIRST);
+    } else {
+      enter(Phase.LOOK);
+      blocking.startQueue().add(this);
+    }
+    client.endWaitIfLeft();
+  }
+
+  @Override
+  public void start() {
+    look();
+  }
+
+  @Override
+  public void refuse() {
+    fail(
+        Failure.of(
+            "CLUSTERDOWN The cluster is down: its groups did not answer within the deadline; not"
+                + " executed"));
+  }
+
+  /** Most find nothing at first, and for that no key need be locked. */
+  private void look() {
+    enter(Phase.LOOK);
+    looks++;
+    setActive(popForm != null);
+    ScatterGather looking = new ScatterGather().observe(this::failIfLate);
+    ClientSession strong = client.session(Consistency.STRONG);
+    for (Args question : questions()) {
+      routing.byKeys(
+          new Request(
+              client,
+              strong,
+              blocking.await,
+              question,
+              client.partOf(pendingReply, looking.nextPart())));
+    }
+    looking.gatherAll(this::looked);
+  }
+
+  private void setActive(boolean now) {
+    blocking.countActivePops((now ? 1 : 0) - (active ? 1 : 0));
+    active = now;
+  }
+
+  private void failIfLate(byte[] reply) {
+    if (ReplyScan.isError(reply, 0) && !isOver() && !hasTime()) {
+      deliver(null, reply, 0, reply.length);
+    }
+  }
+
+  /** The groups have said whether there is anything that is not left to others. */
+  private void looked(byte[][] replies) {
+    if (isOver()) {
+      return;
+    }
+    List<byte[]> found = new ArrayList<>();
+    boolean failed = false; // then the command will tell, too
+    for (byte[] reply : replies) {
+      if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
+        failed = true;
+      } else if (reply[0] == '$') {
+        found.add(Await.key(reply, 0, reply.length));
+      }
+    }
+    if (failed && isInBurst()) {
+      later(PAUSE_NANOS, this::look);
+    } else if (!failed && found.isEmpty()) {
+      foundNothing();
+    } else if (!failed && popForm != null && pops()) {
+      take(new Turn(null, Await.first(spec, command, found), !blocking.isCongested()));
+    } else {
+      take(FIRST);
+    }
+  }
+
+  /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
+  private boolean hasTime() {
+    return hasBlocked
+        || loop.now() - pendingReply.since < loop.clusterClient().deadline()
+        || isInBurst();
+  }
+
+  /** Whether it is one of very many that start at once: then it retries what has timed out. */
+  private boolean isInBurst() {
+    return blocking.startQueue().patienceLeft(pendingReply.since) > 0;
+  }
+
+  private boolean isRead() {
+    return spec.equals(blocking.xread);
+  }
+
+  private boolean isStream() {
+    return spec.across() == Across.STREAMS;
+  }
+
+  /** Whether it pops from one of its keys, and not from one to another. */
+  private boolean pops() {
+    return spec.across() == Across.POP;
+  }
+
+  /** Leaves out the keys that the turn does not need, so that often one group is enough. */
+  private void take(Turn turn) {
+    enter(Phase.TAKE);
+    tried = turn;
+    byte[] key = pops() ? turn.key : null;
+    Args wanted = command;
+    if (key != null) {
+      wanted =
+          turn.withEarlier
+              ? ElementPlan.upTo(spec, command, key)
+              : ElementPlan.only(spec, command, key);
+    }
+    taking = new Taken();
+    if (numbered != null) {
+      numbered.accept(wanted, taking);
+    } else if (isRead() || (key != null && !routing.isAcross(spec, wanted))) {
+      routing.byKeys(request.part(spec, wanted, taking));
+    } else {
+      routing.lock(session, spec, wanted, taking);
+    }
+  }
+
+  /** What it has got, or that there was nothing. A pop is followed until its result is known. */
+  private final class Taken implements PendingReply.Follower {
+    private final PutBacks.@Nullable Pop pop = blocking.putBacks().track(popForm);
+
+    /** The error for a client that stops waiting before the result is known; null if on time. */
+    private @Nullable Failure overdue;
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (ReplyScan.isError(from, offset)) {
+        onError(Failure.ofReply(from, offset));
+        return;
+      }
+      taking = null;
+      if (isOver()) {
+        if (pop != null) {
+          pop.undo(from, offset);
+        }
+      } else if (ReplyScan.isNil(from, offset)) {
+        foundNothing();
+      } else {
+        deliver(pop, from, offset, length);
+      }
+    }
+
+    /** A client that has been waiting goes on waiting until its own timeout. */
+    @Override
+    public @Nullable ReplySink onOverdue(Failure failure) {
+      if (pop == null) {
+        onError(failure);
+        return null;
+      }
+      int group =
+          switch (Objects.requireNonNull(failure.token())) {
+            case OutcomeToken.OfCommand one -> one.group();
+            case OutcomeToken.OfTransaction several -> several.groups().getFirst();
+          };
+      overdue = blocking.late().cancelledError(group, client.state().resp3);
+      if (!isOver() && (ending || (!hasBlocked && !isInBurst()))) {
+        fail(overdue);
+      } else if (!hasBlocked) {
+        later(blocking.startQueue().patienceLeft(pendingReply.since), this::failIfTaking);
+      }
+      return this;
+    }
+
+    private void failIfTaking() {
+      if (equals(taking) && !hasBlocked && overdue != null) {
+        fail(overdue);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      boolean unknown = failure.isIndeterminate();
+      if (pop != null
+          && overdue == null
+          && failure.token() instanceof OutcomeToken.OfTransaction token) {
+        onOverdue(failure);
+        blocking.followOutcome(token, this);
+        return;
+      }
+      taking = null;
+      if (pop != null && unknown) {
+        pop.lost(failure.text());
+      } else if (pop != null) {
+        pop.end();
+      }
+      boolean mayRetry =
+          failure.is(Failure.Kind.BUSY)
+              || (overdue != null && !unknown)
+              || (failure.is(Failure.Kind.CLUSTERDOWN) && (hasBlocked || isInBurst()));
+      if (isOver()) {
+        return;
+      }
+      if (mayRetry && ending) {
+        gotNothing();
+      } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
+        later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
+      } else {
+        fail(failure);
+      }
+    }
+
+    @Override
+    public boolean isForClient() {
+      return pop == null;
+    }
+  }
+
+  private void fail(Failure failure) {
+    byte[] line = failure.reply();
+    deliver(null, line, 0, line.length);
+  }
+
+  private void later(long nanos, Runnable then) {
+    loop.later(
+        nanos,
+        () -> {
+          if (!isOver()) {
+            then.run();
+          }
+        });
+  }
+
+  private void foundNothing() {
+    enter(Phase.WAIT);
+    Turn last = tried;
+    tried = FIRST;
+    refusals = 0;
+    setActive(false);
+    leaveTakeQueue();
+    if (ending) {
+      gotNothing();
+    } else if (last.at != null && parts.contains(last.at)) {
+      last.at.waitOn();
+    }
+    if (isOver()) {
+      return;
+    }
+    if (!turns.isEmpty()) {
+      takeNextTurn();
+    } else if (last.withEarlier) {
+      take(FIRST); // another client has emptied that key, but perhaps not the later ones
+    } else if (last.at == null && last.key != null && looks < LOOKS_MAX) {
+      look();
+    } else if (parts.isEmpty()) {
+      await();
+      if (isStream() && !isRead() && !awaitsGroup()) {
+        // Something may have come before the groups began to watch.
+        later(AGAIN_NANOS, this::wakened);
+      }
+    }
+  }
+
+  /** It is the command's turn at a key. */
+  void onTurn(BlockedPart at, byte[] key) {
+    if (!parts.contains(at)) {
+      at.abandon();
+      return;
+    }
+    if (!at.equals(tried.at) && turns.stream().noneMatch(other -> at.equals(other.at))) {
+      turns.add(new Turn(at, key, false));
+    }
+    if (phase == Phase.WAIT) {
+      takeNextTurn();
+    }
+  }
+
+  private void takeNextTurn() {
+    if (pops() && numbered == null) {
+      take(turns.remove());
+    } else {
+      queueToTake();
+    }
+  }
+
+  /** Takes by a transaction, when the commands that were woken before it have done so. */
+  private void queueToTake() {
+    if (place == null) {
+      KeyCursor keys = new KeyCursor();
+      keys.reset(spec, command);
+      keys.next();
+      place = blocking.takeQueue().place(command.bytes(keys.index()), this::wakened);
+      place.enter();
+    }
+  }
+
+  private void leaveTakeQueue() {
+    if (place != null) {
+      place.end();
+      place = null;
+    }
+  }
+
+  private void wakened() {
+    if (phase == Phase.WAIT) {
+      take(turns.isEmpty() ? FIRST : turns.remove());
+    }
+  }
+
+  /** Gives a client that waits no longer its nil or its error. */
+  void gotNothing() {
+    RespWriter writer = new RespWriter(64).protocol(client.state().resp3);
+    if (endError == null) {
+      writer.nilArray();
+    } else {
+      writer.error(endError);
+    }
+    byte[] reply = endError == null && nil != null ? nil : writer.toBytes();
+    client.waitedInVain(pendingReply);
+    deliver(null, reply, 0, reply.length);
+  }
+
+  /**
+   * Gives the client its reply. Popped elements are put back if it has left, and held while its
+   * earlier commands have no replies.
+   *
+   * @param pop the attempt that has produced the reply; null unless the command is a pop
+   */
+  private void deliver(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
+    boolean popped = pop != null && PopForm.hasElements(from, offset);
+    boolean connected = popped && client.transport().isConnected();
+    if (pop != null && connected && !client.replies().isNext(pendingReply)) {
+      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
+      finish(Phase.DELIVER);
+      putBack = () -> pop.undo(reply, 0);
+      client.blocked().await(this);
+      client.afterAll(
+          pendingReply,
+          () -> {
+            if (phase == Phase.DELIVER) {
+              deliver(pop, reply, 0, length);
+            }
+          });
+      return;
+    }
+    finish(Phase.ENDED);
+    if (pop != null && popped && !connected) {
+      pop.undo(from, offset);
+    }
+    client.blocked().answer(pendingReply, from, offset, length);
+  }
+
+  /**
+   * Whether it is an XREADGROUP for which the groups can wait; older ones wait for new entries, by
+   * XREAD.
+   */
+  private boolean awaitsGroup() {
+    return isStream()
+        && !isRead()
+        && loop.clusterClient().table().map().version() >= blocking.awaitGroup.clusterVersion();
+  }
+
+  private void await() {
+    if (awaitsGroup()) {
+      StreamParts.byGroup(spec, command, loop.clusterClient().table())
+          .forEach(each -> addPart(blocking.awaitGroup, each));
+    } else if (isStream()) {
+      RouteTable table = loop.clusterClient().table();
+      List<Args> wanted = isRead() ? streams : List.of(StreamParts.forNewEntries(spec, command));
+      streams =
+          wanted.stream()
+              .flatMap(each -> StreamParts.byGroup(blocking.xread, each, table).stream())
+              .toList();
+      streams.forEach(each -> addPart(blocking.xread, each));
+    } else {
+      questions().forEach(each -> addPart(blocking.await, each));
+    }
+    for (BlockedPart each : List.copyOf(parts)) {
+      if (parts.contains(each)) { // the one before may have been refused
+        each.send();
+      }
+    }
+  }
+
+  private List<Args> questions() {
+    return Await.byGroup(spec, command, loop.clusterClient().table());
+  }
+
+  private void addPart(CommandSpec row, Args args) {
+    parts.add(new BlockedPart(blocking, this, request.with(row, args)));
+  }
+
+  /** A group's reply that is no turn: that of a direct command or of XREAD, or an error. */
+  void onReply(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
+    boolean failed = ReplyScan.isError(from, offset);
+    boolean isBusy = failed && Failure.ofReply(from, offset).is(Failure.Kind.BUSY);
+    if (isDirect) {
+      deliver(pop, from, offset, length);
+    } else if (failed && !isStream() && isInBurst()) {
+      abandonParts();
+      later(PAUSE_NANOS, this::lookAgain);
+    } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
+      abandonParts();
+      later(PAUSE_NANOS, isRead() ? this::await : this::wakened);
+    } else if (isRead() || failed) {
+      deliver(null, from, offset, length);
+    } else {
+      abandonParts();
+      queueToTake();
+    }
+  }
+
+  private void lookAgain() {
+    if (phase == Phase.WAIT && parts.isEmpty()) {
+      look();
+    }
+  }
+
+  private void abandonParts() {
+    List<BlockedPart> all = List.copyOf(parts);
+    parts.clear();
+    turns.clear();
+    all.forEach(BlockedPart::abandon);
+  }
+
+  /** Sends a part that its group no longer has. Its keys may be in several groups by now. */
+  void resend(BlockedPart part) {
+    if (isDirect) {
+      endMove();
+    }
+    if (!routing.isAcross(part.request().spec(), part.request().args())) {
+      part.send();
+    } else if (isDirect) {
+      finish(Phase.ENDED);
+      BlockedCommand successor = blocking.block(request);
+      successor.beginAcross();
+      if (ending) {
+        successor.end(endError);
+      }
+    } else {
+      abandonParts();
+      if (phase == Phase.WAIT) {
+        await();
+      }
+    }
+  }
+
+  /** A group has stored a part, and has parsed the client's timeout; 0 is none. */
+  void onBlocked(long timeoutMillis, byte[] itsNil) {
+    if (!hasBlocked && timeoutMillis > 0) {
+      blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !isOver(), () -> end(null));
+    }
+    if (!hasBlocked && !isDirect) {
+      endUsage = loop.usage().observeBlocked(spec, command);
+    }
+    if (move == null && spec.across() == Across.MOVE_ELEMENT) {
+      move = loop.clients().blockedMoves().add(command, !isDirect); // see MoveChains
+    }
+    hasBlocked = true;
+    if (isDirect) {
+      nil = itsNil;
+      if (ending) {
+        client.endWaitIfLeft();
+      }
+    } else if (parts.stream().allMatch(BlockedPart::hasBlocked)) {
+      blocking.startQueue().remove(this);
+    }
+  }
+
+  private void endMove() {
+    if (move != null) {
+      move.end();
+      move = null;
+    }
+  }
+
+  /** Whoever may have an element for it decides: its group if it is direct, or else its attempt. */
+  @Override
+  public void end(@Nullable String text) {
+    if (isOver() || (isDirect && ending)) {
+      return;
+    }
+    ending = true;
+    endError = text;
+    if (isDirect) {
+      parts.getFirst().end();
+    } else if (phase == Phase.WAIT) {
+      gotNothing();
+    } else if (taking != null && taking.overdue != null) {
+      fail(taking.overdue);
+    }
+  }
+
+  @Override
+  public boolean isPop() {
+    return popForm != null;
+  }
+
+  @Override
+  public boolean hasBlocked() {
+    return hasBlocked && phase != Phase.DELIVER;
+  }
+
+  @Override
+  public void left() {
+    if (phase != Phase.ENDED) {
+      finish(Phase.ENDED);
+      putBack.run();
+    }
+  }
+
+  /** Enters one of the last two phases, and gives up all that it has at groups and in queues. */
+  private void finish(Phase next) {
+    boolean wasOver = isOver();
+    enter(next);
+    if (wasOver) {
+      return;
+    }
+    blocking.startQueue().remove(this);
+    setActive(false);
+    if (taking != null && taking.pop != null) {
+      taking.pop.abandon();
+    }
+    blocking.count(-1);
+    endUsage.run();
+    endMove();
+    abandonParts();
+    leaveTakeQueue();
+  }
+}

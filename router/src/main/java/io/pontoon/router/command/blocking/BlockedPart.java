@@ -1,0 +1,139 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.request.BlockedClient;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.scatter.StreamParts;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one group has of a {@link BlockedCommand}: all of it, or a wait for that group's keys. It
+ * has a new {@link GroupWait} each time it is sent, and is sent again when the group has forgotten
+ * it.
+ */
+@NullMarked
+final class BlockedPart implements GroupWait.Owner {
+  private static final long CLAIM_RETRY_MILLIS_MIN = 50;
+  private static final long CLAIM_RETRY_MILLIS_MAX = 1_000;
+
+  private final BlockingCommands blocking;
+  private final BlockedCommand owner;
+  private final Request request;
+
+  /** Null until it is sent. */
+  private @Nullable GroupWait wait;
+
+  private boolean hasBlocked;
+  private boolean ending;
+
+  BlockedPart(BlockingCommands blocking, BlockedCommand owner, Request request) {
+    this.blocking = blocking;
+    this.owner = owner;
+    this.request = request;
+  }
+
+  Request request() {
+    return request;
+  }
+
+  boolean hasBlocked() {
+    return hasBlocked;
+  }
+
+  void send() {
+    wait = blocking.newWait(request, this);
+    if (ending) {
+      wait.end();
+    }
+    blocking.send(request, wait);
+  }
+
+  /** Another client has taken the element of this one's turn. */
+  void waitOn() {
+    if (wait != null && wait.isOpen()) {
+      wait.waitOn();
+    } else {
+      send(); // it had no place yet
+    }
+  }
+
+  /** Cancels the wait; the owner still gets the reply if the group has one already. */
+  void end() {
+    ending = true;
+    Objects.requireNonNull(wait).end();
+  }
+
+  /** Cancels the wait; the owner hears nothing more. */
+  void abandon() {
+    if (wait != null) {
+      wait.abandon();
+    }
+  }
+
+  @Override
+  public void blocked(byte[] from, int offset, int length) {
+    hasBlocked = true;
+    byte[] changed = Blocked.changed(from, offset);
+    if (changed != null) {
+      CommandCodec.readArgs(changed, 0, changed.length, request.args());
+    }
+    owner.onBlocked(Blocked.timeoutMillis(from, offset), Blocked.nil(from, offset, length));
+    retryIfClaiming();
+  }
+
+  /** No write announces that a pending entry has become idle, so XREADGROUP CLAIM asks again. */
+  private void retryIfClaiming() {
+    CommandSpec spec = request.spec();
+    boolean readsStreams = spec.across() == Across.STREAMS || spec.equals(blocking.awaitGroup);
+    long minIdle = readsStreams ? StreamParts.claimMillis(request.args()) : -1;
+    if (minIdle >= 0) {
+      GroupWait current = Objects.requireNonNull(wait);
+      long millis = Math.clamp(minIdle / 8, CLAIM_RETRY_MILLIS_MIN, CLAIM_RETRY_MILLIS_MAX);
+      blocking.afterTimeout(request.client().now(), millis, current::isOpen, current::end);
+    }
+  }
+
+  @Override
+  public void turn(byte[] from, int offset, int length) {
+    owner.onTurn(this, Await.key(from, offset, length));
+  }
+
+  @Override
+  public void finished(byte[] from, int offset, int length) {
+    if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+      BlockedClient client = request.client().blocked();
+      client.ticket(Blocked.ticket(from, offset, length, client.ticket()));
+      owner.resend(this);
+    } else if (hasBlocked
+        && request.spec().group().equals("list")
+        && ReplyScan.isNil(from, offset)) {
+      owner.resend(this); // before cluster version 6, a push to its destination ends a move's wait
+    } else if (request.spec().equals(blocking.await) && from[offset] == '$') {
+      turn(from, offset, length);
+    } else {
+      owner.onReply(Objects.requireNonNull(wait).pop(), from, offset, length);
+    }
+  }
+
+  @Override
+  public void ended() {
+    if (ending) {
+      owner.gotNothing();
+    } else {
+      owner.resend(this); // see retryIfClaiming
+    }
+  }
+
+  @Override
+  public void failed(Failure failure) {
+    byte[] line = failure.reply();
+    owner.onReply(null, line, 0, line.length);
+  }
+}

@@ -1,0 +1,137 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.protocol.Moved;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.request.RouterLoop;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a command that waits for a transaction's locks the result of its {@link GroupWait}. */
+@NullMarked
+final class LockedCommand implements GroupWait.Owner {
+  private final RouterLoop loop;
+  private final ClusterClient cluster;
+  private final int group;
+  private final MovedCommand command;
+  private final boolean resp3;
+  private final GroupWait wait;
+
+  /** The command's own sink, or the one that follows it once it is overdue. */
+  private ReplySink sink;
+
+  private boolean isOverdue;
+
+  /** Whether the command is overdue, and nothing follows it. */
+  private boolean isDropped;
+
+  LockedCommand(RouterLoop loop, LateCommands late, int group, long id, MovedCommand command) {
+    this.cluster = loop.clusterClient();
+    this.loop = loop;
+    this.group = group;
+    this.command = command;
+    this.resp3 = (command.flags() & CommandCodec.RESP3) != 0;
+    this.sink = command.sink();
+    this.wait = new GroupWait(loop, late, id, resp3, GroupWait.Effect.LASTING, null, this);
+    wait.blockedAt(group);
+  }
+
+  long id() {
+    return wait.id();
+  }
+
+  long deadline() {
+    return command.deadline();
+  }
+
+  /** The deadline has passed. */
+  void giveUp() {
+    wait.end();
+  }
+
+  @Override
+  public void finished(byte[] from, int offset, int length) {
+    if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+      forgotten();
+      return;
+    }
+    leaveLink();
+    if (!Moved.is(from, offset, length)) {
+      sink.onReply(from, offset, length);
+    } else if (!isOverdue) {
+      cluster.reroute(command, loop.now());
+    } else {
+      sink.onMoved();
+    }
+  }
+
+  @Override
+  public void ended() {
+    leaveLink();
+    sink.onError(
+        Failure.of(
+            "BUSY a transaction holds keys of group "
+                + group
+                + " for longer than the deadline; not executed"));
+  }
+
+  @Override
+  public void forgotten() {
+    leaveLink();
+    Failure error =
+        unknown(
+            null,
+            "group "
+                + group
+                + " no longer has a record of the command, which waited for a transaction; it"
+                + " may or may not be executed");
+    ReplySink follower = sink.onOverdue(error);
+    if (follower != null) {
+      follower.onError(error);
+    }
+  }
+
+  @Override
+  public void failed(Failure cause) {
+    String text =
+        "the command has waited for a transaction in group "
+            + group
+            + ", which does not answer; it may or may not be executed, now or later";
+    isOverdue = true;
+    ReplySink follower = sink.onOverdue(unknown(cause.token(), text));
+    if (follower == null) {
+      isDropped = true;
+      wait.close();
+      leaveLink();
+    } else {
+      sink = follower;
+    }
+  }
+
+  @Override
+  public boolean follows() {
+    return true;
+  }
+
+  @Override
+  public boolean isForClient() {
+    return !isDropped && sink.isForClient();
+  }
+
+  private Failure unknown(@Nullable OutcomeToken sent, String text) {
+    return OutcomeToken.ofWaiting(sent, group, resp3, id(), true).error(cluster.outcomeKey(), text);
+  }
+
+  private void leaveLink() {
+    GroupLink link = cluster.link(group);
+    if (link != null) {
+      link.waitEnded();
+    }
+  }
+}

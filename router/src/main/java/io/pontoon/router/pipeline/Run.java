@@ -1,0 +1,55 @@
+package io.pontoon.router.pipeline;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Consecutive steps of a {@link Pipeline} that are in flight together. */
+@NullMarked
+final class Run {
+  final Pipeline pipeline;
+
+  /** The number of its steps. */
+  int count;
+
+  /** The number of calls of {@link #landed} until it ends. */
+  int awaited;
+
+  /** Its round of reservations, once its commands have been sent. */
+  ReservedRuns.@Nullable Sent round;
+
+  /**
+   * Whether the next run may be sent before this one ends. That needs all its keys reserved, so
+   * that nobody who sees the next run can miss this one.
+   */
+  boolean mayBeFollowed;
+
+  Run(Pipeline pipeline, int count, int awaited) {
+    this.pipeline = pipeline;
+    this.count = count;
+    this.awaited = awaited;
+  }
+
+  /** A view of its steps, valid until the pipeline changes. */
+  List<Step> steps() {
+    int first = pipeline.firstStepOf(this);
+    return pipeline.steps.subList(first, first + count);
+  }
+
+  /** A step is not sent with the run, but by {@link Step#finish}. */
+  void follows(Step step) {
+    step.finishes = true;
+    mayBeFollowed = false;
+    landed();
+  }
+
+  /** A step, or a {@link ReadRun} as a whole, has its result. */
+  void landed() {
+    if (--awaited == 0) {
+      if (round != null) {
+        round.runs--;
+      }
+      pipeline.ended();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.message.EventOrder;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.scatter.TransactionParts.Part;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Transfers values for a command that needs in one group what another holds: the parts first fetch
+ * the values, and then assign what the command has made of them.
+ */
+@NullMarked
+public record FetchedValues(TransactionParts parts) {
+  /** A command needs this key too, which its arguments do not name. */
+  public void needs(byte[] key) {
+    parts.partOf(key).keys.add(ByteBuffer.wrap(key));
+  }
+
+  /** Makes each part lock its keys and return their values. */
+  public void fetch(CommandSpec fetch) {
+    boolean swaps = parts.ofAllKeys.stream().anyMatch(each -> each.spec().across() == Across.SWAP);
+    for (Part part : parts.parts()) {
+      part.clear();
+      for (ByteBuffer key : swaps ? List.copyOf(part.keys) : List.<ByteBuffer>of()) {
+        for (int each = 0; each < Database.COUNT; each++) {
+          part.keys.add(
+              ByteBuffer.wrap(Database.renamed(each, key.array(), key.arrayOffset(), key.limit())));
+        }
+      }
+      if (!part.keys.isEmpty()) {
+        parts.fits &= part.commands.add(fetch, args(part.keys));
+      }
+    }
+  }
+
+  private static Args args(Collection<ByteBuffer> words) {
+    ByteBuffer all = ByteBuffer.allocate(words.stream().mapToInt(ByteBuffer::remaining).sum());
+    Args args = new Args();
+    args.reset(all.array());
+    for (ByteBuffer word : words) {
+      args.add(all.position(), word.remaining());
+      all.put(word.duplicate());
+    }
+    return args;
+  }
+
+  /** The values that the groups have returned; empty for a key that does not exist. */
+  private SortedMap<ByteBuffer, ByteBuffer> values() {
+    TreeMap<ByteBuffer, ByteBuffer> values = new TreeMap<>();
+    for (Part part : parts.parts()) {
+      if (!part.keys.isEmpty()) {
+        Iterator<ByteBuffer> fetched =
+            ReplyScan.strings(part.replies, ReplyScan.afterLine(part.replies, 0)).iterator();
+        part.keys.forEach(key -> values.put(key, fetched.next()));
+      }
+    }
+    return values;
+  }
+
+  /** The command with all keys and their values. */
+  public Args withValues(byte[] command) {
+    List<ByteBuffer> words = new ArrayList<>(List.of(ByteBuffer.wrap(command)));
+    values().forEach((key, value) -> Collections.addAll(words, key, value));
+    if (parts.clusterVersion() >= ClusterVersion.MESSAGES) {
+      words.add(ByteBuffer.allocate(0)); // asks for the keyspace events
+    }
+    return args(words);
+  }
+
+  /** Makes the parts assign the values that the command has changed, and returns its reply. */
+  public byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
+    int reply = ReplyScan.afterLine(evaluated, 0);
+    int end = ReplyScan.after(evaluated, reply);
+    boolean ofAllKeys = !parts.ofAllKeys.isEmpty();
+    SortedMap<ByteBuffer, ByteBuffer> changed = ofAllKeys ? values() : new TreeMap<>();
+    List<ByteBuffer> words = ReplyScan.strings(evaluated, end);
+    for (int i = 0; i < words.size(); i += 2) {
+      changed.put(words.get(i), words.get(i + 1));
+    }
+    parts.clearCommands();
+    if (ofAllKeys) {
+      changed.values().removeIf(value -> !value.hasRemaining());
+      addOfOtherKeys(assign);
+    }
+    changed.forEach((key, value) -> addByKey(assign, args(List.of(key, value))));
+    if (ReplyScan.number(evaluated, 0) > 2) {
+      addEvents(ReplyScan.strings(evaluated, ReplyScan.after(evaluated, end)), notify);
+    }
+    return Arrays.copyOfRange(evaluated, reply, end);
+  }
+
+  private void addByKey(CommandSpec spec, Args args) {
+    parts.add(spec, args, parts.partOf(args.bytes(0)));
+  }
+
+  /** Each keyspace event, of three words, is emitted by the group of its key. */
+  private void addEvents(List<ByteBuffer> words, CommandSpec notify) {
+    EventOrder order = parts.eventOrder();
+    if (order != null) {
+      order.clear();
+    }
+    for (int i = 0; i < words.size(); i += 3) {
+      Args event = args(words.subList(i, i + 3));
+      addByKey(notify, event);
+      if (order != null) {
+        order.add(notify, event, parts.table.rules());
+      }
+    }
+  }
+
+  /**
+   * Commands that concern all keys were executed on the fetched values. Now the groups execute them
+   * on all other keys. Only SCAN runs before the fetched keys are removed, because it must find
+   * every key that exists throughout.
+   */
+  private void addOfOtherKeys(CommandSpec assign) {
+    parts.changes = true;
+    parts.ofAllKeys.stream().filter(AllKeysCommand::isScan).forEach(parts::addOfAllKeys);
+    for (Part part : parts.parts()) {
+      part.keys.forEach(
+          key -> parts.only(assign, args(List.of(key, ByteBuffer.allocate(0))), part));
+    }
+    parts.ofAllKeys.stream().filter(each -> !each.isScan()).forEach(parts::addOfAllKeys);
+  }
+}

@@ -1,0 +1,77 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the parts of one read over several groups, and fails it unless they show one moment. Each
+ * part names the highest log index of its group that the router knows. If no key has changed after
+ * that index, all values existed together when the parts were sent. All parts must be submitted in
+ * one call of the loop, so that none names an index that was learned later.
+ */
+@NullMarked
+public record MarkedParts(Submitter session, Sender sender) implements Submitter {
+  private static final Failure CHANGED = Failure.of("TRYAGAIN a key changed during the read");
+
+  /** Sends a read whose changed keys the group marks; returns as {@link Submitter#submit} does. */
+  @FunctionalInterface
+  public interface Sender {
+    @Nullable String send(int group, CommandSpec spec, Args args, ReplySink sink);
+  }
+
+  /** Whether the read has failed only because keys have changed or moved. */
+  public static boolean mustRepeat(Failure failure) {
+    return failure.equals(CHANGED) || failure.is(Failure.Kind.SLOTS_MOVED);
+  }
+
+  @Override
+  public @Nullable String submit(
+      int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
+    return sender.send(
+        group,
+        spec,
+        args,
+        new ReplySink() {
+          @Override
+          public void onUnchanged(byte[] from, int offset, int length) {
+            sink.onReply(from, offset, length);
+          }
+
+          @Override
+          public void onReply(byte[] from, int offset, int length) {
+            sink.onError(CHANGED);
+          }
+
+          @Override
+          public void onError(Failure failure) {
+            sink.onError(failure);
+          }
+        });
+  }
+
+  @Override
+  public boolean resp3() {
+    return session.resp3();
+  }
+
+  @Override
+  public void settled(int group) {
+    throw new IllegalStateException("only reads are sent");
+  }
+
+  @Override
+  public void answered() {
+    session.answered();
+  }
+
+  @Override
+  public ClusterClient clusterClient() {
+    return session.clusterClient();
+  }
+}

@@ -1,0 +1,143 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.scatter.TransactionParts.Part;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the replies to a client's commands of those of their {@link TransactionParts}. */
+@NullMarked
+public final class PartReplies {
+  /**
+   * One command of the client.
+   *
+   * @param of the parts that have something of it
+   * @param partOfKey see {@link CombinedReply}; null when one group has all of its keys
+   * @param streams those that a command reads, which answers of some of them only; else empty
+   * @param ofAllKeys null when it names its keys
+   */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared or hashed.
+  record Shared(
+      CommandSpec spec,
+      List<Part> of,
+      int @Nullable [] partOfKey,
+      List<byte[]> streams,
+      @Nullable AllKeysCommand ofAllKeys) {
+    /** Takes its reply from each of its parts. */
+    List<byte[]> next() {
+      List<byte[]> replies = new ArrayList<>();
+      of.forEach(part -> replies.add(part.next()));
+      return replies;
+    }
+
+    void write(List<byte[]> replies, @Nullable Randomness randomness, RespWriter to) {
+      for (byte[] reply : replies) {
+        if (ReplyScan.isError(reply, 0)) {
+          to.raw(reply);
+          return;
+        }
+      }
+      if (ofAllKeys != null) {
+        ofAllKeys.write(replies, randomness, to);
+      } else if (partOfKey == null) {
+        to.raw(replies.getFirst());
+      } else if (!streams.isEmpty()) {
+        StreamParts.write(streams, partOfKey, replies.toArray(byte[][]::new), to);
+      } else {
+        CombinedReply.write(spec, replies.toArray(byte[][]::new), partOfKey, to);
+      }
+    }
+  }
+
+  final List<Shared> commands = new ArrayList<>();
+
+  /** Where in {@code commands} those of each transaction begin. */
+  final List<Integer> transactions = new ArrayList<>();
+
+  private final TransactionParts parts;
+  private int written;
+
+  PartReplies(TransactionParts parts) {
+    this.parts = parts;
+  }
+
+  void beginTransaction() {
+    transactions.add(commands.size());
+  }
+
+  void add(CommandSpec spec, List<Part> of, int @Nullable [] partOfKey) {
+    commands.add(new Shared(spec, of, partOfKey, List.of(), null));
+  }
+
+  /** The commands of one transaction, counted from 0. */
+  List<Shared> of(int transaction) {
+    int next = transaction + 1;
+    return commands.subList(
+        transactions.get(transaction),
+        next < transactions.size() ? transactions.get(next) : commands.size());
+  }
+
+  /** Whether the groups have to be heard before there is a reply. */
+  public boolean areAwaited() {
+    return !commands.isEmpty();
+  }
+
+  /** Before the first {@link Part#next}. */
+  public void begin() {
+    parts.parts().forEach(Part::rewind);
+  }
+
+  /** Writes the replies of the next transaction, now that all parts have theirs. */
+  public void write(boolean inArray, @Nullable Randomness randomness, RespWriter to) {
+    if (written == 0) {
+      begin();
+    }
+    List<Shared> own = of(written++);
+    if (inArray) {
+      to.array(own.size());
+    }
+    for (Shared each : own) {
+      each.write(each.next(), randomness, to);
+    }
+  }
+
+  /**
+   * Writes the replies of a transaction that was executed on fetched values. For commands that
+   * concern all keys, the groups have answered for the other keys.
+   */
+  public void write(byte[] onValues, Randomness randomness, RespWriter to) {
+    record Answered(Shared command, List<byte[]> replies) {}
+    begin();
+    Map<Integer, Answered> byPlace = new TreeMap<>();
+    for (Shared each : commands) {
+      List<byte[]> replies = each.next();
+      if (each.ofAllKeys != null && !replies.isEmpty()) {
+        byPlace.put(each.ofAllKeys.place(), new Answered(each, replies));
+      }
+    }
+    int at = ReplyScan.afterLine(onValues, 0);
+    to.raw(onValues, 0, at);
+    for (int place = 0; at < onValues.length; place++) {
+      int end = ReplyScan.after(onValues, at);
+      Answered others = byPlace.get(place);
+      if (others == null) {
+        to.raw(onValues, at, end - at);
+      } else {
+        if (!Objects.requireNonNull(others.command.ofAllKeys).isScan()) {
+          others.replies.add(Arrays.copyOfRange(onValues, at, end));
+        }
+        others.command.write(others.replies, randomness, to);
+      }
+      at = end;
+    }
+  }
+}

@@ -1,0 +1,294 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.scatter.ReplyRecipe;
+import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.scatter.TransactionParts.Part;
+import io.pontoon.router.transaction.PrepareRound.Order;
+import io.pontoon.router.transaction.transfer.Transfer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The attempt of commands that are known in advance. It decides what the parts contain in each
+ * {@link Stage}, and makes the replies of the groups' votes.
+ */
+final class CommandAttempt extends Attempt<ClientTransaction> implements Endings.Listener {
+  private static final Failure TOO_LARGE =
+      new Failure(
+          Failure.Kind.TOO_LARGE,
+          "ERR the transaction is larger than 16 MiB in one shard group, the most that one may"
+              + " bring");
+
+  /** How often parts are sent again between two staged pieces. */
+  private static final int REPEATS_MAX = 20;
+
+  /** What the parts are for. Most transactions only {@link #EXECUTE}. */
+  private enum Stage {
+    /** The groups hold the keys, and answer what the {@link Transfer} asks. */
+    TRANSFER,
+    /**
+     * The reply to a numbered write is not known yet, so its session's part only holds its keys.
+     */
+    LEARN_REPLY,
+    /** Follows {@link #LEARN_REPLY}: the session's part alone, with the reply to keep. */
+    KEEP_REPLY,
+    /** All parts are final. */
+    EXECUTE
+  }
+
+  private final Endings endings;
+  private final CommandBatch history;
+  private final TransactionParts parts;
+  private Stage stage;
+
+  /** Null when no command needs in one group what another holds. */
+  private Transfer transfer;
+
+  /** The reply, when it is known before all parts are granted. */
+  private byte[] reply;
+
+  private int repeats;
+
+  /** After a commit that executes the commands: the groups whose replies are awaited. */
+  private int unanswered;
+
+  CommandAttempt(Endings endings, CommandBatch history, TransactionParts parts) {
+    super(endings, history.batch);
+    this.endings = endings;
+    this.history = history;
+    this.parts = parts;
+  }
+
+  void begin() {
+    if (parts.carriesData()) {
+      transfer = first.transfers.choose(parts, () -> endings.name(round.number()).bytes(0));
+      transfer.ask();
+    }
+    first.remember(parts);
+    if (!parts.fits()) {
+      first.sink.onError(TOO_LARGE);
+      batch.release();
+      return;
+    }
+    parts.parts().forEach(part -> round.enlist(part.group));
+    ask(
+        transfer != null
+            ? Stage.TRANSFER
+            : first.numbered != null ? Stage.LEARN_REPLY : Stage.EXECUTE,
+        history.contended ? Order.ASCENDING : Order.LEADERLESS_FIRST);
+  }
+
+  /** Asks again; the groups hold the keys. */
+  private void ask(Stage next) {
+    ask(next, history.contended ? Order.ALREADY_LOCKED : Order.PARALLEL);
+  }
+
+  private void ask(Stage next, Order order) {
+    stage = next;
+    switch (next) {
+      case TRANSFER -> round.lock(order, () -> take(transfer.next()));
+      case LEARN_REPLY -> round.lock(order, this::keepReply);
+      case KEEP_REPLY ->
+          round.prepare(List.of(parts.partOf(first.numbered.session()).group), order, this::commit);
+      case EXECUTE -> round.prepare(round.groups(), order, this::commit);
+    }
+  }
+
+  @Override
+  public PartRequest partFor(int group) {
+    Part part = parts.part(group);
+    int flags =
+        stage == Stage.TRANSFER
+            ? PartHeader.HOLDS | (transfer.expectsErrors() ? 0 : PartHeader.NO_ERRORS)
+            : first.flags();
+    if (parts.needsAllKeys() && (stage == Stage.TRANSFER || first.numbered == null)) {
+      flags |= PartHeader.ALL_KEYS; // a session has to agree, so the rest is tried with it
+    }
+    if (part.hasSession() && stage != Stage.EXECUTE) {
+      flags |= stage == Stage.KEEP_REPLY ? PartHeader.AS_HELD : PartHeader.HOLDS;
+    }
+    if (!parts.needsMemory()) {
+      // The destination of RENAME or SMOVE gets a command that would be refused on its own.
+      part.commands.addFlags(CommandCodec.ALLOW_OOM);
+    }
+    return new PartRequest(
+        flags, part.commands, List.of(), first.watch(), part.watched, first.session.resp3());
+  }
+
+  @Override
+  public int bytesFor(int group) {
+    return parts.part(group).commands.length();
+  }
+
+  @Override
+  public void onGranted(int group, byte[] replies) {
+    granted();
+    Part part = parts.part(group);
+    part.replies = replies;
+    Failure ended = round.isPreparing() ? null : part.sessionError();
+    if (ended != null) {
+      failed(ended);
+    }
+  }
+
+  private void take(Transfer.Step step) {
+    if (transfer.isStreaming() && !(step instanceof Transfer.Stage)) {
+      first.staged();
+      repeats = 0;
+    }
+    switch (step) {
+      case Transfer.AskAgain _ -> ask(Stage.TRANSFER);
+      case Transfer.NeedsKeys _ -> fetchMoreKeys();
+      case Transfer.Decided decided -> execute(decided.reply());
+      case Transfer.Evaluate(Args command) ->
+          evaluate(round.groups().getFirst(), first.session.resp3(), command, this::resume);
+      case Transfer.Stage(int group, Args piece) -> stage(group, piece);
+    }
+  }
+
+  private void resume(byte[] reply) {
+    take(transfer.resume(reply));
+  }
+
+  private void stage(int group, Args piece) {
+    GroupLink link = context.link(group);
+    Consumer<byte[]> staged =
+        reply -> {
+          if (reply[0] == '+') {
+            resume(reply);
+          } else {
+            refused(group, Refusal.ENDED);
+          }
+        };
+    CommandSpec row = context.rows.stageFor(parts);
+    if (link == null
+        || !context.send(link, row, false, piece, answer(group, staged, this::failed))) {
+      fail(Failure.busy(group));
+    }
+  }
+
+  private void fetchMoreKeys() {
+    if (parts.needsAllKeys()) {
+      transfer.ask();
+      first.remember(parts);
+      ask(Stage.TRANSFER);
+    } else {
+      retry(0, Failure.of("BUSY the keys that the command needs keep changing; not executed"));
+    }
+  }
+
+  /**
+   * The parts now hold what is to be done. {@code result}: null when it is made of their replies.
+   */
+  private void execute(byte[] result) {
+    reply = result;
+    if (!parts.fits()) {
+      failed(TOO_LARGE);
+    } else if (!parts.changes()) {
+      endUnchanged(result);
+    } else if (first.numbered == null) {
+      ask(Stage.EXECUTE);
+    } else if (result == null) {
+      first.remember(parts);
+      ask(Stage.LEARN_REPLY);
+    } else {
+      parts.remember(context.compound.remember(), first.numbered.remember(result));
+      ask(Stage.EXECUTE);
+    }
+  }
+
+  /** All but the client's session have granted their parts: it gets the reply to keep. */
+  private void keepReply() {
+    RespWriter writer = context.writer(first.session.resp3());
+    parts.replies().write(first.isExec(), context.randomness, writer);
+    byte[] result = writer.toBytes();
+    if (first.findsNothing(result)) {
+      endUnchanged(result);
+    } else {
+      reply = result;
+      parts.remember(context.compound.remember(), first.numbered.remember(result));
+      ask(Stage.KEEP_REPLY);
+    }
+  }
+
+  private void endUnchanged(byte[] result) {
+    round.abort();
+    first.changedNothing(result);
+    batch.release();
+  }
+
+  private void commit() {
+    if (parts.needsAllKeys() && parts.replies().areAwaited()) {
+      unanswered = parts.parts().size();
+      round.commitForReplies(parts.eventOrder(), this);
+    } else {
+      round.commit(parts.eventOrder(), this::answerAll);
+      batch.release();
+    }
+  }
+
+  private void answerAll() {
+    if (reply == null) {
+      batch.members().forEach(each -> each.committed(parts, null));
+    } else {
+      first.sink.onReply(reply, 0, reply.length);
+    }
+  }
+
+  @Override
+  public void carriedOut(int group, byte[] replies) {
+    parts.part(group).replies = replies;
+    if (--unanswered == 0) {
+      first.committed(parts, reply);
+      batch.release();
+    }
+  }
+
+  @Override
+  public void isSilent(int group) {
+    if (unanswered > 0) {
+      unanswered = 0;
+      first.sink.onError(
+          Failure.of(
+              "INDETERMINATE the transaction was executed, but group "
+                  + group
+                  + " did not return the replies"));
+      batch.release();
+    }
+  }
+
+  /** Held keys do not move: the part was turned away behind a command for another slot. */
+  @Override
+  public boolean repeatsMovedPart() {
+    return transfer != null && transfer.isStreaming() && repeats++ < REPEATS_MAX;
+  }
+
+  @Override
+  protected void conflict(int group) {
+    long pause = history.contended ? PrepareRound.PAUSE_NANOS : 0;
+    history.contended = true;
+    retry(pause, late("BUSY transactions hold keys of", group));
+  }
+
+  @Override
+  protected void failed(Failure failure) {
+    if (first.transfers.stagesAfter(failure)) {
+      giveUp(() -> context.loop.later(0, batch::begin));
+    } else {
+      fail(failure);
+    }
+  }
+
+  @Override
+  protected byte[] recipe(ClientTransaction member, int place, boolean isExec) {
+    return ReplyRecipe.of(parts, place, isExec, reply);
+  }
+}

@@ -1,0 +1,98 @@
+package io.pontoon.router.cluster.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.GroupReply;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the sinks of reads hear when a leader marks the changed keys of their batch. */
+class BatchMarksTest implements Batch.NotDone {
+  private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
+
+  private final List<String> heard = new ArrayList<>();
+  private final List<ReplySink> later = new ArrayList<>();
+
+  private final ReplySink read =
+      new ReplySink() {
+        @Override
+        public void onReply(byte[] from, int offset, int length) {
+          heard.add("unmarked");
+        }
+
+        @Override
+        public void onUnchanged(byte[] from, int offset, int length) {
+          heard.add("unchanged");
+        }
+
+        @Override
+        public void onError(Failure failure) {
+          heard.add(failure.text());
+        }
+
+        @Override
+        public boolean passesOn() {
+          return true;
+        }
+      };
+
+  private void answer(ReplySink sink, long since, byte[] reply) {
+    Batch batch = new Batch();
+    batch.open(1, false, 0, 1, 1);
+    Args key = Args.of(List.of(new byte[] {'k'}));
+    batch.add(1, 0, key, CommandCodec.sizeBound(key), sink);
+    batch.since = since;
+    byte[] bytes = new byte[1 + reply.length];
+    bytes[0] = (byte) reply.length;
+    System.arraycopy(reply, 0, bytes, 1, reply.length);
+    batch.deliver(
+        new GroupReply(
+            1, Status.OK, ReplyBatch.CHANGES_MARKED, since, 0, 1, bytes, 0, bytes.length),
+        this);
+  }
+
+  @Test
+  void aReadIsUnchangedOnlyByTheIndexOfItsFirstBatch() {
+    answer(read, 5, OK);
+    answer(read, 5, Moved.reply(7));
+    answer(later.getFirst(), 900, OK);
+    assertEquals(List.of("unchanged", "unmarked"), heard);
+  }
+
+  @Test
+  void aLongReplyInAMarkedBatchIsStillPassedOnWithoutACopy() {
+    answer(read, 5, new LongReply(1, LongReply.FROM, false, false).encode());
+    assertTrue(later.getFirst().passesOn());
+  }
+
+  @Override
+  public void moved(int place, MovedCommand command) {
+    later.add(command.sink());
+  }
+
+  @Override
+  public void waits(long id, MovedCommand command) {
+    throw new AssertionError("no key is locked");
+  }
+
+  @Override
+  public void needsOrder(MovedCommand command) {
+    throw new AssertionError("no key is locked");
+  }
+
+  @Override
+  public void isLong(LongReply reply, ReplySink sink) {
+    later.add(sink);
+  }
+}

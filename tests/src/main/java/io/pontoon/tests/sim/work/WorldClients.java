@@ -1,0 +1,147 @@
+package io.pontoon.tests.sim.work;
+
+import io.pontoon.tests.check.serial.ConnectionOrder;
+import io.pontoon.tests.sim.Plan;
+import io.pontoon.tests.sim.SimClient;
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.together.Pipelines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The clients that a world's plan asks for, their run under its faults, and the final checks. */
+@NullMarked
+public final class WorldClients {
+  private static final long MILLI = 1_000_000;
+
+  private final SimWorld world;
+  private final Plan plan;
+  private final Journal journal;
+  private final Workload workload;
+  private final SeveralKeysWork severalKeys;
+  private final QueueClients queues;
+  private final ScanWork scans;
+  private final List<SimClient> clients = new ArrayList<>();
+
+  /** Null in worlds without clients that send pipelines. */
+  private final @Nullable PipelineWork pipelines;
+
+  /** Null in most worlds. */
+  private @Nullable MessageWork messages;
+
+  public WorldClients(SimWorld world) {
+    this.world = world;
+    this.plan = world.plan();
+    this.journal = new Journal(world);
+    this.scans = new ScanWork(world);
+    this.workload =
+        new Workload(journal, plan.levels() ? new LevelWork(journal, plan.lookers()) : null);
+    for (int i = 0; i < plan.clients(); i++) {
+      add(workload, world.chance().chance(0.3) ? 0.3 : 0, plan.thinkNanos());
+    }
+    if (plan.expiring()) {
+      Work expiring = new ExpiringWork(journal);
+      for (int i = 0; i < ExpiringWork.CLIENTS; i++) {
+        add(expiring, 0.7, 20 * MILLI);
+      }
+      Work elements = new ElementWork(journal);
+      for (int i = 0; i < ElementWork.CLIENTS; i++) {
+        add(elements, 0.3, 20 * MILLI);
+      }
+      add(scans, 0, 20 * MILLI);
+    }
+    this.severalKeys = new SeveralKeysWork(world, plan.spread());
+    clients.addAll(severalKeys.clients());
+    this.queues = new QueueClients(world, plan.workers());
+    this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(world);
+    world.aimFaultsAt(journal::keys, this::keysUsedTogether);
+  }
+
+  private void add(Work work, double pipelined, long thinkNanos) {
+    clients.add(new SimClient(world, clients.size(), work, pipelined, thinkNanos));
+  }
+
+  /** Adds clients that publish, subscribe and cache; before the run. */
+  public void addMessages() {
+    messages = new MessageWork(world);
+    clients.addAll(messages.clients());
+  }
+
+  /** Runs the world to its end, and throws a {@code SimFailure} if a check fails. */
+  public void run() {
+    world.start();
+    world.after(500 * MILLI, () -> everyClient().forEach(SimClient::begin));
+    if (pipelines != null) {
+      world.after(500 * MILLI, pipelines::start);
+      world.at(plan.safetyNanos(), pipelines::stop);
+    }
+    world.nemesis().begin(plan.faults());
+    world.until(plan.safetyNanos());
+    world.nemesis().heal();
+    everyClient().forEach(SimClient::rest);
+    check();
+    world.end(everyClient());
+  }
+
+  private void check() {
+    Aftermath aftermath = new Aftermath(world, clients, journal, workload);
+    aftermath.groupsAnswer();
+    aftermath.judge(severalKeys);
+    if (pipelines != null) {
+      pipelines.check();
+    }
+    if (messages != null) {
+      messages.judge();
+    }
+    if (plan.workers() > 0) {
+      QueueAudit audit = new QueueAudit(world, queues);
+      audit.workersAreServed();
+      audit.nothingIsLost();
+    }
+    aftermath.replicasAgree();
+    aftermath.membersAgree();
+    aftermath.readAll();
+    world.watch().checkEqual();
+    journal.check();
+  }
+
+  /** Queue workers are not among {@link #clients}, since they may stay blocked for good. */
+  private List<SimClient> everyClient() {
+    return Stream.concat(clients.stream(), queues.clients().stream()).toList();
+  }
+
+  public SimWorld world() {
+    return world;
+  }
+
+  public ScanWork scans() {
+    return scans;
+  }
+
+  public Workload workload() {
+    return workload;
+  }
+
+  private List<String> keysUsedTogether() {
+    List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    if (plan.expiring() && keys.isEmpty()) {
+      keys = ScanWork.KEYS;
+    }
+    if (pipelines != null) {
+      keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
+    }
+    return plan.workers() == 0
+        ? keys
+        : Stream.concat(keys.stream(), QueueKeys.ALL.stream()).toList();
+  }
+
+  /** The number of commands that the checks have seen. */
+  public long commands() {
+    long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
+    asked += pipelines == null ? 0 : pipelines.history().answered();
+    return messages == null ? asked : messages.judged();
+  }
+}

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by benchmarks that compare Pontoon with redis-server. It creates the temporary directory $work; on exit it stops the servers that it
-# started and deletes the directory.
+# Sourced by the driver and by the workloads that are scripts. It creates the temporary directory $work; on exit it stops the clusters in it
+# and the redis-servers that it started, and deletes the directory.
 
 pontoon=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)/pontoon
 work=$(mktemp -d)
@@ -9,8 +9,8 @@ redis_pids=()
 
 stop_servers() {
   local each
-  for each in "$work/cluster" "$work/single"; do
-    [ ! -d "$each" ] || "$pontoon" cluster stop --dir "$each" >/dev/null 2>&1 || true
+  for each in "$work"/*; do
+    [ ! -d "$each/router1" ] || "$pontoon" cluster stop --dir "$each" >/dev/null 2>&1 || true
   done
   for each in ${redis_pids[@]+"${redis_pids[@]}"}; do
     kill "$each" 2>/dev/null || true

@@ -6,16 +6,5 @@
 #     --set NAME=VALUE    a setting of the clusters, which otherwise have the defaults
 # Each workload starts its own cluster and prints its figures beside their targets. The exit code is 1 if a target was missed.
 # Needs Linux, 16 GB of memory, 40 GB of disk below $TMPDIR, and: apt-get install redis-server iproute2. full-disk mounts a tmpfs, which needs root.
-set -euo pipefail
-unset CDPATH
-
-bench=$(cd "$(dirname "$0")" && pwd -P)
 case "${1:-}" in -h | --help) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 0 ;; esac
-# shellcheck source=/dev/null
-. "$bench/../find-jdk"
-jdk=$(find_jdk) || no_jdk
-# shellcheck source=/dev/null
-. "$bench/servers.sh"
-require redis-server redis-server
-"${pontoon:?}" version >&2
-"$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$bench/../target/pontoon.jar" "$bench/size/Size.java" "$pontoon" "${work:?}" "$@"
+exec "$(dirname "$0")/run" --size "$@"

@@ -1,4 +1,4 @@
-package size;
+package io.pontoon.tests.bench;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** Faults of a production machine: starved lanes, a lost zone and a full disk. */
+@NullMarked
 final class Faults {
   private static final int HOGS_PER_PROCESSOR = 2;
   private static final int ZONE_NODES = 6;
@@ -31,7 +33,7 @@ final class Faults {
       Thread.ofPlatform().daemon().start(() -> spin(end));
     }
     int status = verify.waitFor();
-    System.err.print(Files.readString(output));
+    run.log(Files.readString(output));
     run.report(
         "four lanes, %d s of mixed load beside CPU hogs, with kills".formatted(seconds),
         status == 0 ? "no unplanned stop, no violation" : "verify exits with " + status,
@@ -60,7 +62,7 @@ final class Faults {
       cluster.kill(5);
       cluster.kill(6);
       double most = 0;
-      for (double end = Run.seconds() + run.scaled(300); Run.seconds() < end; Thread.sleep(2_000)) {
+      for (double end = Run.seconds() + run.scaled(300); Run.seconds() < end; Run.pause(2_000)) {
         most = Math.max(most, fullest(cluster, 4));
       }
       double returned = Run.seconds();
@@ -84,11 +86,11 @@ final class Faults {
   /** Returns how many keys fill the fullest node to {@link #FILL}. */
   private static int fill(Cluster cluster) throws Exception {
     int keys = 6_000;
-    Writer.fill(cluster.port, keys, Writer.LARGE);
-    Thread.sleep(2_000);
+    Writer.fill(cluster.run, cluster.port, keys, Writer.LARGE);
+    Run.pause(2_000);
     keys = (int) (keys * FILL / fullest(cluster, ZONE_NODES));
-    Writer.fill(cluster.port, keys, Writer.LARGE);
-    Thread.sleep(2_000);
+    Writer.fill(cluster.run, cluster.port, keys, Writer.LARGE);
+    Run.pause(2_000);
     return keys;
   }
 
@@ -101,22 +103,15 @@ final class Faults {
     return most;
   }
 
-  private static long sum(Cluster cluster, String metric) throws IOException {
-    long sum = 0;
-    for (int node = 1; node <= ZONE_NODES; node++) {
-      sum += cluster.metric(node, metric);
-    }
-    return sum;
-  }
-
   private static boolean isBalanced(Cluster cluster) throws IOException {
-    return sum(cluster, "raft_groups") == 3 * (ZONE_GROUPS + 1)
-        && sum(cluster, "raft_replicas_joining") == 0
-        && sum(cluster, "placement_pending") == 0;
+    return cluster.sum(ZONE_NODES, "raft_groups") == 3 * (ZONE_GROUPS + 1)
+        && cluster.sum(ZONE_NODES, "raft_replicas_joining") == 0
+        && cluster.sum(ZONE_NODES, "placement_pending") == 0;
   }
 
   private static boolean isRedundant(Cluster cluster) throws IOException {
-    return sum(cluster, "raft_groups_degraded") == 0 && sum(cluster, "node_member") == ZONE_NODES;
+    return cluster.sum(ZONE_NODES, "raft_groups_degraded") == 0
+        && cluster.sum(ZONE_NODES, "node_member") == ZONE_NODES;
   }
 
   static void fullDisk(Run run) throws Exception {
@@ -142,7 +137,7 @@ final class Faults {
     if (!Run.await(120, 500, () -> cluster.metric(3, "raft_groups_led") >= 2)) {
       throw new IllegalStateException("node 3 leads no share of the groups");
     }
-    Writer.fill(cluster.port, 600, Writer.LARGE);
+    Writer.fill(run, cluster.port, 600, Writer.LARGE);
     Writer writer = Writer.overwrite(cluster.port, 600, Writer.LARGE, Long.MAX_VALUE, 2e6);
     byte[] block = new byte[64 << 10];
     try (OutputStream other = Files.newOutputStream(data.resolve("other-file"))) {
@@ -150,10 +145,10 @@ final class Faults {
         other.write(block);
       }
     } catch (IOException full) {
-      System.err.println("the disk of node 3 is full: " + full.getMessage());
+      run.log("the disk of node 3 is full: " + full.getMessage());
     }
     double filled = Run.seconds();
-    Thread.sleep(30_000);
+    Run.pause(30_000);
     writer.stop();
     double outage =
         Math.max(writer.longestWait(), writer.errors() == 0 ? 0 : writer.lastError() - filled);

@@ -1,11 +1,11 @@
-package size;
+package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.RespConnection;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** What commands cost in messages between processes, with few groups and with many. */
+@NullMarked
 final class Messages {
   private static final int COMMANDS = 40_000;
   private static final int INFO_CALLS = 100;
@@ -34,7 +34,7 @@ final class Messages {
     try (Cluster cluster = new Cluster(run, "", "--shards", "" + groups)) {
       messages(cluster, "set");
       double set = messages(cluster, "set");
-      Thread.sleep(5_000); // the groups' last messages for those writes are not the reads'
+      Run.pause(5_000); // the groups' last messages for those writes are not the reads'
       double get = messages(cluster, "get");
       try (RespConnection connection = RespConnection.open(cluster.port)) {
         long before = receivedByRouter(cluster);
@@ -47,50 +47,19 @@ final class Messages {
   }
 
   private static double messages(Cluster cluster, String command) throws Exception {
-    long before = raftMessages(cluster);
-    output(
-        "redis-benchmark",
-        "-p",
-        "" + cluster.port,
-        "-q",
-        "-t",
-        command,
-        "-c",
-        "50",
-        "-n",
-        "" + COMMANDS,
-        "-r",
-        "100000",
-        "-d",
-        "64");
-    return (double) (raftMessages(cluster) - before) / COMMANDS;
-  }
-
-  private static long raftMessages(Cluster cluster) throws IOException {
-    long sum = 0;
-    for (int node = 1; node <= 3; node++) {
-      sum += cluster.metric(node, "raft_messages_total");
-    }
-    return sum;
+    long before = cluster.sum(3, "raft_messages_total");
+    cluster.benchmark().run(COMMANDS, RedisBenchmark.STANDARD + " -t " + command);
+    return (double) (cluster.sum(3, "raft_messages_total") - before) / COMMANDS;
   }
 
   /** As the kernel counts them, over all of the router's connections. */
   private static long receivedByRouter(Cluster cluster) throws Exception {
-    String owner = "pid=" + cluster.routerPid() + ",";
-    return output("ss", "-tipOH")
+    String owner = "pid=" + cluster.pid("router1") + ",";
+    return Processes.output("ss", "-tipOH")
         .lines()
         .filter(line -> line.contains(owner))
         .flatMap(line -> RECEIVED.matcher(line).results())
         .mapToLong(found -> Long.parseLong(found.group(1)))
         .sum();
-  }
-
-  private static String output(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(command[0] + " failed: " + text);
-    }
-    return text;
   }
 }

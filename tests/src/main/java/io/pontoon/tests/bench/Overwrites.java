@@ -1,6 +1,9 @@
-package size;
+package io.pontoon.tests.bench;
+
+import org.jspecify.annotations.NullMarked;
 
 /** What steady overwrites cost a node: bytes on its disk, and heap when it has many groups. */
+@NullMarked
 final class Overwrites {
   private static final int KEYS_PER_GB = 50_000;
   private static final int NODES = 3;
@@ -12,11 +15,11 @@ final class Overwrites {
     int keys = run.scaled(gigabytes * KEYS_PER_GB);
     try (Cluster cluster = new Cluster(run, "")) {
       long empty = cluster.writtenBytes(1);
-      Writer load = Writer.fill(cluster.port, keys, Writer.LARGE);
+      Writer load = Writer.fill(run, cluster.port, keys, Writer.LARGE);
       long loaded = cluster.writtenBytes(1);
       Writer writer =
           Writer.overwrite(cluster.port, keys, Writer.LARGE, 2L * keys, Writer.UNLIMITED).join();
-      Thread.sleep(5_000);
+      Run.pause(5_000);
       double loading = (double) (loaded - empty) / load.bytes();
       double overwriting = (double) (cluster.writtenBytes(1) - loaded) / writer.bytes();
       run.report(

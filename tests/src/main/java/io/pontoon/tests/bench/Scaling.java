@@ -1,4 +1,4 @@
-package size;
+package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /** Clusters that grow, shrink and balance their load. Every node has one lane. */
+@NullMarked
 final class Scaling {
   private static final int RATE = 1_000;
   private static final int SETTLE_SECONDS = 600;
@@ -30,6 +32,14 @@ final class Scaling {
       List<String> fields = connection.call("REBALANCE", "STATUS").texts();
       return fields.contains(field) ? fields.get(fields.indexOf(field) + 1) : "";
     }
+  }
+
+  private static String progress(Cluster cluster) {
+    return "%s slots left, %s moving; %s"
+        .formatted(
+            status(cluster, "slots_left"),
+            status(cluster, "slots_in_motion"),
+            status(cluster, "decision_1"));
   }
 
   /** Waits until nothing moves, and the controller has decided nothing for some seconds. */
@@ -74,6 +84,7 @@ final class Scaling {
   /** How far the node that is furthest from the mean is from it, in percent. */
   private static double deviation(Cluster cluster, int nodes, String metric) throws Exception {
     double[] values = average(cluster, nodes, metric);
+    cluster.run.log("%s by node: %s".formatted(metric, Arrays.toString(values)));
     return 100
         * most(Arrays.stream(values).map(value -> Math.abs(value / mean(values) - 1)).toArray());
   }
@@ -82,7 +93,7 @@ final class Scaling {
   private static double[] average(Cluster cluster, int nodes, String metric) throws Exception {
     double[] sums = new double[nodes];
     for (int i = 0; i < 3; i++) {
-      Thread.sleep(i == 0 ? 0 : 4_000);
+      Run.pause(i == 0 ? 0 : 4_000);
       double[] values = byNode(cluster, nodes, metric);
       Arrays.setAll(sums, node -> sums[node] + values[node] / 3);
     }
@@ -92,12 +103,13 @@ final class Scaling {
   /** The changes are compared with the same load on nine nodes, which share the processors too. */
   static void nodes(Run run) throws Exception {
     try (Cluster cluster = start(run, 3)) {
-      Writer.fill(cluster.port, run.scaled(50_000), 1_000);
+      Writer.fill(run, cluster.port, run.scaled(50_000), 1_000);
       try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
-        Thread.sleep(20_000);
+        Run.pause(20_000);
         traffic.takeP99();
-        Thread.sleep(20_000);
+        Run.pause(20_000);
         double before = traffic.takeP99();
+        traffic.report(run, () -> progress(cluster));
         for (int node = 4; node <= 9; node++) {
           cluster.command("add");
         }
@@ -131,7 +143,7 @@ final class Scaling {
     try (Cluster cluster = start(run, 3, "--shards", "6");
         RespConnection connection = RespConnection.open(cluster.port)) {
       int keys = run.scaled(50_000);
-      Writer.fill(cluster.port, keys, Writer.LARGE);
+      Writer.fill(run, cluster.port, keys, Writer.LARGE);
       double began = Run.seconds();
       connection.call("SHARDS", "ADD", "18");
       Run.await(SETTLE_SECONDS, 250, () -> status(cluster, "state").equals("balanced"));
@@ -158,20 +170,24 @@ final class Scaling {
         }
       }
       try (Traffic _ = new Traffic(cluster.port, KEYS, RATE)) {
-        Thread.sleep(45_000); // cold processes would not reach the rate
+        Run.pause(45_000); // cold processes would not reach the rate
       }
       try (Traffic traffic = new Traffic(cluster.port, keys, RATE)) {
         double began = Run.seconds();
         double unevenAt = began;
         double ratio = 0;
         while (Run.seconds() < began + 45) {
-          Thread.sleep(1_000);
+          Run.pause(1_000);
           double[] loads = byNode(cluster, 6, "lane_load");
           ratio = most(loads) / mean(loads);
           unevenAt = ratio <= 1.3 ? unevenAt : Run.seconds();
-          System.err.printf(
-              "%2.0f s: %.2f of %s; %s%n",
-              Run.seconds() - began, ratio, Arrays.toString(loads), status(cluster, "decision_1"));
+          cluster.run.log(
+              "%2.0f s: %.2f of %s; %s"
+                  .formatted(
+                      Run.seconds() - began,
+                      ratio,
+                      Arrays.toString(loads),
+                      status(cluster, "decision_1")));
         }
         run.report(
             "six nodes, all traffic on %d keys of one node's groups".formatted(keys.size()),
@@ -194,19 +210,20 @@ final class Scaling {
         }
         settle(cluster);
         try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
-          Thread.sleep(10_000);
+          Run.pause(10_000);
           double[] executed = new double[nodes];
           double served = 0;
           for (int sample = 0; sample < 4; sample++) {
-            Thread.sleep(sample == 0 ? 0 : 4_000);
+            Run.pause(sample == 0 ? 0 : 4_000);
             for (int node = 1; node <= nodes; node++) {
               executed[node - 1] += (double) cluster.metric(node, "lane_work");
               served += (double) cluster.metric(node, "lane_load");
             }
           }
           work[i] = most(executed) / served;
-          System.err.printf(
-              "%d nodes execute %s; %s%n", nodes, Arrays.toString(executed), traffic.errors());
+          cluster.run.log(
+              "%d nodes execute %s; %s"
+                  .formatted(nodes, Arrays.toString(executed), traffic.errors()));
         }
       }
       run.report(

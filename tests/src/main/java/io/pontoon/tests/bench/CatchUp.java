@@ -1,6 +1,9 @@
-package size;
+package io.pontoon.tests.bench;
+
+import org.jspecify.annotations.NullMarked;
 
 /** A node returns to a cluster of three that holds 2 GB a node and takes writes all the time. */
+@NullMarked
 final class CatchUp {
   private static final int KEYS = 100_000;
   private static final int GROUPS = 7; // The meta group counts.
@@ -24,7 +27,7 @@ final class CatchUp {
 
   static void outageThenRebuild(Run run) throws Exception {
     try (Cluster cluster = new Cluster(run, "")) {
-      Writer.fill(cluster.port, run.scaled(KEYS), Writer.LARGE);
+      Writer.fill(run, cluster.port, run.scaled(KEYS), Writer.LARGE);
       Result outage = measure(run, cluster, RATE, false);
       run.report(
           "2 GB, 10 MB/s, a node down for 30 s",
@@ -42,7 +45,7 @@ final class CatchUp {
 
   static void saturated(Run run) throws Exception {
     try (Cluster cluster = new Cluster(run, "")) {
-      Writer.fill(cluster.port, run.scaled(KEYS), Writer.LARGE);
+      Writer.fill(run, cluster.port, run.scaled(KEYS), Writer.LARGE);
       Result rebuild = measure(run, cluster, Writer.UNLIMITED, true);
       run.report(
           "a wiped disk while clients write as fast as they can",
@@ -56,9 +59,9 @@ final class CatchUp {
       throws Exception {
     Writer writer =
         Writer.overwrite(cluster.port, run.scaled(KEYS), Writer.LARGE, Long.MAX_VALUE, rate);
-    Thread.sleep(3_000);
+    Run.pause(3_000);
     cluster.kill(VICTIM);
-    Thread.sleep(run.scaled(30_000));
+    Run.pause(run.scaled(30_000));
     if (wipe) {
       Run.delete(cluster.data(VICTIM));
     }

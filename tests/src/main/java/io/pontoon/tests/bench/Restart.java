@@ -1,0 +1,65 @@
+package io.pontoon.tests.bench;
+
+import io.pontoon.ops.client.RespConnection;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The time from a killed node's start until it has loaded its data, beside that of a redis-server
+ * with a dump of the same data. Both read from the page cache; each is the median of three.
+ */
+@NullMarked
+final class Restart {
+  private static final int ROUNDS = 3;
+  private static final int VICTIM = 3;
+
+  private Restart() {}
+
+  static void measure(Run run, int fullKeys, int valueBytes) throws Exception {
+    int keys = run.scaled(fullKeys);
+    double loaded;
+    double overwritten;
+    try (Cluster cluster = new Cluster(run, "")) {
+      Writer.fill(run, cluster.port, keys, valueBytes);
+      loaded = killAndTime(cluster);
+      cluster.restart(VICTIM);
+      Writer.overwrite(cluster.port, keys, valueBytes, keys, Writer.UNLIMITED).join();
+      overwritten = killAndTime(cluster);
+    }
+    double redis = redis(run, keys, valueBytes);
+    run.report(
+        "restart with %,d keys of %,d bytes".formatted(keys, valueBytes),
+        "%.1f s after the load, %.1f s after as many overwrites".formatted(loaded, overwritten),
+        "redis-server's %.1f s".formatted(redis),
+        Math.max(loaded, overwritten) <= redis);
+  }
+
+  /** Returns the median seconds that node 3 takes to start, and leaves it dead. */
+  static double killAndTime(Cluster cluster) throws Exception {
+    Run.await(60, 0, () -> cluster.isCaughtUp(VICTIM));
+    cluster.kill(VICTIM);
+    List<Double> seconds = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      double began = Run.seconds();
+      Process node = cluster.startDirectly(VICTIM);
+      seconds.add(Run.seconds() - began);
+      node.destroyForcibly().waitFor();
+    }
+    return Run.median(seconds, each -> each);
+  }
+
+  private static double redis(Run run, int keys, int valueBytes) throws Exception {
+    try (RedisServer redis = new RedisServer(run)) {
+      Writer.fill(run, redis.port, keys, valueBytes);
+      try (RespConnection connection = RespConnection.open(redis.port)) {
+        connection.ask("SAVE");
+      }
+      List<Double> seconds = new ArrayList<>();
+      for (int round = 0; round < ROUNDS; round++) {
+        seconds.add(redis.restart());
+      }
+      return Run.median(seconds, each -> each);
+    }
+  }
+}

@@ -262,7 +262,9 @@ final class IncomingSnapshots {
 
   void onStored(LaneMessage.ChunkStored stored, long now) {
     Stream stream = stored.stream();
-    if (streams.get(stream.replica.group()) != stream) {
+    // Repeated chunks report completion again. A second load would share the first one's reader,
+    // and at its end free the state that the replica is using.
+    if (streams.get(stream.replica.group()) != stream || stream.loading) {
       return;
     }
     switch (stored.state()) {

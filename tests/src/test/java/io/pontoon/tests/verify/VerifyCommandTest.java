@@ -19,12 +19,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The command as its user has it, on real processes. */
 @Tag("integration")
+@ResourceLock(World.BRIDGE_PREFIX)
 class VerifyCommandTest {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyCommandTest.class);
 

@@ -1,5 +1,6 @@
 package io.pontoon.common.resp;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
@@ -258,6 +259,18 @@ public final class RespReader {
   /** The array that name and arguments stand in. */
   public byte[] array() {
     return input;
+  }
+
+  /** The current command as it was sent; empty if it is inline or longer, or after a pause. */
+  public byte[] raw(int bytesMax) {
+    return at > start && at - start <= bytesMax && input[start] == '*'
+        ? Arrays.copyOfRange(input, start, at)
+        : EMPTY;
+  }
+
+  /** The bytes that were fed behind the current command. */
+  public ByteBuffer unread() {
+    return ByteBuffer.wrap(input, at, end - at).slice();
   }
 
   public int nameOffset() {

@@ -137,6 +137,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   }
 
   @Override
+  public int repeats(int max) {
+    return dialogue == null ? input.repeats(max) : 0;
+  }
+
+  @Override
   public boolean isInputEnded() {
     return gracefulClose.isInputEnded();
   }

@@ -5,7 +5,10 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.router.cluster.group.LargeLimits;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class ClientInput {
   private static final byte[] NOTHING = {};
   private static final int PIECE_MAX = 64 << 10;
+  private static final int REPEATED_BYTES_MAX = 1 << 10;
 
   /** {@code bytes[0 .. length)}. */
   private static final class Piece {
@@ -109,6 +113,30 @@ final class ClientInput {
   /** The command that {@link #next} found; its name is in the array of its arguments. */
   RespReader command() {
     return reader;
+  }
+
+  /** How many exact copies of the current command have arrived behind it, up to {@code max}. */
+  int repeats(int max) {
+    byte[] command = reader.raw(REPEATED_BYTES_MAX);
+    if (command.length == 0) {
+      return 0;
+    }
+    ByteBuffer unread = reader.unread();
+    byte[] bytes = new byte[Math.clamp(unread.remaining() + waiting, 0, max * command.length)];
+    ByteBuffer behind = ByteBuffer.wrap(bytes);
+    behind.put(unread.slice(0, Math.min(unread.remaining(), bytes.length)));
+    for (Iterator<Piece> all = pieces.iterator(); all.hasNext() && behind.hasRemaining(); ) {
+      Piece piece = all.next();
+      behind.put(piece.bytes, 0, Math.min(piece.length, behind.remaining()));
+    }
+    int count = 0;
+    for (int end = command.length; end <= bytes.length; end += command.length) {
+      if (!Arrays.equals(command, 0, command.length, bytes, end - command.length, end)) {
+        break;
+      }
+      count++;
+    }
+    return count;
   }
 
   /** Whether a part of a command has come, and its rest has not. */

@@ -172,6 +172,9 @@ public final class Dispatcher implements CommandDispatcher {
   }
 
   private void run(ClientContext client, ClientSession session, CommandSpec named, Args args) {
+    if (client.blocked().answerIfExecuted(named)) {
+      return;
+    }
     if (loop.pause().holds(client, named)) {
       Args kept = args.copy();
       loop.pause().hold(client, () -> run(client, session, named, kept));

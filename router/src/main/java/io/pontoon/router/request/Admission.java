@@ -42,7 +42,7 @@ public final class Admission {
     return keyspaces;
   }
 
-  boolean hasQuotas() {
+  public boolean hasQuotas() {
     return hasQuotas;
   }
 

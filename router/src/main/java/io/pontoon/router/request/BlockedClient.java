@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -50,6 +51,12 @@ public final class BlockedClient {
 
   /** Its place among others, as a group has told it when its slot left; else 0. */
   private long ticket;
+
+  /** Whether its latest blocking command has found its keys empty. */
+  private boolean foundNothing;
+
+  /** The replies to its next commands, which were executed with an earlier one; null for none. */
+  private Queue<byte[]> executedAhead;
 
   /** Passes on a reply, then runs {@code passed}. */
   private record Barrier(ReplySink sink, Runnable passed) implements ReplySink {
@@ -142,6 +149,29 @@ public final class BlockedClient {
 
   Args args() {
     return args;
+  }
+
+  public boolean foundNothing() {
+    return foundNothing;
+  }
+
+  public void foundNothing(boolean found) {
+    foundNothing = found;
+  }
+
+  public void executedAhead(Queue<byte[]> replies) {
+    executedAhead = replies;
+  }
+
+  /** Answers the command that is being dispatched if it was executed ahead; returns whether. */
+  public boolean answerIfExecuted(CommandSpec spec) {
+    byte[] reply = executedAhead == null ? null : executedAhead.poll();
+    if (reply == null) {
+      executedAhead = null;
+      return false;
+    }
+    client.answer(client.pendingReply(spec.id()), reply, 0, reply.length);
+    return true;
   }
 
   public long ticket() {

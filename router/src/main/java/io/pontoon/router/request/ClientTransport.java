@@ -51,6 +51,11 @@ public interface ClientTransport {
   /** Bytes of commands that were received and not yet dispatched. */
   long queryBytes();
 
+  /** How many copies of the command that is being dispatched follow it, up to {@code max}. */
+  default int repeats(int max) {
+    return 0;
+  }
+
   /** Converts the reply to the next command; null when it is written as RESP. */
   @Nullable UnaryOperator<byte[]> rendering();
 }

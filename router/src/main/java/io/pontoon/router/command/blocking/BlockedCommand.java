@@ -632,11 +632,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       part.send();
     } else if (isDirect) {
       finish(Phase.ENDED);
-      BlockedCommand successor = blocking.block(request);
-      successor.beginAcross();
-      if (ending) {
-        successor.end(endError);
-      }
+      blocking.restart(request, ending, endError);
     } else {
       abandonParts();
       if (phase == Phase.WAIT) {
@@ -657,6 +653,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       move = loop.clients().blockedMoves().add(command, !isDirect); // see MoveChains
     }
     hasBlocked = true;
+    client.blocked().foundNothing(true);
     if (isDirect) {
       nil = itsNil;
       if (ending) {

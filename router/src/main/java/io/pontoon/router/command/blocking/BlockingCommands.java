@@ -20,6 +20,7 @@ import io.pontoon.router.scatter.StreamParts;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that may wait for their keys (BLPOP). A group that has nothing for one keeps it in its
@@ -107,8 +108,22 @@ public final class BlockingCommands {
               block(own).beginAcross();
             }
           });
-    } else if (!isSkipped(request)) {
+    } else if (!isSkipped(request) && !MoveBatch.start(this, request)) {
+      request.client().blocked().foundNothing(false);
       block(request.keep()).beginDirect();
+    }
+  }
+
+  /** Begins a command again that has had no effect. {@code ending}: its wait was ended since. */
+  void restart(Request own, boolean ending, @Nullable String endError) {
+    BlockedCommand successor = block(own);
+    if (routing.isAcross(own.spec(), own.args())) {
+      successor.beginAcross();
+    } else {
+      successor.beginDirect();
+    }
+    if (ending) {
+      successor.end(endError);
     }
   }
 

@@ -1,0 +1,151 @@
+package io.pontoon.router.command.blocking;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.request.BlockedClient;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a pipeline of identical blocking moves (BLMOVE, BRPOPLPUSH) in one log entry, without
+ * blocking. The copies behind the first stay in the client's input, and get their replies when they
+ * are dispatched. A copy that has found nothing has had no effect, so it is dispatched as usual.
+ * Pops are not batched, because their elements must be put back when the client leaves.
+ */
+@NullMarked
+final class MoveBatch implements BlockedClient.Waiting, ReplySink {
+  private static final int COMMANDS_MAX = 64;
+
+  private final BlockingCommands blocking;
+  private final Request request;
+  private final ClientContext client;
+  private final GroupLink link;
+  private final int count;
+  private final ArrayDeque<byte[]> replies = new ArrayDeque<>();
+  private int answered;
+  private boolean ending;
+  private @Nullable String endError;
+
+  private MoveBatch(BlockingCommands blocking, Request own, GroupLink link, int count) {
+    this.blocking = blocking;
+    this.request = own;
+    this.client = own.client();
+    this.link = link;
+    this.count = count;
+  }
+
+  /** Starts a command whose keys are in one group, if it begins a batch. Returns whether it has. */
+  static boolean start(BlockingCommands blocking, Request request) {
+    ClientContext client = request.client();
+    int copies = mayBegin(request) ? client.transport().repeats(COMMANDS_MAX - 1) : 0;
+    if (copies == 0) {
+      return false;
+    }
+    int group = client.clusterClient().table().groupOf(request.args().bytes(0));
+    GroupLink link = client.clusterClient().link(group);
+    if (link != null) {
+      new MoveBatch(blocking, request.keep(), link, copies + 1).send();
+    }
+    return link != null;
+  }
+
+  /** The copies bypass the gate, so nothing may have to charge, show or track each of them. */
+  private static boolean mayBegin(Request request) {
+    ClientContext client = request.client();
+    RouterLoop loop = client.loop();
+    return request.spec().across() == Across.MOVE_ELEMENT
+        && !client.blocked().foundNothing()
+        && client.replies().isNext(request.reply())
+        && client.tracking() == null
+        && client.numbers() == null
+        && !loop.admission().hasQuotas()
+        && loop.clients().monitors().isEmpty()
+        && loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
+  }
+
+  private void send() {
+    client.blocked().await(this);
+    link.keepTogether(count * CommandCodec.sizeBound(request.args()));
+    for (int i = 0; i < count; i++) {
+      int flags = CommandCodec.NO_WAIT | (i > 0 ? CommandCodec.FOLLOWS : 0);
+      if (request.session().submitInRun(link, request.spec(), request.args(), this, flags)
+          != null) {
+        countReplies(count - i);
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void onReply(byte[] from, int offset, int length) {
+    boolean found = !RunReply.isNotTried(from, offset, length) && !ReplyScan.isNil(from, offset);
+    take(found ? Arrays.copyOfRange(from, offset, offset + length) : null);
+  }
+
+  @Override
+  public void onError(Failure failure) {
+    take(failure.is(Failure.Kind.SLOTS_MOVED) ? null : failure.reply());
+  }
+
+  private void take(byte @Nullable [] reply) {
+    request.session().answered();
+    request.session().settled(link.group());
+    if (reply != null) {
+      replies.add(reply);
+    }
+    countReplies(1);
+  }
+
+  private void countReplies(int more) {
+    answered += more;
+    if (answered < count) {
+      return;
+    }
+    client.blocked().foundNothing(replies.size() < count);
+    byte[] first = replies.poll();
+    if (first != null) {
+      client.blocked().executedAhead(replies);
+      client.blocked().answer(request.reply(), first, 0, first.length);
+    } else {
+      client.loop().later(0, this::block);
+    }
+  }
+
+  private void block() {
+    if (!client.isClosed()) {
+      blocking.restart(request, ending, endError);
+    }
+  }
+
+  @Override
+  public void end(@Nullable String text) {
+    ending = true;
+    endError = text;
+  }
+
+  @Override
+  public void left() {
+    // The moved elements stay in their destination, as on Redis.
+  }
+
+  @Override
+  public boolean isPop() {
+    return false;
+  }
+
+  @Override
+  public boolean hasBlocked() {
+    return false;
+  }
+}

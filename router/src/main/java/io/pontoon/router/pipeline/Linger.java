@@ -65,6 +65,11 @@ final class Linger {
     runNanos = loop.now() - sentAt;
   }
 
+  /** Whether the next run will wait for the callers of the one that has just ended. */
+  boolean expectsCallers() {
+    return expected > 0;
+  }
+
   /** Whether the next run should wait for more than so many steps. If so, a timer ends that. */
   boolean waits(int queued) {
     if (queued >= expected) {

@@ -269,6 +269,9 @@ final class Pipeline implements CommandQueue {
       }
     }
     linger.landed(ended.count, steps.size());
+    if (ended.isTransaction && linger.expectsCallers()) {
+      pipelines.coordinator.endings().holdCommits();
+    }
     int kept = remove(count);
     run = next;
     next = null;

@@ -28,7 +28,7 @@ public final class Pipelines {
   private final RouterLoop loop;
   private final ClusterClient cluster;
   private final FanOut fanOut;
-  private final TransactionCoordinator coordinator;
+  final TransactionCoordinator coordinator;
   private final ReservedRuns reserved;
   private final HeldReads held;
   private final RunPlan plan = new RunPlan();
@@ -280,7 +280,7 @@ public final class Pipelines {
           new TransactionCoordinator.Command(
               request.session(), request.spec(), request.args(), sink));
     }
-    pipeline.begin(count, count);
+    pipeline.begin(count, count).isTransaction = true;
     pipeline.linger.sent(pipeline.steps.size());
     coordinator.runAsOne(commands, now);
   }

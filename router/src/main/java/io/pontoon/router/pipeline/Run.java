@@ -24,6 +24,8 @@ final class Run {
    */
   boolean mayBeFollowed;
 
+  boolean isTransaction;
+
   Run(Pipeline pipeline, int count, int awaited) {
     this.pipeline = pipeline;
     this.count = count;

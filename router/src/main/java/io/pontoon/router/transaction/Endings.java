@@ -23,6 +23,9 @@ public final class Endings {
   /** For so long a commit waits for something that leaves with it. */
   private static final long COMMIT_NANOS = 1_000_000;
 
+  /** See {@link #holdCommits}. Clients of other routers may wait so long for the keys. */
+  private static final long HELD_NANOS = 5_000_000;
+
   /** Gets the replies of parts that are carried out only when they are committed. */
   interface Listener {
     void carriedOut(int group, byte[] replies);
@@ -46,6 +49,7 @@ public final class Endings {
   private final List<Ending> commits = new ArrayList<>();
 
   private boolean commitsPlanned;
+  private long heldUntil;
 
   Endings(CommandTable table, TransactionContext context) {
     this.context = context;
@@ -113,13 +117,27 @@ public final class Endings {
     commits.add(new Ending(commit, number, groups, null));
     if (!commitsPlanned) {
       commitsPlanned = true;
-      context.loop.later(
-          COMMIT_NANOS,
-          () -> {
-            commitsPlanned = false;
-            sendCommits();
-          });
+      context.loop.later(COMMIT_NANOS, this::onTimer);
     }
+  }
+
+  private void onTimer() {
+    commitsPlanned = areCommitsHeld() && !commits.isEmpty();
+    if (commitsPlanned) {
+      context.loop.later(COMMIT_NANOS, this::onTimer);
+    } else {
+      sendCommits();
+    }
+  }
+
+  /** A pipeline is about to send its next run, whose log entries can take the commits too. */
+  public void holdCommits() {
+    heldUntil = context.loop.now() + HELD_NANOS;
+  }
+
+  boolean areCommitsHeld() {
+    long left = heldUntil - context.loop.now();
+    return left > 0 && left <= HELD_NANOS;
   }
 
   /**

@@ -91,7 +91,7 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
   }
 
   private void start(List<TransactionQueue.Batch<T>> ready) {
-    if (!policy.deferred()) {
+    if (!policy.deferred() && !endings.areCommitsHeld()) {
       endings.sendCommits(); // the groups free the keys only then
     }
     ready.forEach(claim -> batchOf(claim).follow(policy.timedOut()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.metrics.MetricName;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -79,6 +80,51 @@ final class RoundCostTest extends Scenario {
     assertTrue(entries >= ROUNDS && entries <= entriesMax * ROUNDS, cost);
     assertTrue(messages <= messagesMax * ROUNDS, cost);
     assertTrue(syncs <= syncsMax * ROUNDS, cost);
+  }
+
+  @Test
+  void theCommitsOfASharedConnectionShareTheEntriesOfItsNextTransaction() {
+    start(1, 6, config -> config.with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20));
+    SimClient client = pipelining();
+    rounds(client, "SET k%d v");
+    long entries = 0;
+    world.nodes().forEach(node -> delay(node, router(2), 50 * MILLI));
+    Supplier<String> last = msets(client, CALLERS / 2);
+    pass(20 * MILLI);
+    // Commands that arrive during a run show that several callers share the connection.
+    msets(client, CALLERS / 2);
+    for (int round = 0; round <= ROUNDS; round++) {
+      for (long end = world.time() + 10 * SECOND; last.get() == null; pass(MILLI / 10)) {
+        assertTrue(world.time() < end, "no reply");
+      }
+      assertEquals("+OK", last.get());
+      entries = round == 0 ? -total(MetricName.PROPOSALS) : entries;
+      pass(MILLI);
+      last = msets(client, round == 0 ? CALLERS / 2 : CALLERS);
+    }
+    entries += total(MetricName.PROPOSALS);
+    assertTrue(entries <= 7 * ROUNDS, entries + " entries");
+
+    pass(100 * MILLI);
+    assertEquals("+OK", last.get());
+    for (int group = 1; group <= 6; group++) {
+      assertTrue(isUnlocked(group), "the last commit has not reached group " + group);
+    }
+  }
+
+  /** Sends so many MSETs, and returns the reply to the last. */
+  private Supplier<String> msets(SimClient client, int count) {
+    String line =
+        IntStream.range(0, count)
+            .mapToObj(i -> "MSET a" + i + " v b" + i + " v")
+            .collect(Collectors.joining("; "));
+    return send(client, router(2), line).getLast();
+  }
+
+  private boolean isUnlocked(int group) {
+    return leader(group).core().lanes().of(group).replicas().find(group).machine()
+            instanceof KeyspaceStateMachine machine
+        && machine.transactions().locks().isIdle();
   }
 
   @Test

@@ -258,7 +258,7 @@ public final class FakeCluster implements AutoCloseable {
       }
       List<ReplicaStatus> replicas = new ArrayList<>();
       groups.forEach((group, state) -> replicas.add(FakeStatus.of(group, id, state.leader, nodes)));
-      new NodeStatus(id, 1_500, 4_096, 1, data.getOrDefault(id, DATA), replicas)
+      new NodeStatus(id, 1_500, 4_096, 1, data.getOrDefault(id, DATA), replicas, List.of())
           .frames(request.id(), ByteBufAllocator.DEFAULT, from::send);
     }
 

@@ -53,6 +53,7 @@ public final class FakeStatus {
         11,
         1_100,
         checksums,
-        followers);
+        followers,
+        List.of());
   }
 }

@@ -36,17 +36,6 @@ public record MembershipSettings(
         config.get(MembershipConfig.GONE_TIMEOUT));
   }
 
-  /**
-   * The longest that a process of {@code others} other members takes to see one dead whose machine
-   * closes its connections: its turn to be probed comes, the probe and the one of a helper fail at
-   * the second of four tries, then its time as a suspect passes.
-   */
-  public long killedSeenDeadWithin(int others) {
-    long turn = (long) probeInterval * others;
-    long tries = 2L * (probeTimeout / PendingRequests.TRIES);
-    return turn + tries + goneTimeout + goneTimeout / 2;
-  }
-
   /** The shortest that a member which is silent, but connected, stays a suspect at most. */
   public long silentSeenDeadAfter() {
     return 2L * probeTimeout + failureTimeout;

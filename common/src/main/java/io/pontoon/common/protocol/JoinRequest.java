@@ -21,9 +21,4 @@ public record JoinRequest(String host, int port, ClientPorts clients, String zon
       throw new IllegalArgumentException("not a port: " + port);
     }
   }
-
-  /** Of a node with one lane; {@code clientPort} 0: it takes no clients. */
-  public JoinRequest(String host, int port, int clientPort, String zone, long clusterId) {
-    this(host, port, new ClientPorts(clientPort, 1), zone, clusterId);
-  }
 }

@@ -52,17 +52,6 @@ public record NodeStatus(
     return new NodeStatus(node, ageMillis, walBytes, walFiles, data, List.of(), progress, sums);
   }
 
-  /** Of a node that knows of no progress. */
-  public NodeStatus(
-      int node,
-      int ageMillis,
-      long walBytes,
-      int walFiles,
-      NodeData data,
-      List<ReplicaStatus> replicas) {
-    this(node, ageMillis, walBytes, walFiles, data, replicas, List.of());
-  }
-
   /**
    * What a router asks.
    *

@@ -76,46 +76,4 @@ public record ReplicaStatus(
     followers = List.copyOf(followers);
     copies = List.copyOf(copies);
   }
-
-  /** Of a replica that copies no slot. */
-  public ReplicaStatus(
-      int group,
-      int replica,
-      Role role,
-      long term,
-      int leader,
-      String config,
-      long first,
-      long last,
-      long commit,
-      long applied,
-      long snapshotIndex,
-      long snapshotBytes,
-      long logBytes,
-      long walBytes,
-      long keys,
-      long dataBytes,
-      List<Checksum> checksums,
-      List<Follower> followers) {
-    this(
-        group,
-        replica,
-        role,
-        term,
-        leader,
-        config,
-        first,
-        last,
-        commit,
-        applied,
-        snapshotIndex,
-        snapshotBytes,
-        logBytes,
-        walBytes,
-        keys,
-        dataBytes,
-        checksums,
-        followers,
-        List.of());
-  }
 }

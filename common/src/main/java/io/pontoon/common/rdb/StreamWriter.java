@@ -33,10 +33,6 @@ public final class StreamWriter {
 
   private long packs;
 
-  public StreamWriter(ValueWriter to) {
-    this(to, false);
-  }
-
   /** With {@code extended}, the caller writes the additional fields that Redis 8.8 expects. */
   public StreamWriter(ValueWriter to, boolean extended) {
     this(to, extended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_2);

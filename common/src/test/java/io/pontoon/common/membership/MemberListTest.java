@@ -129,7 +129,14 @@ class MemberListTest {
   @Test
   void theDefaultsFindAKilledNodeWithinTwoSecondsAndBearAPauseOfThree() {
     MembershipSettings node = MembershipSettings.of(NodeConfig.defaults());
-    assertTrue(node.killedSeenDeadWithin(3) <= 2_000, "of " + node.killedSeenDeadWithin(3) + " ms");
+    // A killed member's turn to be probed comes, the probe and that of a helper fail at the second
+    // of four tries, and then its time as a suspect passes.
+    long seenDead =
+        3L * node.probeInterval()
+            + 2L * (node.probeTimeout() / PendingRequests.TRIES)
+            + node.goneTimeout()
+            + node.goneTimeout() / 2;
+    assertTrue(seenDead <= 2_000, "of " + seenDead + " ms");
     assertTrue(node.silentSeenDeadAfter() - node.probeTimeout() > 3_000 + node.probeInterval());
     assertEquals(node, MembershipSettings.of(RouterConfig.defaults()));
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.topology.ClientPorts;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,8 @@ class JoinRequestTest {
 
   private static void assertRefused(String host, int port, int clientPort) {
     assertThrows(
-        IllegalArgumentException.class, () -> new JoinRequest(host, port, clientPort, "", 0));
+        IllegalArgumentException.class,
+        () -> new JoinRequest(host, port, new ClientPorts(clientPort, 1), "", 0));
   }
 
   @Test

@@ -42,7 +42,8 @@ class NodeStatusTest {
             ? List.of(
                 new ReplicaStatus.Follower(1, 2, true, false, "replicate", 99),
                 new ReplicaStatus.Follower(4, 0, false, true, "snapshot", 0))
-            : List.of());
+            : List.of(),
+        List.of());
   }
 
   private static NodeStatus status(int groups) {
@@ -51,7 +52,7 @@ class NodeStatusTest {
       replicas.add(replica(group));
     }
     return new NodeStatus(
-        5, 1_234, 1L << 40, 17, new NodeData(1, 2, 3, 4, 5, Long.MAX_VALUE), replicas);
+        5, 1_234, 1L << 40, 17, new NodeData(1, 2, 3, 4, 5, Long.MAX_VALUE), replicas, List.of());
   }
 
   private static List<ByteBuf> frames(NodeStatus status, long request) {

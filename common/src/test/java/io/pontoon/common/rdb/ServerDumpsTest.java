@@ -191,7 +191,7 @@ class ServerDumpsTest {
     value.endField(5);
     writeKey(to, 'h', value);
 
-    StreamWriter stream = new StreamWriter(value);
+    StreamWriter stream = new StreamWriter(value, false);
     stream.entry(1, 1, 2);
     stream.add(field, 0, 1);
     stream.add(BOUNDARY.getBytes(ISO_8859_1), 0, BOUNDARY.length());

@@ -314,9 +314,4 @@ public final class SlotCopy implements KeyChangeListener {
   public long bytes() {
     return bytes;
   }
-
-  /** Keys, and pages of large values, that the destination does not have yet, about. */
-  public long left() {
-    return arrived ? 0 : allNamed ? todo.size() : slots.keyspace().walk().slotEntries(move.slot());
-  }
 }

@@ -54,27 +54,6 @@ public record PlacementLimits(
     }
   }
 
-  /** Without a limit on the slot moves of a node. */
-  public PlacementLimits(
-      long deadAfterMillis,
-      int replicaMoves,
-      int replicaMovesPerNode,
-      int leadMoves,
-      int slotMoves,
-      int slotMovesPerGroup,
-      long removeAfterMillis) {
-    this(
-        deadAfterMillis,
-        replicaMoves,
-        replicaMovesPerNode,
-        leadMoves,
-        slotMoves,
-        slotMovesPerGroup,
-        removeAfterMillis,
-        UNLIMITED,
-        Thresholds.DEFAULT);
-  }
-
   /** These limits, with no more than {@code most} concurrent slot moves in the cluster. */
   public PlacementLimits withSlotMovesAtMost(int most) {
     return new PlacementLimits(

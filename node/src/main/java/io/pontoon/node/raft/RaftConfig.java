@@ -49,37 +49,6 @@ public record RaftConfig(
     long batchNanos,
     long seed) {
 
-  /** Without hibernation and batching. */
-  public RaftConfig(
-      int self,
-      int electionTicks,
-      int heartbeatTicks,
-      int appendBytesMax,
-      int inflightMax,
-      long inflightBytesMax,
-      long logBytesMax,
-      int readsMax,
-      long leaseNanos,
-      long promiseNanos,
-      boolean preferred,
-      long seed) {
-    this(
-        self,
-        electionTicks,
-        heartbeatTicks,
-        appendBytesMax,
-        inflightMax,
-        inflightBytesMax,
-        logBytesMax,
-        readsMax,
-        leaseNanos,
-        promiseNanos,
-        preferred,
-        0,
-        0,
-        seed);
-  }
-
   public RaftConfig {
     require(self > 0, "self must be above 0");
     require(

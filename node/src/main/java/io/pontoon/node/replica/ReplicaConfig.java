@@ -30,28 +30,4 @@ public record ReplicaConfig(
     long snapshotAfterMillis,
     int sessionMax,
     long sessionExpiryMillis,
-    long checksumEveryMillis) {
-  /** With snapshots by size only. */
-  public ReplicaConfig(
-      int entryBytes,
-      int entryBytesMax,
-      int underWayMax,
-      int waitingBytesMax,
-      long tailBytes,
-      long snapshotAfterBytes,
-      int sessionMax,
-      long sessionExpiryMillis,
-      long checksumEveryMillis) {
-    this(
-        entryBytes,
-        entryBytesMax,
-        underWayMax,
-        waitingBytesMax,
-        tailBytes,
-        snapshotAfterBytes,
-        0,
-        sessionMax,
-        sessionExpiryMillis,
-        checksumEveryMillis);
-  }
-}
+    long checksumEveryMillis) {}

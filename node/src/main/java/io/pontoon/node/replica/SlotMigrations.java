@@ -145,15 +145,6 @@ public final class SlotMigrations implements KeyChangeListener {
     return !giving.isEmpty() && giving.containsKey(slot);
   }
 
-  /** Keys still to be copied, over all slots that are being given away; for status reports. */
-  public long left() {
-    long left = 0;
-    for (Giving each : giving.values()) {
-      left += each.copy.left();
-    }
-    return left;
-  }
-
   /** The slots that this leader is copying; for status reports. */
   public List<ReplicaStatus.Copy> copies() {
     if (!replica.leads()) {

@@ -40,31 +40,4 @@ public record NodePorts(
   public NodePorts {
     loops = List.copyOf(loops);
   }
-
-  /** On a machine whose memory is not known, with the controller on the files' thread. */
-  public NodePorts(
-      Clock clock,
-      Randomness randomness,
-      Disk disk,
-      PeerNetwork network,
-      ByteBufAllocator allocator,
-      List<Scheduler> loops,
-      Scheduler files,
-      WalDriver log,
-      StartupWorkers workers,
-      Membership.Factory membership) {
-    this(
-        clock,
-        randomness,
-        disk,
-        network,
-        allocator,
-        loops,
-        files,
-        files,
-        log,
-        workers,
-        membership,
-        0);
-  }
 }

@@ -557,11 +557,6 @@ public final class Keyspace implements AutoCloseable {
     use.clock(now);
   }
 
-  /** Entries of the fullest table. Reads all of them: for tests. */
-  int largestTable() {
-    return index.walk().largestTable();
-  }
-
   /**
    * What the keyspace holds, in 128 bits. Reads everything: for tests and tools. A running node
    * goes by a {@link Views#digestWalk}.

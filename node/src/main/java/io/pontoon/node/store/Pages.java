@@ -112,10 +112,6 @@ public final class Pages {
     writer.put(ValueType.PAGE, part(slot), name, 0, NAME, bytes, 0, length, Keyspace.NO_EXPIRY);
   }
 
-  void remove(int slot, long id, int page) {
-    writer.remove(find(slot, id, page));
-  }
-
   /** Makes an entry for a value that no key holds yet; returns its handle. */
   long draft(int slot, long chance, byte[] value) {
     long id = freeId(slot, chance);

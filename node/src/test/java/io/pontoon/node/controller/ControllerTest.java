@@ -29,7 +29,16 @@ class ControllerTest {
   private final Controller controller =
       new Controller(
           1,
-          new PlacementLimits(10_000, 16, 2, 8, 32, 4, 10_000),
+          new PlacementLimits(
+              10_000,
+              16,
+              2,
+              8,
+              32,
+              4,
+              10_000,
+              PlacementLimits.UNLIMITED,
+              PlacementLimits.Thresholds.DEFAULT),
           new Clock() {
             @Override
             public long monotonicNanos() {

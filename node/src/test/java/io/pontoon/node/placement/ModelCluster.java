@@ -27,7 +27,17 @@ final class ModelCluster implements Liveness, Load {
   private static final int VIRTUAL_NODES = 10;
 
   ClusterMap map;
-  PlacementLimits placementLimits = new PlacementLimits(60_000, 16, 2, 8, 32, 4, 10_000);
+  PlacementLimits placementLimits =
+      new PlacementLimits(
+          60_000,
+          16,
+          2,
+          8,
+          32,
+          4,
+          10_000,
+          PlacementLimits.UNLIMITED,
+          PlacementLimits.Thresholds.DEFAULT);
   final TreeMap<Integer, Long> dead = new TreeMap<>();
   final TreeMap<Integer, Long> empty = new TreeMap<>();
   final TreeMap<Integer, Long> bytes = new TreeMap<>();
@@ -134,7 +144,17 @@ final class ModelCluster implements Liveness, Load {
     }
     ModelCluster cluster = new ModelCluster(nodes(words.toString()), all, replication);
     PlacementLimits usual = cluster.placementLimits;
-    cluster.placementLimits = new PlacementLimits(60_000, 10_000, 100, 10_000, 32, 4, 10_000);
+    cluster.placementLimits =
+        new PlacementLimits(
+            60_000,
+            10_000,
+            100,
+            10_000,
+            32,
+            4,
+            10_000,
+            PlacementLimits.UNLIMITED,
+            PlacementLimits.Thresholds.DEFAULT);
     cluster.settle();
     cluster.placementLimits = usual;
     cluster.forget();

@@ -65,7 +65,15 @@ class PlannerPropertyTest {
     cluster.rebalance(random.nextInt(4) == 0);
     cluster.placementLimits =
         new PlacementLimits(
-            60_000, 1 + random.nextInt(20), 2, 1 + random.nextInt(9), 2000, 500, 10_000);
+            60_000,
+            1 + random.nextInt(20),
+            2,
+            1 + random.nextInt(9),
+            2000,
+            500,
+            10_000,
+            PlacementLimits.UNLIMITED,
+            PlacementLimits.Thresholds.DEFAULT);
     for (int i = 0; i < 10; i++) {
       anything(random, cluster);
       cluster.step();

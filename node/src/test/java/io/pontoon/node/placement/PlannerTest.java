@@ -250,7 +250,17 @@ class PlannerTest {
     @Test
     void whatWaitsForADeadNodeHoldsNobodyUp() {
       ModelCluster cluster = ModelCluster.even(6, 1, 30, 3);
-      cluster.placementLimits = new PlacementLimits(60_000, 2, 2, 8, 32, 4, 10_000);
+      cluster.placementLimits =
+          new PlacementLimits(
+              60_000,
+              2,
+              2,
+              8,
+              32,
+              4,
+              10_000,
+              PlacementLimits.UNLIMITED,
+              PlacementLimits.Thresholds.DEFAULT);
       cluster.join(7, "a");
       assertEquals(2, cluster.step());
       cluster.dead.put(7, NOT_YET);
@@ -295,7 +305,17 @@ class PlannerTest {
     @Test
     void untilAllAreWhereTheRingWantsThem() {
       ModelCluster cluster = afterANewGroup();
-      cluster.placementLimits = new PlacementLimits(60_000, 16, 2, 8, 400, 200, 10_000);
+      cluster.placementLimits =
+          new PlacementLimits(
+              60_000,
+              16,
+              2,
+              8,
+              400,
+              200,
+              10_000,
+              PlacementLimits.UNLIMITED,
+              PlacementLimits.Thresholds.DEFAULT);
       cluster.settle();
       assertEquals(cluster.map.slots().count(3), cluster.count(Depart.class));
       assertEquals(List.of(), cluster.plan());
@@ -328,7 +348,17 @@ class PlannerTest {
     void aGroupIsForgottenWhenItHasBeenEmptyForLongEnough() {
       ModelCluster cluster = ModelCluster.of("z z z", 3, "1 2 3", "1 2 3", "2 3 1");
       cluster.rebalance(true);
-      cluster.placementLimits = new PlacementLimits(60_000, 16, 2, 8, 400, 400, 10_000);
+      cluster.placementLimits =
+          new PlacementLimits(
+              60_000,
+              16,
+              2,
+              8,
+              400,
+              400,
+              10_000,
+              PlacementLimits.UNLIMITED,
+              PlacementLimits.Thresholds.DEFAULT);
       cluster.map = MapChange.apply(cluster.map, new MapChange.Weigh(1, 0));
       cluster.empty.put(1, 20_000L); // what is heard may be older than the map
       while (cluster.map.slots().count(1) > 0) {

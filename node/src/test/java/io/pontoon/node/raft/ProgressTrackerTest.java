@@ -112,6 +112,6 @@ final class ProgressTrackerTest {
   }
 
   private static RaftConfig settings() {
-    return new RaftConfig(1, 10, 2, 100, 4, 400, 1_000, 10, 0, 0, false, 1);
+    return new RaftConfig(1, 10, 2, 100, 4, 400, 1_000, 10, 0, 0, false, 0, 0, 1);
   }
 }

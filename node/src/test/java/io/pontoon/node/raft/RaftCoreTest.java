@@ -28,6 +28,8 @@ final class RaftCoreTest {
             leaseMillis * MILLI,
             leaseMillis * MILLI,
             false,
+            0,
+            0,
             7),
         restoredState);
   }

@@ -33,7 +33,8 @@ final class StoredEntriesTest {
   }
 
   private static RaftCore core(int self, Ready.Snapshot snapshot, List<Entry> log) {
-    RaftConfig config = new RaftConfig(self, 10, 2, 500, 4, 2_000, 1 << 20, 10, 0, 0, false, self);
+    RaftConfig config =
+        new RaftConfig(self, 10, 2, 500, 4, 2_000, 1 << 20, 10, 0, 0, false, 0, 0, self);
     return new RaftCore(config, RestoredState.of(new HardState(5, 0), snapshot, log));
   }
 

@@ -93,7 +93,7 @@ public final class ReadWorld implements AutoCloseable {
       WalGroup found =
           new WalGroup(1, hardState.term(), hardState.votedFor(), 0, 0, new byte[0], 0, 0, entries);
       ReplicaConfig config =
-          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 100, 3_600_000, 0);
+          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
       RaftConfig raft =
           new RaftConfig(
               id,
@@ -107,6 +107,8 @@ public final class ReadWorld implements AutoCloseable {
               lease,
               100 * MILLI,
               false,
+              0,
+              0,
               id * 1_000L + lives++);
       KeyspaceStateMachine machine =
           new KeyspaceStateMachine(

@@ -58,9 +58,9 @@ class ReplicaBoundsTest {
   void elect() throws IOException {
     GroupInfo info = new GroupInfo(1, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
     ReplicaConfig config =
-        new ReplicaConfig(1_000, 100_000, 2, WAITING_MAX, 1 << 20, 1 << 20, 100, 3_600_000, 0);
+        new ReplicaConfig(1_000, 100_000, 2, WAITING_MAX, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
     RaftConfig raft =
-        new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 1);
+        new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);
     replica =
         new ReplicaFactory(SnapshotStore.open(new SimDisk(), 7), config)
             .begin(info, host, raft, machine, () -> 1);

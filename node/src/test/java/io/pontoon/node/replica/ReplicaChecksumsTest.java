@@ -47,7 +47,7 @@ class ReplicaChecksumsTest {
                   return null;
                 });
     return new ReplicaChecksums(
-        null, new ReplicaConfig(1, 1, 1, 1, 1, 1, 1, 1, every), host, machine);
+        null, new ReplicaConfig(1, 1, 1, 1, 1, 1, 0, 1, 1, every), host, machine);
   }
 
   @AfterEach

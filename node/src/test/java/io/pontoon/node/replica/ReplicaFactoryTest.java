@@ -30,7 +30,7 @@ class ReplicaFactoryTest {
   private static final GroupInfo INFO =
       new GroupInfo(GroupInfo.META, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
   private static final ReplicaConfig CONFIG =
-      new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 10, 1000, 0);
+      new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 0, 10, 1000, 0);
 
   private SnapshotStore snapshots;
   private final Told told = new Told();
@@ -147,7 +147,7 @@ class ReplicaFactoryTest {
   private Replica open(WalGroup log, int self) throws IOException {
     RaftConfig raft =
         new RaftConfig(
-            self, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000_000, 2_000_000, false, 1);
+            self, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000_000, 2_000_000, false, 0, 0, 1);
     ReplicaFactory factory = new ReplicaFactory(snapshots, CONFIG);
     ReplicaRecovery read =
         factory.recover(

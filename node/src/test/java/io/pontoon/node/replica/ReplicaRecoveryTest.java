@@ -185,7 +185,7 @@ class ReplicaRecoveryTest {
   }
 
   private static ReplicaConfig config(long tailBytes) {
-    return new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, tailBytes, 1 << 20, 10, 1000, 0);
+    return new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, tailBytes, 1 << 20, 0, 10, 1000, 0);
   }
 
   @Test

@@ -82,9 +82,9 @@ final class SlotWorld implements AutoCloseable {
       this.follower = machine(id * 1_000);
       GroupInfo info = map.group(id);
       ReplicaConfig config =
-          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 100, 3_600_000, 0);
+          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
       RaftConfig raft =
-          new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 1);
+          new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);
       try {
         replica =
             new ReplicaFactory(SnapshotStore.open(new SimDisk(), 7), config)

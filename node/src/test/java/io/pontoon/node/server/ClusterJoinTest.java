@@ -110,7 +110,9 @@ class ClusterJoinTest {
             null,
             null,
             null,
-            null);
+            null,
+            null,
+            0);
     CurrentMap maps =
         new CurrentMap(
             new NodeFiles(new SimDisk()),

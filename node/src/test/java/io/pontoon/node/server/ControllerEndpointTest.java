@@ -16,6 +16,7 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.JoinRequest;
 import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
@@ -143,7 +144,7 @@ class ControllerEndpointTest {
 
   @Test
   void aNewNodeIsToldTheMapAndTakenIn() {
-    Peer peer = join(3, 33, new JoinRequest("c", 7003, 6379, "z", 0));
+    Peer peer = join(3, 33, new JoinRequest("c", 7003, new ClientPorts(6379, 1), "z", 0));
     assertEquals(List.of(peer), told);
     assertEquals(List.of(new MapChange.Joined(3, "c", 7003, 6379, "z", 33)), requested);
     map = MapChange.applyAll(map, requested);
@@ -154,39 +155,40 @@ class ControllerEndpointTest {
   void aNodeOfAnotherClusterOfThisNameIsRefused() {
     refused(
         "its data directory belongs to another cluster of this name",
-        join(3, 33, new JoinRequest("c", 7003, 0, "", CLUSTER + 1)));
+        join(3, 33, new JoinRequest("c", 7003, new ClientPorts(0, 1), "", CLUSTER + 1)));
   }
 
   @Test
   void aNumberThatALivingNodeHasIsRefusedToAnotherOne() {
     refused(
         "node 2 already exists, at b:7002; give this one another node.id",
-        join(2, 23, new JoinRequest("c", 7003, 0, "", 0)));
+        join(2, 23, new JoinRequest("c", 7003, new ClientPorts(0, 1), "", 0)));
   }
 
   @Test
   void whoHasTheNumberOfADeadNodeMayTakeItsPlace() {
     dead.add(2);
-    join(2, 23, new JoinRequest("c", 7003, 0, "", 0));
+    join(2, 23, new JoinRequest("c", 7003, new ClientPorts(0, 1), "", 0));
     assertEquals(1, requested.size());
   }
 
   @Test
   void aNodeThatIsThereMayComeFromANewAddress() {
-    join(2, 22, new JoinRequest("c", 7003, 0, "", CLUSTER));
+    join(2, 22, new JoinRequest("c", 7003, new ClientPorts(0, 1), "", CLUSTER));
     assertEquals(1, requested.size());
   }
 
   @Test
   void anAddressThatIsAnothersIsRefused() {
     refused(
-        "its address a:7001 is that of node 1", join(3, 33, new JoinRequest("a", 7001, 0, "", 0)));
+        "its address a:7001 is that of node 1",
+        join(3, 33, new JoinRequest("a", 7001, new ClientPorts(0, 1), "", 0)));
   }
 
   @Test
   void whoKnowsNoClusterYetSaysNothing() {
     map = Bootstrap.nothing("bridge");
-    Peer peer = join(3, 33, new JoinRequest("c", 7003, 0, "", 0));
+    Peer peer = join(3, 33, new JoinRequest("c", 7003, new ClientPorts(0, 1), "", 0));
     assertEquals(List.of(), peer.sent);
     assertEquals(List.of(), requested);
   }

@@ -140,6 +140,7 @@ public final class HandTurnedNode implements Clock {
             .with(NodeConfig.CLUSTER_SHARDS, groups)
             .with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10)
             .with(NodeConfig.WAL_MAX_RECORD_BYTES, 1L << 20);
+    Loop files = loop();
     core =
         new NodeCore(
             config,
@@ -150,10 +151,12 @@ public final class HandTurnedNode implements Clock {
                 new LocalNetwork(HEAP),
                 HEAP,
                 laneLoops,
-                loop(),
+                files,
+                files,
                 new LogOnRequest(loop()),
                 StartupWorkers.ALONE,
-                setup -> new Alone()));
+                setup -> new Alone(),
+                0));
     core.start();
     while (!leadsAll()) {
       pass(10);

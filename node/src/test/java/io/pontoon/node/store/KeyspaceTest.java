@@ -71,7 +71,8 @@ class KeyspaceTest {
     int slot = Slots.plain(bytes("{one}"));
     assertEquals(count, keyspace.walk().slotSize(slot));
     assertTrue(
-        keyspace.largestTable() <= BucketTable.SPLIT_AT, "a table of " + keyspace.largestTable());
+        keyspace.index().walk().largestTable() <= BucketTable.SPLIT_AT,
+        "a table of " + keyspace.index().walk().largestTable());
     for (int i = 0; i < count; i += 997) {
       assertEquals("v" + i, new String(value(keyspace, "{one}" + i), StandardCharsets.ISO_8859_1));
     }

@@ -2,20 +2,11 @@ package io.pontoon.ops.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 
 /** Commands as RESP has them, one after another in one array. */
 public final class CommandBytes {
   private byte[] bytes = new byte[256];
   private int length;
-
-  /** One command alone, in an instance that is used again and again. */
-  public static CommandBytes of(CommandBytes into, List<byte[]> words) {
-    into.clear();
-    into.begin(words.size());
-    words.forEach(into::add);
-    return into;
-  }
 
   public static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
@@ -69,13 +60,6 @@ public final class CommandBytes {
   private void endLine() {
     bytes[length++] = '\r';
     bytes[length++] = '\n';
-  }
-
-  /** Adds what another has gathered. */
-  public void addAll(CommandBytes other) {
-    reserve(other.length);
-    System.arraycopy(other.bytes, 0, bytes, length, other.length);
-    length += other.length;
   }
 
   private void reserve(int more) {

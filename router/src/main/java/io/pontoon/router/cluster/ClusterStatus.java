@@ -79,10 +79,5 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
    * @param silence why it did not, in a few words; empty when it did
    * @param connected whether there was a connection
    */
-  public record Answer(NodeInfo node, NodeStatus status, String silence, boolean connected) {
-    /** For a node with a connection. */
-    public Answer(NodeInfo node, NodeStatus status, String silence) {
-      this(node, status, silence, true);
-    }
-  }
+  public record Answer(NodeInfo node, NodeStatus status, String silence, boolean connected) {}
 }

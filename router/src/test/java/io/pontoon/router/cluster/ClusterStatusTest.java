@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ClusterStatusTest {
   private static ClusterStatus.Answer answer(int node, NodeProgress... known) {
     NodeStatus status = new NodeStatus(node, 0, 0, 0, NodeData.NONE, List.of(), List.of(known));
-    return new ClusterStatus.Answer(new NodeInfo(node, "host", 7000 + node, ""), status, "");
+    return new ClusterStatus.Answer(new NodeInfo(node, "host", 7000 + node, ""), status, "", true);
   }
 
   @Test

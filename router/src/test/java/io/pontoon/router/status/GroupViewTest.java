@@ -48,8 +48,10 @@ class GroupViewTest {
                   NodeData.NONE,
                   List.of(
                       FakeStatus.of(0, node.id(), 1, NODES),
-                      FakeStatus.of(1, node.id(), 1, NODES, checksums[i])));
-      answers.add(new ClusterStatus.Answer(node, status, status == null ? "no connection" : ""));
+                      FakeStatus.of(1, node.id(), 1, NODES, checksums[i])),
+                  List.of());
+      answers.add(
+          new ClusterStatus.Answer(node, status, status == null ? "no connection" : "", true));
     }
     return new ClusterStatus(MAP, answers);
   }
@@ -135,14 +137,21 @@ class GroupViewTest {
             0,
             0,
             List.of(),
+            List.of(),
             List.of());
     List<ClusterStatus.Answer> answers =
         List.of(
-            new ClusterStatus.Answer(NODES.get(0), null, "no connection"),
+            new ClusterStatus.Answer(NODES.get(0), null, "no connection", true),
             new ClusterStatus.Answer(
-                NODES.get(1), new NodeStatus(2, 0, 0, 1, NodeData.NONE, List.of(old)), ""),
+                NODES.get(1),
+                new NodeStatus(2, 0, 0, 1, NodeData.NONE, List.of(old), List.of()),
+                "",
+                true),
             new ClusterStatus.Answer(
-                NODES.get(2), new NodeStatus(3, 0, 0, 1, NodeData.NONE, List.of(late)), ""));
+                NODES.get(2),
+                new NodeStatus(3, 0, 0, 1, NodeData.NONE, List.of(late), List.of()),
+                "",
+                true));
     GroupView group = GroupView.of(new ClusterStatus(MAP, answers)).get(1);
     assertEquals(3, group.leader().node());
     assertEquals(120, group.last());

@@ -279,6 +279,7 @@ public final class SimNode extends SimProcess {
       loops.add(lanes.get(i));
     }
     log = new Log(processRun.thread("log"));
+    SimThread files = processRun.thread("files");
     NodePorts ports =
         new NodePorts(
             processRun.clock(),
@@ -287,10 +288,12 @@ public final class SimNode extends SimProcess {
             world.network().of(processRun, lanes),
             processRun.buffers(),
             loops,
-            processRun.thread("files"),
+            files,
+            files,
             log,
             StartupWorkers.ALONE,
-            setup -> join(setup, processRun));
+            setup -> join(setup, processRun),
+            0);
     // As a process's main thread does, while its lanes wait.
     main = processRun.thread("main");
     main.execute(() -> open(ports));

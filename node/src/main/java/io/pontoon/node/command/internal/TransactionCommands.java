@@ -82,11 +82,6 @@ public final class TransactionCommands {
     runAll(x);
   }
 
-  /** Which argument is the first command. */
-  int firstCommand(Args args) {
-    return compound.firstCommand(args);
-  }
-
   /**
    * Carries out all commands that this one holds, each answered into an array. Returns the first
    * error among the replies, without its sign; null when there is none.

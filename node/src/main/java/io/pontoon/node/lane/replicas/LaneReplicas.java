@@ -24,7 +24,6 @@ public final class LaneReplicas {
   private long[] used = new long[16];
 
   private long usedBytes;
-  private long settled;
   private IntPredicate elsewhere = group -> false;
 
   public void add(Replica replica) {
@@ -120,7 +119,6 @@ public final class LaneReplicas {
 
   /** The replica has done its work: updates whether it hibernates and how much memory it uses. */
   public void settle(Replica replica) {
-    settled++;
     count(replica, replica.machine().usedBytes());
     if (replica.isAsleep() != awakeAt[replica.group()] < 0) {
       if (replica.isAsleep()) {
@@ -144,11 +142,6 @@ public final class LaneReplicas {
     awake[awakeCount] = null;
     awakeAt[last.group()] = at;
     awakeAt[group] = -1;
-  }
-
-  /** Changes whenever a replica has done some work. */
-  long settled() {
-    return settled;
   }
 
   /** How many replicas do not hibernate. */

@@ -54,8 +54,4 @@ public final class LeaderBroadcast {
   public boolean leadsAny(int node) {
     return byGroup.values().stream().anyMatch(group -> group.leader() == node);
   }
-
-  public Map<Integer, LeaderInfo> all() {
-    return Map.copyOf(byGroup);
-  }
 }

@@ -25,7 +25,25 @@ class FollowerHealthTest {
 
   private static ReplicaStatus replica(Role role, Follower... followers) {
     return new ReplicaStatus(
-        1, 1, role, 1, 1, "", 1, LAST, LAST, LAST, 0, 0, 0, 0, 0, 0, List.of(), List.of(followers));
+        1,
+        1,
+        role,
+        1,
+        1,
+        "",
+        1,
+        LAST,
+        LAST,
+        LAST,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(followers),
+        List.of());
   }
 
   /** Degraded and critical groups among one replica's. */

@@ -50,7 +50,7 @@ class ControllerCommandsTest {
 
   @Test
   void aNodeWithoutAConnectionCountsAsDead() {
-    NodeStatus said = new NodeStatus(1, 40, 0, 0, NodeData.NONE, List.of());
+    NodeStatus said = new NodeStatus(1, 40, 0, 0, NodeData.NONE, List.of(), List.of());
     NodeHealth nodeHealth =
         new ProbedHealth(
             new ClusterStatus(

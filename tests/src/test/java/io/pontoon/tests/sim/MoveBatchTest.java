@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.metrics.MetricName;
+import io.pontoon.node.replica.batch.Sessions;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
@@ -35,7 +37,7 @@ final class MoveBatchTest extends Scenario {
     SimClient client = client();
     client.depth(Integer.MAX_VALUE);
     return send(
-        client, router(2), String.join("; ", Collections.nCopies(count, move)) + "; " + behind);
+        client, router(1), String.join("; ", Collections.nCopies(count, move)) + "; " + behind);
   }
 
   private void assertElementsInOrder(List<Supplier<String>> replies, int count) {
@@ -100,7 +102,7 @@ final class MoveBatchTest extends Scenario {
   void eachElementMovesOnceWhenTheLeaderDies(long afterMillis) {
     startWith(200);
     SimNode leader = leader(1);
-    delay(leader, router(2), 20 * MILLI);
+    delay(leader, router(1), 20 * MILLI);
     List<Supplier<String>> replies = moves(150, "0", "LLEN " + source);
     pass(afterMillis * MILLI);
     leader.die(SimProcess.End.KILLED);
@@ -109,10 +111,45 @@ final class MoveBatchTest extends Scenario {
     assertEquals(":50", last(replies));
   }
 
+  /** The router fetches a long reply after it has received the short ones behind it. */
+  @Test
+  void aLongElementKeepsItsPlace() {
+    start(1, config -> config.with(NodeConfig.MEMORY_MAX, 1L << 30));
+    source = key(1);
+    target = key(1);
+    check("LPUSH " + source + " " + "x".repeat(20_000) + " e1 e2", ":3");
+    // An unconfirmed reply leaves the group so little room that the first element is a long reply.
+    String filler = key(1);
+    long size = Sessions.REPLY_BYTES_MAX - 10_000;
+    check("SETRANGE " + filler + " " + (size - 1) + " x", ":" + size);
+    delay(leader(1), router(2), 60 * SECOND);
+    ask(router(2), "GETDEL " + filler, null);
+    pass(SECOND / 2);
+    List<Supplier<String>> replies = moves(3, "0", "PING");
+
+    assertEquals("+PONG", last(replies));
+    assertTrue(replies.getFirst().get().startsWith("$xxx"));
+    assertEquals("$e1", replies.get(1).get());
+    assertEquals("$e2", replies.get(2).get());
+  }
+
+  @Test
+  void aRouterThatStopsAnswersEveryMoveThatItHasExecuted() {
+    startWith(4_000);
+    List<Supplier<String>> replies = moves(4_000, "0", "PING");
+    await("the first element", () -> replies.getFirst().get() != null);
+    router(1).stop();
+    last(replies);
+
+    long answered = replies.stream().filter(reply -> reply.get().startsWith("$")).count();
+    assertTrue(answered < 4_000, "the pipeline has ended before the router");
+    check("LLEN " + target, ":" + answered);
+  }
+
   @Test
   void theOrderHoldsWhenTheTargetMovesToAnotherGroup() {
     startWith(40);
-    delay(router(2), leader(1), SECOND);
+    delay(router(1), leader(1), SECOND);
     List<Supplier<String>> replies = moves(30, "0", "LLEN " + target);
     move(target);
 

@@ -14,6 +14,7 @@ import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +25,17 @@ import org.jspecify.annotations.Nullable;
  * Pops are not batched, because their elements must be put back when the client leaves.
  */
 @NullMarked
-final class MoveBatch implements BlockedClient.Waiting, ReplySink {
+final class MoveBatch implements BlockedClient.Waiting {
   private static final int COMMANDS_MAX = 64;
 
   private final BlockingCommands blocking;
   private final Request request;
   private final ClientContext client;
   private final GroupLink link;
-  private final int count;
-  private final ArrayDeque<byte[]> replies = new ArrayDeque<>();
+
+  /** By position, since long replies arrive late; null for a command that has had no effect. */
+  private final byte[][] results;
+
   private int answered;
   private boolean ending;
   private @Nullable String endError;
@@ -42,7 +45,7 @@ final class MoveBatch implements BlockedClient.Waiting, ReplySink {
     this.request = own;
     this.client = own.client();
     this.link = link;
-    this.count = count;
+    this.results = new byte[count][];
   }
 
   /** Starts a command whose keys are in one group, if it begins a batch. Returns whether it has. */
@@ -60,7 +63,7 @@ final class MoveBatch implements BlockedClient.Waiting, ReplySink {
     return link != null;
   }
 
-  /** The copies bypass the gate, so nothing may have to charge, show or track each of them. */
+  /** Copies bypass the gate, and a router that stops may close before it dispatches them. */
   private static boolean mayBegin(Request request) {
     ClientContext client = request.client();
     RouterLoop loop = client.loop();
@@ -69,6 +72,7 @@ final class MoveBatch implements BlockedClient.Waiting, ReplySink {
         && client.replies().isNext(request.reply())
         && client.tracking() == null
         && client.numbers() == null
+        && !loop.isStopping()
         && !loop.admission().hasQuotas()
         && loop.clients().monitors().isEmpty()
         && loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
@@ -76,43 +80,48 @@ final class MoveBatch implements BlockedClient.Waiting, ReplySink {
 
   private void send() {
     client.blocked().await(this);
-    link.keepTogether(count * CommandCodec.sizeBound(request.args()));
-    for (int i = 0; i < count; i++) {
+    link.keepTogether(results.length * CommandCodec.sizeBound(request.args()));
+    for (int i = 0; i < results.length; i++) {
       int flags = CommandCodec.NO_WAIT | (i > 0 ? CommandCodec.FOLLOWS : 0);
-      if (request.session().submitInRun(link, request.spec(), request.args(), this, flags)
+      Move sink = new Move(this, i);
+      if (request.session().submitInRun(link, request.spec(), request.args(), sink, flags)
           != null) {
-        countReplies(count - i);
+        countReplies(results.length - i);
         return;
       }
     }
   }
 
-  @Override
-  public void onReply(byte[] from, int offset, int length) {
-    boolean found = !RunReply.isNotTried(from, offset, length) && !ReplyScan.isNil(from, offset);
-    take(found ? Arrays.copyOfRange(from, offset, offset + length) : null);
+  private record Move(MoveBatch batch, int index) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      boolean found = !RunReply.isNotTried(from, offset, length) && !ReplyScan.isNil(from, offset);
+      batch.take(index, found ? Arrays.copyOfRange(from, offset, offset + length) : null);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      batch.take(index, failure.is(Failure.Kind.SLOTS_MOVED) ? null : failure.reply());
+    }
   }
 
-  @Override
-  public void onError(Failure failure) {
-    take(failure.is(Failure.Kind.SLOTS_MOVED) ? null : failure.reply());
-  }
-
-  private void take(byte @Nullable [] reply) {
+  private void take(int index, byte @Nullable [] reply) {
     request.session().answered();
     request.session().settled(link.group());
     if (reply != null) {
-      replies.add(reply);
+      results[index] = reply;
     }
     countReplies(1);
   }
 
   private void countReplies(int more) {
     answered += more;
-    if (answered < count) {
+    if (answered < results.length) {
       return;
     }
-    client.blocked().foundNothing(replies.size() < count);
+    ArrayDeque<byte[]> replies = new ArrayDeque<>();
+    Arrays.stream(results).filter(Objects::nonNull).forEach(replies::add);
+    client.blocked().foundNothing(replies.size() < results.length);
     byte[] first = replies.poll();
     if (first != null) {
       client.blocked().executedAhead(replies);

@@ -37,10 +37,6 @@ public final class RdbWriter {
   private final RdbTarget server;
   private final Set<TargetSpecific> targetSpecific = EnumSet.noneOf(TargetSpecific.class);
 
-  public RdbWriter(Target to) {
-    this(to, RdbTarget.DEFAULT);
-  }
-
   public RdbWriter(Target to, RdbTarget server) {
     this.to = to;
     this.server = server;

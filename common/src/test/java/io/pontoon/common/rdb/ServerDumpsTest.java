@@ -172,7 +172,7 @@ class ServerDumpsTest {
 
   @Test
   void aDumpForNoTargetSaysWhoCannotLoadIt() {
-    RdbWriter to = new RdbWriter((_, _, _) -> {});
+    RdbWriter to = new RdbWriter((_, _, _) -> {}, RdbTarget.DEFAULT);
     assertFalse(to.warnings().iterator().hasNext());
 
     writeTargetSpecificKeys(to);

@@ -9,6 +9,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.topology.GroupInfo;
@@ -80,7 +81,7 @@ class DataMigrationTest {
       for (int id : nodes) {
         survivors.add(node(id));
       }
-      RdbWriter to = new RdbWriter(dump::write);
+      RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
       survivors.export(survivors.plan(), to);
       to.end();
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.recover.RecoveryPlan;
@@ -48,7 +49,10 @@ class OfflineReplicaTest {
     for (SurvivingGroup group : plan.groups()) {
       OfflineReplica replica = replica(group.id());
       replica.commit(plan.transactions()::get);
-      keys += replica.export(plan.slots(group.id()), new RdbWriter((bytes, offset, count) -> {}));
+      keys +=
+          replica.export(
+              plan.slots(group.id()),
+              new RdbWriter((bytes, offset, count) -> {}, RdbTarget.DEFAULT));
     }
     return keys;
   }

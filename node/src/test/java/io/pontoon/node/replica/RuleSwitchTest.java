@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
@@ -279,7 +280,10 @@ class RuleSwitchTest {
     long keys = 0;
     for (int id = 1; id <= 2; id++) {
       replicas.get(id - 1).commit(plan.rules());
-      keys += replicas.get(id - 1).export(plan.slots(id), new RdbWriter((bytes, at, count) -> {}));
+      keys +=
+          replicas
+              .get(id - 1)
+              .export(plan.slots(id), new RdbWriter((bytes, at, count) -> {}, RdbTarget.DEFAULT));
     }
     assertEquals(1, keys);
   }

@@ -39,14 +39,6 @@ public final class FileImport {
     this.messages = new Messages(line -> {}, report);
   }
 
-  /** As {@link #run(Destination, ImportOptions, Consumer)}, silently and with default options. */
-  public void run(Destination target, boolean replaces) {
-    run(
-        target,
-        replaces ? ImportOptions.of(ImportOptions.Flag.REPLACE) : ImportOptions.of(),
-        line -> {});
-  }
-
   /**
    * Returns when all is done, or nothing was done for a reason that the report gives.
    *

@@ -22,7 +22,6 @@ import io.pontoon.router.transaction.TransactionCoordinator;
  */
 final class Resubmitter implements Rerouter, Submitter {
   private final CommandTable table;
-
   private final ClusterClient clusterClient;
   private final KeyGroups keyGroups = new KeyGroups();
   private final FanOut fanOut;

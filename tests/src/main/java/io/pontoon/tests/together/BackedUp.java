@@ -5,6 +5,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.node.replica.machine.SnapshotExport;
 import io.pontoon.node.server.directory.NodeFiles;
@@ -130,7 +131,7 @@ final class BackedUp implements SharedTask {
 
     private void read(BackupPart part) throws IOException {
       ByteArrayOutputStream dump = new ByteArrayOutputStream();
-      RdbWriter to = new RdbWriter(dump::write);
+      RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
       try (SnapshotReader snapshot = store.open(id(part))) {
         SnapshotExport.write(snapshot, part, to);
       }

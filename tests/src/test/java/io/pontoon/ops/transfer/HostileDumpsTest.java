@@ -149,7 +149,10 @@ class HostileDumpsTest {
       byte[] dump = damaged();
       try {
         new FileImport(Files.write(dir.resolve("dump"), dump), new TransferReport())
-            .run(new Destination(router, 1), true);
+            .run(
+                new Destination(router, 1),
+                ImportOptions.of(ImportOptions.Flag.REPLACE),
+                line -> {});
       } catch (RuntimeException refused) {
         assertTrue(
             refused.getCause() instanceof RdbException,

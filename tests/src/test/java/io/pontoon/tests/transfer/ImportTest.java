@@ -50,7 +50,7 @@ class ImportTest {
               + "compared: 8 keys, all alike\n",
           shown(report));
       TransferReport again = new TransferReport();
-      new FileImport(file, again).run(cluster, false);
+      new FileImport(file, again).run(cluster, ImportOptions.of(), line -> {});
       assertFalse(again.isWhole(), "keys that are there are left alone");
     }
   }

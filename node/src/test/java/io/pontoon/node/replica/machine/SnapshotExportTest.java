@@ -8,6 +8,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
@@ -75,7 +76,7 @@ class SnapshotExportTest {
     BackupPart part =
         new BackupPart(1, 1, 2, 3, 0, group.now, UNIX_AHEAD, slots.toByteArray(), new byte[0]);
     ByteArrayOutputStream dump = new ByteArrayOutputStream();
-    RdbWriter to = new RdbWriter(dump::write);
+    RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
     Told told = new Told();
     try (SnapshotReader snapshot = store.open(ID)) {
       long keys = SnapshotExport.write(snapshot, part, to, gathered);

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * Reads RESP replies as raw bytes, one whole reply at a time, and complains about whatever is none.
  */
-final class Replies {
+public final class Replies {
   private Replies() {}
 
   /** The bytes of the next reply. */
@@ -24,7 +24,7 @@ final class Replies {
   }
 
   /** The raw elements of an aggregate reply; of a map, keys and values alike. */
-  static List<byte[]> elements(byte[] reply) {
+  public static List<byte[]> elements(byte[] reply) {
     try {
       InputStream in = new ByteArrayInputStream(reply);
       String head = line(in);
@@ -51,7 +51,7 @@ final class Replies {
   }
 
   /** The reply with the elements of its outermost aggregate in the order of their bytes. */
-  static byte[] sorted(byte[] reply) {
+  public static byte[] sorted(byte[] reply) {
     if (reply[0] != '*' && reply[0] != '~') {
       return reply;
     }
@@ -65,7 +65,7 @@ final class Replies {
   }
 
   /** What a bulk or simple string holds. */
-  static String text(byte[] reply) {
+  public static String text(byte[] reply) {
     String whole = new String(reply, StandardCharsets.ISO_8859_1);
     return switch (reply[0]) {
       case '$' -> whole.substring(whole.indexOf("\r\n") + 2, whole.length() - 2);

@@ -25,10 +25,10 @@ public final class Store implements AutoCloseable {
   private static final Commands COMMANDS = new Commands(TABLE);
   private static final CommandReplies ABOUT_COMMANDS = new CommandReplies(TABLE);
 
-  final Keyspace keyspace;
+  public final Keyspace keyspace;
   public long now = 1_700_000_000_000L;
   long seed = 42;
-  boolean resp3;
+  public boolean resp3;
 
   private final RespWriter reply = new RespWriter(64);
   private final Execution execution;
@@ -37,7 +37,7 @@ public final class Store implements AutoCloseable {
     this(new Limits(1 << 20, 1 << 20, 4 << 20));
   }
 
-  Store(Limits limits) {
+  public Store(Limits limits) {
     this(limits, new Keyspace());
   }
 
@@ -91,7 +91,7 @@ public final class Store implements AutoCloseable {
     return new String(runRaw(bytes), StandardCharsets.ISO_8859_1).replace("\r\n", " ").strip();
   }
 
-  byte[] runRaw(byte[]... words) {
+  public byte[] runRaw(byte[]... words) {
     reply.truncate(0);
     reply.protocol(resp3);
     Args args = execution.args();
@@ -145,7 +145,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Everything the keyspace holds, to compare. */
-  Map<String, String> content() {
+  public Map<String, String> content() {
     Map<String, String> content = new TreeMap<>();
     long cursor = 0;
     do {

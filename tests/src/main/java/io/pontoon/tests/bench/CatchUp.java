@@ -1,5 +1,8 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Writer;
 import org.jspecify.annotations.NullMarked;
 
 /** A node returns to a cluster of three that holds 2 GB a node and takes writes all the time. */

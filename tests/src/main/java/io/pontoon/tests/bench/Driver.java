@@ -1,5 +1,7 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

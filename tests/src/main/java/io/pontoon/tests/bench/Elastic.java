@@ -1,5 +1,11 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

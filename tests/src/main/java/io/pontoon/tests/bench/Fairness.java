@@ -1,7 +1,14 @@
 package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.tests.bench.Sample.Rounds;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Sample.Rounds;
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Writer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,6 +1,12 @@
 package io.pontoon.tests.bench;
 
-import io.pontoon.tests.bench.Sample.Rounds;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample.Rounds;
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

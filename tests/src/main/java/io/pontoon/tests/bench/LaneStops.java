@@ -2,6 +2,12 @@ package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Workload;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

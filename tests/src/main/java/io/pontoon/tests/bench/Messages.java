@@ -1,6 +1,10 @@
 package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.RedisBenchmark;
+import io.pontoon.tests.bench.harness.Run;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 

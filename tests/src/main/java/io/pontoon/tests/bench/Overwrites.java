@@ -1,5 +1,8 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Writer;
 import org.jspecify.annotations.NullMarked;
 
 /** What steady overwrites cost a node: bytes on its disk, and heap when it has many groups. */

@@ -1,6 +1,12 @@
 package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Comparison;
+import io.pontoon.tests.bench.harness.RedisBenchmark;
+import io.pontoon.tests.bench.harness.RedisServer;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Workload;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

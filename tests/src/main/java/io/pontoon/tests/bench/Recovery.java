@@ -2,6 +2,11 @@ package io.pontoon.tests.bench;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

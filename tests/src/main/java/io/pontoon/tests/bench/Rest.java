@@ -1,5 +1,10 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.RedisBenchmark;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Workload;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,5 +1,12 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Processes;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.bench.harness.Writer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;

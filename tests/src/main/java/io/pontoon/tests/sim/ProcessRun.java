@@ -86,7 +86,7 @@ public final class ProcessRun {
     return pausedUntil;
   }
 
-  void pauseUntil(long time) {
+  public void pauseUntil(long time) {
     pausedUntil = Math.max(pausedUntil, time);
   }
 

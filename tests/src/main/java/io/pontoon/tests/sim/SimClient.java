@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.ConnectionState;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.ReplyReader;
@@ -113,7 +114,7 @@ public final class SimClient {
   }
 
   /** Sets how many of the commands given to {@link #ask} it sends in one piece. */
-  void depth(int commands) {
+  public void depth(int commands) {
     depth = commands;
   }
 

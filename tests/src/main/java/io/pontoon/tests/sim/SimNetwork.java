@@ -127,7 +127,7 @@ public final class SimNetwork {
   }
 
   /** Nothing is cut any more, and the weather is fair. */
-  void heal() {
+  public void heal() {
     networkQuality.clear();
     for (SimProcess from : world.processes()) {
       for (SimProcess to : world.processes()) {

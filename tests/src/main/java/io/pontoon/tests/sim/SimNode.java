@@ -155,7 +155,7 @@ public final class SimNode extends SimProcess {
     return world.nodes().contains(node) && node.port() == port;
   }
 
-  SimDisk disk() {
+  public SimDisk disk() {
     return disk;
   }
 

@@ -48,7 +48,7 @@ public abstract class SimProcess {
     return name;
   }
 
-  final boolean isUp() {
+  public final boolean isUp() {
     return processRun != null;
   }
 
@@ -143,7 +143,7 @@ public abstract class SimProcess {
   /** Called once its life is over: what is outside of the heap must be freed, disks lose power. */
   protected abstract void buried(ProcessRun ended, End how);
 
-  abstract void start();
+  public abstract void start();
 
   /** The event loops of its latest run: a node's lanes, or a router's loops. */
   abstract List<SimThread> loops();

@@ -80,7 +80,7 @@ public final class SimRouter extends SimProcess {
   }
 
   /** The orderly end. */
-  void stop() {
+  public void stop() {
     ProcessRun processRun = processRun();
     if (core == null) {
       return;

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.ConnectionState;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimRandom;

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.bench.harness.RedisBenchmark;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

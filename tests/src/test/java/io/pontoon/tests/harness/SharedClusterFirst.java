@@ -28,7 +28,12 @@ public final class SharedClusterFirst implements ClassOrderer {
     }
     return switch (test.getTestClass().getPackageName()) {
       case "io.pontoon.tests.e2e" -> 1;
-      case "io.pontoon.tests.sim", "io.pontoon.tests.variant" -> 3;
+      case "io.pontoon.tests.sim",
+          "io.pontoon.tests.sim.blocking",
+          "io.pontoon.tests.sim.large",
+          "io.pontoon.tests.sim.run",
+          "io.pontoon.tests.variant" ->
+          3;
       default -> 2;
     };
   }

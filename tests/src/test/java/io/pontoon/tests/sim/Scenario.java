@@ -29,26 +29,26 @@ import org.junit.jupiter.api.AfterEach;
  * A simulated cluster of three nodes, two groups and two routers in which nothing happens but what
  * a test says.
  */
-abstract class Scenario {
-  static final long MILLI = 1_000_000;
-  static final long SECOND = 1_000 * MILLI;
+public abstract class Scenario {
+  public static final long MILLI = 1_000_000;
+  public static final long SECOND = 1_000 * MILLI;
 
-  SimWorld world;
-  SimRandom chance;
-  UnaryOperator<RouterConfig> routerSettings = config -> config;
+  public SimWorld world;
+  public SimRandom chance;
+  public UnaryOperator<RouterConfig> routerSettings = config -> config;
   private final List<Asked> asked = new ArrayList<>();
   private int names;
   private Work workload;
 
-  final void start(long seed) {
+  public final void start(long seed) {
     start(seed, config -> config);
   }
 
-  final void start(long seed, UnaryOperator<NodeConfig> settings) {
+  public final void start(long seed, UnaryOperator<NodeConfig> settings) {
     start(seed, 2, settings);
   }
 
-  final void start(long seed, int shards, UnaryOperator<NodeConfig> settings) {
+  public final void start(long seed, int shards, UnaryOperator<NodeConfig> settings) {
     Plan plan =
         Plan.draw(seed, new Settings(3, 2, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
     RouterConfig patient =
@@ -79,11 +79,11 @@ abstract class Scenario {
     world.close();
   }
 
-  final SimRouter router(int number) {
+  public final SimRouter router(int number) {
     return world.routers().get(number - 1);
   }
 
-  final SimNode leader(int group) {
+  public final SimNode leader(int group) {
     await("a leader", () -> world.watch().leaderOf(group) != null);
     return world.watch().leaderOf(group);
   }
@@ -92,12 +92,12 @@ abstract class Scenario {
    * What one says to the other from now on arrives in order, but not before so much time has
    * passed.
    */
-  final void delay(SimProcess from, SimProcess to, long nanos) {
+  public final void delay(SimProcess from, SimProcess to, long nanos) {
     ends(from, to).forEach(end -> end.lastArrival = world.time() + nanos);
   }
 
   /** Their connections break, and there are no new ones until the network is healed. */
-  final void separate(SimProcess one, SimProcess other) {
+  public final void separate(SimProcess one, SimProcess other) {
     world.network().cut(one, other);
     world.network().cut(other, one);
     ends(one, other).forEach(world.network()::reset);
@@ -109,16 +109,16 @@ abstract class Scenario {
         .toList();
   }
 
-  static int slotOf(String key) {
+  public static int slotOf(String key) {
     return Slots.plain(key.getBytes(StandardCharsets.US_ASCII));
   }
 
-  final int groupOf(String key) {
+  public final int groupOf(String key) {
     return world.watch().map().slots().of(slotOf(key));
   }
 
   /** A new one in this group. */
-  final String key(int group) {
+  public final String key(int group) {
     String key;
     do {
       key = "key" + ++names;
@@ -126,15 +126,15 @@ abstract class Scenario {
     return key;
   }
 
-  final void move(String key) {
+  public final void move(String key) {
     world.nemesis().request(new MapChange.Depart(slotOf(key), 1, 2));
   }
 
-  final void pass(long nanos) {
+  public final void pass(long nanos) {
     world.until(world.time() + nanos);
   }
 
-  final void await(String what, BooleanSupplier condition) {
+  public final void await(String what, BooleanSupplier condition) {
     long deadline = world.time() + 10 * SECOND;
     while (!condition.getAsBoolean()) {
       assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
@@ -143,7 +143,7 @@ abstract class Scenario {
   }
 
   /** A new client says this at one of the routers; {@code expected}: null when it is not judged. */
-  final void ask(String line, String expected) {
+  public final void ask(String line, String expected) {
     ask(world.router(chance), line, expected);
   }
 
@@ -151,12 +151,12 @@ abstract class Scenario {
    * Commands with "; " between them are a pipeline, of which the last reply counts. Returns that
    * reply, which is null until it has come.
    */
-  final Supplier<String> ask(SimRouter router, String line, String expected) {
+  public final Supplier<String> ask(SimRouter router, String line, String expected) {
     return ask(client(), router, line, expected, true);
   }
 
   /** {@code leaves}: whether the client hangs up afterwards. */
-  final Supplier<String> ask(
+  public final Supplier<String> ask(
       SimClient client, SimRouter router, String line, String expected, boolean leaves) {
     List<Asked> commands =
         Stream.of(line.split("; ")).map(each -> new Asked(each, expected)).toList();
@@ -173,7 +173,7 @@ abstract class Scenario {
   }
 
   /** Sends a pipeline behind the commands in flight, and returns each of its replies. */
-  final List<Supplier<String>> send(SimClient client, SimRouter router, String line) {
+  public final List<Supplier<String>> send(SimClient client, SimRouter router, String line) {
     List<Asked> commands = Stream.of(line.split("; ")).map(each -> new Asked(each, null)).toList();
     if (client.socket() == null) {
       client.connect(router);
@@ -182,24 +182,24 @@ abstract class Scenario {
     return commands.stream().<Supplier<String>>map(each -> () -> each.reply).toList();
   }
 
-  final SimClient client() {
+  public final SimClient client() {
     SimClient client = new SimClient(world, 100 + ++names, workload, 0, SECOND);
     client.rest();
     return client;
   }
 
   /** Asks the second router, which scenarios leave alive, and waits for the reply. */
-  final String call(String line) {
+  public final String call(String line) {
     Supplier<String> reply = ask(router(2), line, null);
     await("a reply to " + line, () -> reply.get() != null);
     return reply.get();
   }
 
-  final void check(String line, String expected) {
+  public final void check(String line, String expected) {
     assertEquals(expected, call(line), "world " + world.plan().seed() + ": " + line);
   }
 
-  final void judge() {
+  public final void judge() {
     for (Asked each : asked) {
       await("a reply to " + each, () -> each.reply != null);
       assertEquals(each.expected, each.reply, "world " + world.plan().seed() + ": " + each);

@@ -1,10 +1,10 @@
 package io.pontoon.tests.sim.work;
 
 import io.pontoon.tests.check.Operation.Action;
-import io.pontoon.tests.sim.ConnectionState;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.TransactionWork;
 import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.base.ConnectionState;
 import io.pontoon.tests.sim.base.PendingCommand;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,162 @@
+package io.pontoon.tests.sim.large;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.sim.Scenario;
+import io.pontoon.tests.sim.SimProcess;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Values that go from group to group in pieces: they arrive whole or not at all, and leave nothing
+ * behind.
+ */
+@Tag("integration")
+final class LargeValuesTest extends Scenario {
+  private static final String LONG = "x".repeat(1_000);
+
+  private String source;
+  private String target;
+
+  private void begin(long seed) {
+    start(
+        seed,
+        config ->
+            config
+                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 2L << 20)
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 1L << 20)
+                .with(NodeConfig.WAL_BYTES_MAX, 16L << 20)
+                .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20)
+                .with(NodeConfig.RAFT_LOG_BYTES_MAX, 4L << 20));
+    source = key(1);
+    target = key(2);
+  }
+
+  private String keyed(String line) {
+    return line.replace("<s>", source).replace("<t>", target);
+  }
+
+  private void expect(String line, String reply) {
+    check(keyed(line), reply);
+  }
+
+  /** Adds elements of a kilobyte each; in {@code element} # is a number and ~ a long string. */
+  private void fill(String command, String element, int hundreds) {
+    for (int i = 0; i < hundreds; i++) {
+      StringBuilder line = new StringBuilder(keyed(command));
+      for (int j = 0; j < 100; j++) {
+        line.append(' ').append(element.replace("#", "" + (100 * i + j)).replace("~", LONG));
+      }
+      assertFalse(call(line.toString()).startsWith("-"), command);
+    }
+  }
+
+  private void nothingIsLeft() {
+    call(keyed("DEL <s> <t>"));
+    for (int group : List.of(1, 2)) {
+      await(
+          "empty replicas of group " + group,
+          () ->
+              world.watch().replicasOf(group).stream()
+                  .map(replica -> ((KeyspaceStateMachine) replica.machine()).keyspace())
+                  .allMatch(
+                      keys ->
+                          keys.walk().slotEntries(slotOf(source))
+                                  + keys.walk().slotEntries(slotOf(target))
+                              == 0));
+    }
+    world.watch().checkEqual();
+  }
+
+  @Test
+  void eachTypeArrivesAsItWas() {
+    begin(1);
+    fill("RPUSH <s>", "#~", 6);
+    travels("LRANGE %s 0 -1");
+    fill("ZADD <s>", "# #~", 3);
+    travels("ZRANGE %s 0 -1 WITHSCORES");
+    fill("XADD <s> *", "# ~", 3);
+    travels("XRANGE %s - +");
+    expect("SET <s> begin; SETRANGE <s> 600000 end", ":600003");
+    travels("GET %s");
+    fill("HSET <s>", "# ~", 1);
+    expect("HEXPIRE <s> 100 FIELDS 2 5 7", "[:1, :1]");
+    travels(
+        "MULTI; HGET %1$s 7; HEXPIRE %1$s 500 GT FIELDS 1 6; HEXPIRE %1$s 500 NX FIELDS 1 5; EXEC");
+  }
+
+  private void travels(String read) {
+    expect("EXPIRE <s> 1000", ":1");
+    String before = call(read.formatted(source));
+    expect("COPY <s> <t>", ":1");
+    expect("RENAMENX <t> <s>", ":0");
+    expect("RENAME <t> <s>", "+OK");
+    assertTrue(before.equals(call(read.formatted(source))), read);
+    expect("MULTI; PERSIST <s>; EXISTS <t>; EXEC", "[:1, :0]");
+    nothingIsLeft();
+  }
+
+  @Test
+  void resultsAreStoredAndErrorsAreRediss() {
+    begin(1);
+    fill("SADD <s>", "#~", 3);
+    expect("SADD <t> own; SUNIONSTORE <t> <s> <t> <s> {<s>}none", ":301");
+    expect("RENAME {<s>}none <t>", "-ERR no such key");
+    expect(
+        "BITOP NOT <t> <s>", "-WRONGTYPE Operation against a key holding the wrong kind of value");
+    expect(
+        "MULTI; SCARD <t>; ZUNIONSTORE <t> 1 <s>; DEL <s>; TYPE <t>; EXEC",
+        "[:301, :300, :1, +zset]");
+    for (int twice = 0; twice < 2; twice++) {
+      expect("CLIENT SESSION once FROM 1; RENAME <t> <s>", "+OK");
+    }
+    nothingIsLeft();
+  }
+
+  @Test
+  void aLeaderAndThenARouterDieMeanwhile() {
+    underFaults(1);
+  }
+
+  static LongStream worlds() {
+    return LongStream.range(TestSeed.FIRST_WORLD, TestSeed.FIRST_WORLD + 20);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("worlds")
+  void underFaults(long seed) {
+    begin(seed);
+    fill("RPUSH <s>", "#~", 12);
+    String before = call(keyed("LRANGE <s> 0 -1"));
+    long began = world.time();
+    expect("RENAME <s> <t>", "+OK");
+    long takes = world.time() - began;
+
+    ask(keyed("RENAME <t> <s>"), "+OK");
+    pass(chance.between(0, takes));
+    leader(1 + chance.below(2)).die(SimProcess.End.POWER_CUT);
+    judge();
+    pass(2 * SECOND);
+
+    ask(router(1), keyed("RENAME <s> <t>"), null);
+    pass(chance.between(0, takes));
+    world.nemesis().request(new MapChange.Depart(slotOf(target), 2, 1));
+    pass(chance.between(0, takes / 2));
+    router(1).die(SimProcess.End.KILLED);
+    pass(SECOND);
+    expect("EXISTS <s> <t>", ":1");
+    String holder = call(keyed("EXISTS <s>")).equals(":1") ? source : target;
+    assertTrue(before.equals(call("LRANGE " + holder + " 0 -1")), "world " + seed);
+    nothingIsLeft();
+  }
+}

@@ -7,7 +7,6 @@ import io.pontoon.common.resp.RespReader.Outcome;
 import io.pontoon.router.cluster.group.LargeLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
@@ -118,25 +117,20 @@ final class ClientInput {
   /** How many exact copies of the current command have arrived behind it, up to {@code max}. */
   int repeats(int max) {
     byte[] command = reader.raw(REPEATED_BYTES_MAX);
-    if (command.length == 0) {
-      return 0;
-    }
-    ByteBuffer unread = reader.unread();
-    byte[] bytes = new byte[Math.clamp(unread.remaining() + waiting, 0, max * command.length)];
-    ByteBuffer behind = ByteBuffer.wrap(bytes);
-    behind.put(unread.slice(0, Math.min(unread.remaining(), bytes.length)));
-    for (Iterator<Piece> all = pieces.iterator(); all.hasNext() && behind.hasRemaining(); ) {
-      Piece piece = all.next();
-      behind.put(piece.bytes, 0, Math.min(piece.length, behind.remaining()));
-    }
-    int count = 0;
-    for (int end = command.length; end <= bytes.length; end += command.length) {
-      if (!Arrays.equals(command, 0, command.length, bytes, end - command.length, end)) {
+    ByteBuffer behind = reader.unread();
+    Iterator<Piece> rest = pieces.iterator();
+    int matched = 0;
+    while (matched < max * command.length) {
+      if (!behind.hasRemaining() && rest.hasNext()) {
+        Piece piece = rest.next();
+        behind = ByteBuffer.wrap(piece.bytes, 0, piece.length);
+      } else if (behind.hasRemaining() && behind.get() == command[matched % command.length]) {
+        matched++;
+      } else {
         break;
       }
-      count++;
     }
-    return count;
+    return matched == 0 ? 0 : matched / command.length;
   }
 
   /** Whether a part of a command has come, and its rest has not. */

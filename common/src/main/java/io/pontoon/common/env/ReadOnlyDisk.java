@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /** A directory of the machine's file system in which nothing can be changed. */
-final class ReadOnlyDisk implements Disk {
+final class ReadOnlyDisk implements UnwritableDisk {
   private final Path directory;
   private final FileChannel lock; // null where there is no lock file
 
@@ -88,32 +88,13 @@ final class ReadOnlyDisk implements Disk {
   }
 
   @Override
-  public void delete(String name) throws IOException {
-    throw refused();
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    throw refused();
-  }
-
-  @Override
-  public void syncDirectory() throws IOException {
-    throw refused();
-  }
-
-  private static IOException refused() {
-    return new IOException("opened for reading only");
-  }
-
-  @Override
   public void close() throws IOException {
     if (lock != null) {
       lock.close();
     }
   }
 
-  private record ReadOnlyFile(String name, FileChannel channel) implements DiskFile {
+  private record ReadOnlyFile(String name, FileChannel channel) implements UnwritableDisk.File {
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -122,26 +103,6 @@ final class ReadOnlyDisk implements Disk {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
       return FileDisk.read(channel, into, position);
-    }
-
-    @Override
-    public void write(ByteBuffer from, long position) throws IOException {
-      throw refused();
-    }
-
-    @Override
-    public void allocate(long size) throws IOException {
-      throw refused();
-    }
-
-    @Override
-    public void truncate(long size) throws IOException {
-      throw refused();
-    }
-
-    @Override
-    public void sync() throws IOException {
-      throw refused();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.pontoon.node.legacy;
 
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
+import io.pontoon.common.env.UnwritableDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * same; only the version in the segment header differs, which the view replaces.
  */
 @NullMarked
-record LegacyWalDisk(Disk disk) implements Disk {
+record LegacyWalDisk(Disk disk) implements UnwritableDisk {
   private static final int HEADER = 64;
   private static final int VERSION_AT = 8;
   private static final int CRC_AT = HEADER - 4;
@@ -37,26 +38,6 @@ record LegacyWalDisk(Disk disk) implements Disk {
   }
 
   @Override
-  public void delete(String name) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public void syncDirectory() throws IOException {
-    throw readOnly();
-  }
-
-  @Override
-  public Disk directory(String name) throws IOException {
-    throw readOnly();
-  }
-
-  @Override
   public long freeBytes() {
     return disk.freeBytes();
   }
@@ -76,11 +57,7 @@ record LegacyWalDisk(Disk disk) implements Disk {
     disk.close();
   }
 
-  private static IOException readOnly() {
-    return new IOException("the old log must not be changed");
-  }
-
-  private record Segment(DiskFile file) implements DiskFile {
+  private record Segment(DiskFile file) implements UnwritableDisk.File {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
       int start = into.position();
@@ -108,26 +85,6 @@ record LegacyWalDisk(Disk disk) implements Disk {
     @Override
     public long size() throws IOException {
       return file.size();
-    }
-
-    @Override
-    public void write(ByteBuffer from, long position) throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void allocate(long size) throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void truncate(long size) throws IOException {
-      throw readOnly();
-    }
-
-    @Override
-    public void sync() throws IOException {
-      throw readOnly();
     }
 
     @Override

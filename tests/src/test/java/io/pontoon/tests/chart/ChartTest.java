@@ -112,6 +112,22 @@ class ChartTest {
     return template.call();
   }
 
+  @Test
+  void aNamespaceOfDigitsIsRenderedAsAString() {
+    TemplateCommand template =
+        new Helm(CHART).template().withName("db").withNamespace("4711").withKubeVersion(TODAY);
+    ALL.forEach(template::set);
+    List<JsonNode> namespaces = new ArrayList<>();
+    for (String document : template.call().split("(?m)^---$")) {
+      if (document.lines().anyMatch(line -> line.startsWith("kind:"))) {
+        JsonNode object = new KubernetesSerialization().unmarshal(document, JsonNode.class);
+        namespaces.addAll(object.findValues("namespace"));
+      }
+    }
+    assertFalse(namespaces.isEmpty());
+    assertEquals(List.of(), namespaces.stream().filter(JsonNode::isNumber).toList());
+  }
+
   private static String refusal(Map<String, ?> values) {
     return assertThrows(IllegalStateException.class, () -> render("db", TODAY, values))
         .getMessage();

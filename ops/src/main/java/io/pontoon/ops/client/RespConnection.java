@@ -89,16 +89,6 @@ public final class RespConnection implements AutoCloseable {
     }
   }
 
-  /** Whether somebody answers {@code PING} there. */
-  public static boolean answersPing(int port) {
-    try (RespConnection connection = open(port)) {
-      connection.within(2_000);
-      return connection.call("PING").equals(new Reply('+', "PONG", null));
-    } catch (ServerException e) {
-      return false;
-    }
-  }
-
   /** From now on a reply must begin within so many milliseconds. */
   public RespConnection within(int millis) {
     try {

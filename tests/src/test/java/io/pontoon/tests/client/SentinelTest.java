@@ -165,7 +165,7 @@ final class SentinelTest {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       try {
-        Await.until("the Sentinel answers", Await.PATIENCE, () -> RespConnection.answersPing(port));
+        Await.until("the Sentinel answers", Await.PATIENCE, () -> RedisServer.answersPing(port));
         compare(port, router.sentinelPort());
         ask(redis.port(), "SET imported 1");
         Processes.Ended ended =
@@ -219,7 +219,7 @@ final class SentinelTest {
               "--router.port=" + ports.getLast(),
               "--sentinel.port=" + sentinels.getLast(),
               "--cluster.nodes=1@127.0.0.1:" + node.peerPort()));
-      Await.until("PONG", Await.PATIENCE, () -> RespConnection.answersPing(ports.getLast()));
+      Await.until("PONG", Await.PATIENCE, () -> RedisServer.answersPing(ports.getLast()));
     }
     awaitAgreement(sentinels, ports.getFirst());
     RedisURI.Builder uri =

@@ -1,6 +1,8 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.client.ServerException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -61,10 +63,7 @@ public final class RedisServer implements Target {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Await.until(
-        () -> "redis-server answers\n" + logs(),
-        Await.PATIENCE,
-        () -> RespConnection.answersPing(port));
+    Await.until(() -> "redis-server answers\n" + logs(), Await.PATIENCE, () -> answersPing(port));
   }
 
   /** SIGKILL. */
@@ -97,5 +96,14 @@ public final class RedisServer implements Target {
     process.destroyForcibly();
     leash.close();
     Places.delete(dir);
+  }
+
+  /** Whether a Redis-protocol server answers {@code PING} on this local port. */
+  public static boolean answersPing(int port) {
+    try (RespConnection connection = RespConnection.open(port)) {
+      return connection.within(2_000).call("PING").equals(new Reply('+', "PONG", null));
+    } catch (ServerException e) {
+      return false;
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Prometheus;
+import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -261,7 +262,7 @@ class AlertsTest {
           () -> {
             assertEquals("OK", client.call("CONFIG", "SET", "maxclients", "9").text());
             for (int i = 0; i < 20; i++) {
-              RespConnection.answersPing(cluster.port());
+              RedisServer.answersPing(cluster.port());
             }
           },
           () -> client.call("CONFIG", "SET", "maxclients", "10000"),

@@ -2,6 +2,7 @@ package io.pontoon.tests.release;
 
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.RedisServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ public final class Recorder {
   }
 
   private boolean answers() {
-    if (!RespConnection.answersPing(routerPort)) {
+    if (!RedisServer.answersPing(routerPort)) {
       return false;
     }
     try (RespConnection client = RespConnection.open(routerPort)) {

@@ -70,6 +70,7 @@ final class FixtureWorkload implements AutoCloseable {
     newerCommands(p);
     longScripts(p);
     locality(p);
+    version7(p);
     startWaits(p);
   }
 
@@ -220,6 +221,19 @@ final class FixtureWorkload implements AutoCloseable {
         () ->
             IntStream.range(0, 6).mapToLong(i -> groupOf(p + ":pinned:" + i)).distinct().count()
                 == 1);
+  }
+
+  /** A private keyspace, Valkey's name for the script API, and a message of a shard channel. */
+  private void version7(String p) {
+    run("ACL SETUSER %s-tenant on >secret keyspace=%s ~* +@all", p, p);
+    try (RespConnection tenant = RespConnection.open(port);
+        RespConnection subscriber = RespConnection.open(port)) {
+      checked(tenant.call("AUTH", p + "-tenant", "secret"));
+      checked(tenant.call("MSET", "{a}private", "1", "{b}private", "2"));
+      checked(subscriber.call("SSUBSCRIBE", p + ":channel"));
+      run("SPUBLISH %s:channel hello", p);
+    }
+    call("EVAL", "server.call('SET', KEYS[1], server.sha1hex('x'))", "1", p + ":valkey-script");
   }
 
   private long groupOf(String key) {

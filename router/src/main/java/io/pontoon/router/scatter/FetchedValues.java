@@ -7,7 +7,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.ReplyScan;
-import io.pontoon.router.scatter.TransactionParts.Part;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,9 +4,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.ReplyScan;
-import io.pontoon.router.scatter.TransactionParts.Part;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,59 +14,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the replies to a client's commands of those of their {@link TransactionParts}. */
+/** Makes the replies to a client's commands from those of their {@link Part}s. */
 @NullMarked
 public final class PartReplies {
-  /**
-   * One command of the client.
-   *
-   * @param of the parts that have something of it
-   * @param partOfKey see {@link CombinedReply}; null when one group has all of its keys
-   * @param streams those that a command reads, which answers of some of them only; else empty
-   * @param ofAllKeys null when it names its keys
-   */
-  @SuppressWarnings("ArrayRecordComponent") // It is never compared or hashed.
-  record Shared(
-      CommandSpec spec,
-      List<Part> of,
-      int @Nullable [] partOfKey,
-      List<byte[]> streams,
-      @Nullable AllKeysCommand ofAllKeys) {
-    /** Takes its reply from each of its parts. */
-    List<byte[]> next() {
-      List<byte[]> replies = new ArrayList<>();
-      of.forEach(part -> replies.add(part.next()));
-      return replies;
-    }
-
-    void write(List<byte[]> replies, @Nullable Randomness randomness, RespWriter to) {
-      for (byte[] reply : replies) {
-        if (ReplyScan.isError(reply, 0)) {
-          to.raw(reply);
-          return;
-        }
-      }
-      if (ofAllKeys != null) {
-        ofAllKeys.write(replies, randomness, to);
-      } else if (partOfKey == null) {
-        to.raw(replies.getFirst());
-      } else if (!streams.isEmpty()) {
-        StreamParts.write(streams, partOfKey, replies.toArray(byte[][]::new), to);
-      } else {
-        CombinedReply.write(spec, replies.toArray(byte[][]::new), partOfKey, to);
-      }
-    }
-  }
-
   final List<Shared> commands = new ArrayList<>();
 
   /** Where in {@code commands} those of each transaction begin. */
   final List<Integer> transactions = new ArrayList<>();
 
-  private final TransactionParts parts;
+  private final Collection<Part> parts;
   private int written;
 
-  PartReplies(TransactionParts parts) {
+  /** {@code parts} is a live view, because parts are added later. */
+  PartReplies(Collection<Part> parts) {
     this.parts = parts;
   }
 
@@ -93,7 +53,7 @@ public final class PartReplies {
 
   /** Before the first {@link Part#next}. */
   public void begin() {
-    parts.parts().forEach(Part::rewind);
+    parts.forEach(Part::rewind);
   }
 
   /** Writes the replies of the next transaction, now that all parts have theirs. */
@@ -120,8 +80,8 @@ public final class PartReplies {
     Map<Integer, Answered> byPlace = new TreeMap<>();
     for (Shared each : commands) {
       List<byte[]> replies = each.next();
-      if (each.ofAllKeys != null && !replies.isEmpty()) {
-        byPlace.put(each.ofAllKeys.place(), new Answered(each, replies));
+      if (each.ofAllKeys() != null && !replies.isEmpty()) {
+        byPlace.put(each.ofAllKeys().place(), new Answered(each, replies));
       }
     }
     int at = ReplyScan.afterLine(onValues, 0);
@@ -132,7 +92,7 @@ public final class PartReplies {
       if (others == null) {
         to.raw(onValues, at, end - at);
       } else {
-        if (!Objects.requireNonNull(others.command.ofAllKeys).isScan()) {
+        if (!Objects.requireNonNull(others.command.ofAllKeys()).isScan()) {
           others.replies.add(Arrays.copyOfRange(onValues, at, end));
         }
         others.command.write(others.replies, randomness, to);

@@ -5,8 +5,6 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.scatter.PartReplies.Shared;
-import io.pontoon.router.scatter.TransactionParts.Part;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

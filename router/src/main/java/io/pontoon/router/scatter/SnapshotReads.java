@@ -9,7 +9,6 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
-import io.pontoon.router.scatter.TransactionParts.Part;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

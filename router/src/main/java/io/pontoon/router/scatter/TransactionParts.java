@@ -13,12 +13,8 @@ import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.group.RouteTable;
-import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
-import io.pontoon.router.scatter.PartReplies.Shared;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,71 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * A transaction's commands as the groups of their keys are to carry them out, by one cluster map. A
  * command whose keys are in several groups is split by key.
  */
 public final class TransactionParts {
-  /** What one group does. */
-  public static final class Part {
-    public final int group;
-    public final CommandList commands = new CommandList();
-
-    /** All keys of the commands in this group. */
-    final TreeSet<ByteBuffer> keys = new TreeSet<>();
-
-    /** Keys that the client watches in this group. */
-    public final List<byte[]> watched = new ArrayList<>();
-
-    /** The replies to its commands, in an array. */
-    public byte[] replies;
-
-    /** Where the reply begins that was not taken yet. */
-    private int at;
-
-    /** Whether the last command is that for the session of a client that numbers its writes. */
-    private boolean remembers;
-
-    Part(int group) {
-      this.group = group;
-    }
-
-    void clear() {
-      commands.clear();
-      remembers = false;
-    }
-
-    /** Whether it has the session of a client that numbers its writes. */
-    public boolean hasSession() {
-      return remembers;
-    }
-
-    /** The error when the client's session cannot keep the reply; else null. */
-    public Failure sessionError() {
-      if (!remembers) {
-        return null;
-      }
-      int last = ReplyScan.afterLine(replies, 0);
-      for (long left = ReplyScan.number(replies, 0); left > 1; left--) {
-        last = ReplyScan.after(replies, last);
-      }
-      return Failure.in(replies, last);
-    }
-
-    void rewind() {
-      at = replies == null ? 0 : ReplyScan.afterLine(replies, 0);
-    }
-
-    /** The reply to the next of its commands. */
-    public byte[] next() {
-      int from = at;
-      at = ReplyScan.after(replies, from);
-      return Arrays.copyOfRange(replies, from, at);
-    }
-  }
-
   final RouteTable table;
 
   /** All that there are, ascending: for commands that concern all keys. */
@@ -99,7 +36,7 @@ public final class TransactionParts {
   /** By group: in that order they are asked for locks when many want the same keys. */
   private final TreeMap<Integer, Part> parts = new TreeMap<>();
 
-  private final PartReplies replies = new PartReplies(this);
+  private final PartReplies replies = new PartReplies(parts.values());
 
   /** Of all transactions, with whether they may change it. */
   private final Map<ByteBuffer, Boolean> allKeys = new LinkedHashMap<>();

@@ -1,0 +1,70 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The commands that one group executes for a transaction, and its replies to them. */
+@NullMarked
+public final class Part {
+  public final int group;
+  public final CommandList commands = new CommandList();
+
+  /** All keys of the commands in this group. */
+  final TreeSet<ByteBuffer> keys = new TreeSet<>();
+
+  /** Keys that the client watches in this group. */
+  public final List<byte[]> watched = new ArrayList<>();
+
+  /** The replies to its commands, in an array; empty until the group has answered. */
+  public byte[] replies = new byte[0];
+
+  /** Where the reply begins that was not taken yet. */
+  private int at;
+
+  /** Whether the last command is that for the session of a client that numbers its writes. */
+  boolean remembers;
+
+  Part(int group) {
+    this.group = group;
+  }
+
+  void clear() {
+    commands.clear();
+    remembers = false;
+  }
+
+  /** Whether it has the session of a client that numbers its writes. */
+  public boolean hasSession() {
+    return remembers;
+  }
+
+  /** The error when the client's session cannot keep the reply; else null. */
+  public @Nullable Failure sessionError() {
+    if (!remembers) {
+      return null;
+    }
+    int last = ReplyScan.afterLine(replies, 0);
+    for (long left = ReplyScan.number(replies, 0); left > 1; left--) {
+      last = ReplyScan.after(replies, last);
+    }
+    return Failure.in(replies, last);
+  }
+
+  void rewind() {
+    at = replies.length == 0 ? 0 : ReplyScan.afterLine(replies, 0);
+  }
+
+  /** The reply to the next of its commands. */
+  public byte[] next() {
+    int from = at;
+    at = ReplyScan.after(replies, from);
+    return Arrays.copyOfRange(replies, from, at);
+  }
+}

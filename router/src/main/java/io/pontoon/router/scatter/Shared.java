@@ -1,0 +1,52 @@
+package io.pontoon.router.scatter;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command of the client, and the parts that share it.
+ *
+ * @param of the parts that have something of it
+ * @param partOfKey see {@link CombinedReply}; null when one group has all of its keys
+ * @param streams those that a command reads, which answers of some of them only; else empty
+ * @param ofAllKeys null when it names its keys
+ */
+@NullMarked
+@SuppressWarnings("ArrayRecordComponent") // It is never compared or hashed.
+record Shared(
+    CommandSpec spec,
+    List<Part> of,
+    int @Nullable [] partOfKey,
+    List<byte[]> streams,
+    @Nullable AllKeysCommand ofAllKeys) {
+  /** Takes its reply from each of its parts. */
+  List<byte[]> next() {
+    List<byte[]> replies = new ArrayList<>();
+    of.forEach(part -> replies.add(part.next()));
+    return replies;
+  }
+
+  void write(List<byte[]> replies, @Nullable Randomness randomness, RespWriter to) {
+    for (byte[] reply : replies) {
+      if (ReplyScan.isError(reply, 0)) {
+        to.raw(reply);
+        return;
+      }
+    }
+    if (ofAllKeys != null) {
+      ofAllKeys.write(replies, randomness, to);
+    } else if (partOfKey == null) {
+      to.raw(replies.getFirst());
+    } else if (!streams.isEmpty()) {
+      StreamParts.write(streams, partOfKey, replies.toArray(byte[][]::new), to);
+    } else {
+      CombinedReply.write(spec, replies.toArray(byte[][]::new), partOfKey, to);
+    }
+  }
+}

@@ -147,6 +147,11 @@ public record ClusterMap(
     moves = List.copyOf(moves);
   }
 
+  /** The version that decides which commands and options are available. */
+  public int effectiveVersion() {
+    return Math.max(ClusterVersion.FLOOR, version);
+  }
+
   /** A map of a cluster whose members are all of this build. */
   public ClusterMap(
       long epoch,

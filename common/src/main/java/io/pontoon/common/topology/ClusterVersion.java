@@ -25,29 +25,15 @@ public final class ClusterVersion {
   /** Of clusters whose map does not tell one. */
   public static final int FIRST = 1;
 
+  /**
+   * The lowest version whose behaviour this build has. Every release that can share a cluster with
+   * it knows this version, so a map with a lower number keeps that number and is served like this
+   * one.
+   */
+  public static final int FLOOR = 5;
+
   /** The highest that this build knows. */
   public static final int CURRENT = 7;
-
-  /** From here on keys of databases beside number 0 are understood. */
-  public static final int DATABASES = 3;
-
-  /** From here on groups keep mailboxes for routers. */
-  public static final int MESSAGES = 5;
-
-  /** From here on the log may name keys to evict. */
-  public static final int EVICTION = 3;
-
-  /** From here on transactions may have keys of several groups. */
-  public static final int TRANSACTIONS = 4;
-
-  /** From here on the map and the groups' logs may hold settings. */
-  public static final int SETTINGS = 5;
-
-  /** From here on the map may hold users. */
-  public static final int USERS = 5;
-
-  /** From here on commands that wait have tickets, and a part may ask for all its keys alone. */
-  public static final int QUEUES = 5;
 
   /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
   public static final int TIMED_SCRIPTS = 6;

@@ -231,13 +231,13 @@ final class AdminRequests {
       ConfigOption option = ConfigOption.find(pairs.get(i));
       if (option == null
           || !option.scope().isOfCluster()
-          || map.version() < option.clusterVersion()) {
+          || map.effectiveVersion() < option.clusterVersion()) {
         return AdminOutcome.refused(UNKNOWN);
       }
       values.put(option.name(), option.normalize(pairs.get(i + 1), option.defaultValue()));
     }
     MapChange.Configured change = new MapChange.Configured(found, values);
-    return values.isEmpty() || map.version() < ClusterVersion.SETTINGS
+    return values.isEmpty()
         ? AdminOutcome.refused(UNKNOWN)
         : new AdminOutcome(
             null, List.of(change), change::isOver, Long.toString(map.settings().revision()));
@@ -267,7 +267,7 @@ final class AdminRequests {
   AdminOutcome judge(UserChange change) {
     Users before = map.users();
     Users after = before.with(change);
-    if (change.equals(UserChange.NONE) || map.version() < ClusterVersion.USERS) {
+    if (change.equals(UserChange.NONE)) {
       return AdminOutcome.refused(UNKNOWN);
     }
     boolean tooMany = after.entries().size() > Math.max(Users.COUNT_MAX, before.entries().size());

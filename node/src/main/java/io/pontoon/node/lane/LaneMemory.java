@@ -1,7 +1,6 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.EvictionBoard;
 import io.pontoon.node.lane.capacity.EvictionDemand;
@@ -34,7 +33,6 @@ final class LaneMemory {
   private final EvictionBoard board;
   private final LaneReplicas replicas;
   private final LaneSnapshots snapshots;
-  private int clusterVersion;
   private ClusterMap placed;
   private long now;
   private long wallMillis;
@@ -57,7 +55,6 @@ final class LaneMemory {
   }
 
   void mapChanged(ClusterMap map) {
-    clusterVersion = map.version();
     if (placed == null || !map.hasSamePlaces(placed)) {
       placed = map;
       limit.follow(map);
@@ -96,7 +93,7 @@ final class LaneMemory {
 
   private void measure() {
     limit.uses(replicas.usedBytes(), snapshots.heldBytes(), this);
-    boolean evicts = limit.policy().evicts() && clusterVersion >= ClusterVersion.EVICTION;
+    boolean evicts = limit.policy().evicts();
     double excess = evicts ? limit.excess() : 0;
     eviction = excess > 0 ? limit.eviction(excess) : Eviction.NONE;
     // Reported below the bound too: another lane may be the first to see the node exceed it.

@@ -241,6 +241,14 @@ class AdminRequestsTest {
     granted("UPGRADE FINISH");
   }
 
+  @Test
+  void aMapBelowTheFloorKeepsItsNumberAndHasTheOptionsOfTheFloor() {
+    map = oldMap();
+    AdminOutcome outcome = granted("CONFIG SET 0 maxmemory-policy allkeys-lru");
+    assertEquals(ClusterVersion.FIRST, MapChange.applyAll(map, outcome.changes()).version());
+    assertEquals(List.of(), judge("CONFIG SET 0 default-expiry 60").changes());
+  }
+
   private static ClusterMap oldMap() {
     ClusterMap now = cluster(3);
     return new ClusterMap(

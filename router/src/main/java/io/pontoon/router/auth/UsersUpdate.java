@@ -4,7 +4,6 @@ import io.pontoon.common.acl.AclException;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.env.Scheduler;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.AdminResult;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.reply.Failure;
@@ -23,8 +22,6 @@ public final class UsersUpdate {
   private static final String UNCONFIRMED =
       "INDETERMINATE the meta group has not confirmed the change of users; it may still take"
           + " effect";
-  private static final String TOO_NEW =
-      "ERR users need a newer cluster version: upgrade all members, then run UPGRADE FINISH";
 
   private final AccessControl access;
   private final ClusterClient cluster;
@@ -81,10 +78,6 @@ public final class UsersUpdate {
   }
 
   private void send(UserChange change) {
-    if (cluster.table().map().version() < ClusterVersion.USERS) {
-      then.accept(TOO_NEW);
-      return;
-    }
     if (deadline == 0) {
       deadline = access.clock().monotonicNanos() + cluster.deadline();
     }

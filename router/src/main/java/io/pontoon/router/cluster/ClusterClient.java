@@ -17,7 +17,6 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.group.Batch;
@@ -364,9 +363,6 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public boolean keepReplies(int group, long session, long batch) {
-    if (current.map().version() < ClusterVersion.TRANSACTIONS) {
-      return false;
-    }
     lateReplies.keepReplies(group, session, batch);
     return true;
   }

@@ -4,7 +4,6 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.ScriptRefusal;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.command.multi.Transactions;
 import io.pontoon.router.scatter.FanOut;
@@ -43,13 +42,10 @@ enum CrossGroupPath {
 
   static CrossGroupPath of(CommandSpec spec, Origin origin, FanOut fanOut, RouteTable routes) {
     Across across = spec.across();
-    boolean hasTransactions = routes.map().version() >= ClusterVersion.TRANSACTIONS;
-    if (across == Across.WATCH
-        || across == Across.SCRIPT
-        || (across == Across.WAIT && hasTransactions)) {
+    if (across == Across.WATCH || across == Across.SCRIPT || across == Across.WAIT) {
       return BOUNCE;
     }
-    CrossGroupPath atomic = hasTransactions ? atomic(spec, origin) : null;
+    CrossGroupPath atomic = atomic(spec, origin);
     if (atomic != null) {
       return atomic;
     }

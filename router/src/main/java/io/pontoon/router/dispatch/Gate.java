@@ -118,9 +118,7 @@ final class Gate {
     if (!isQueued(request)) {
       return null;
     }
-    return hasOwnLevel(request)
-        ? Transactions.ONE_LEVEL
-        : Transactions.refusal(request.spec(), loop.clusterClient().table());
+    return hasOwnLevel(request) ? Transactions.ONE_LEVEL : Transactions.refusal(request.spec());
   }
 
   private static @Nullable String level(Request request) {
@@ -130,15 +128,15 @@ final class Gate {
   }
 
   private @Nullable String cluster(CommandSpec spec) {
-    if (spec.route() == CommandSpec.Route.ROUTER
-        && spec.clusterVersion() < ClusterVersion.MESSAGES) {
+    // The router answers its older commands without a map; scripts and subscriptions need one.
+    if (spec.route() == CommandSpec.Route.ROUTER && spec.clusterVersion() < ClusterVersion.FLOOR) {
       return null;
     }
     RouteTable routes = loop.clusterClient().table();
     if (routes == null) {
       return Routing.NO_MAP;
     }
-    return spec.clusterVersion() <= routes.map().version()
+    return spec.clusterVersion() <= routes.map().effectiveVersion()
         ? null
         : "ERR "
             + spec.quoted()

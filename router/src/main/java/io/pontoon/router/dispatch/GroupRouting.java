@@ -357,7 +357,7 @@ final class GroupRouting implements Routing {
 
   private void byEveryGroup(Request request) {
     CommandSpec spec = request.spec();
-    if (spec.isWrite() && hasTransactions() && request.session().groups().length > 0) {
+    if (spec.isWrite() && request.session().groups().length > 0) {
       runAcross(request);
     } else {
       ReplySink sink = spec.isWrite() ? request.holdUntilReply() : request.reply();
@@ -376,8 +376,7 @@ final class GroupRouting implements Routing {
 
   @Override
   public boolean isAcross(CommandSpec spec, Args args) {
-    return hasTransactions()
-        && keyGroups.of(spec, args, loop.clusterClient().table()) == KeyGroups.SEVERAL;
+    return keyGroups.of(spec, args, loop.clusterClient().table()) == KeyGroups.SEVERAL;
   }
 
   @Override
@@ -388,10 +387,6 @@ final class GroupRouting implements Routing {
 
   @Override
   public boolean servesAllKeys() {
-    return !isNodePort && hasTransactions();
-  }
-
-  private boolean hasTransactions() {
-    return loop.clusterClient().table().map().version() >= ClusterVersion.TRANSACTIONS;
+    return !isNodePort;
   }
 }

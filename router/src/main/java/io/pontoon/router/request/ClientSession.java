@@ -6,7 +6,6 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.ClientReads;
@@ -191,9 +190,7 @@ public final class ClientSession implements Submitter {
   private int flags(CommandSpec spec, int more) {
     int flags =
         more | (state.resp3 ? CommandCodec.RESP3 : 0) | database << CommandCodec.DATABASE_SHIFT;
-    if (state.noTouch
-        && !spec.has(Trait.TOUCHES)
-        && clusterClient().table().map().version() >= ClusterVersion.SETTINGS) {
+    if (state.noTouch && !spec.has(Trait.TOUCHES)) {
       flags |= CommandCodec.NO_TOUCH;
     }
     return flags;

@@ -65,7 +65,7 @@ public final class FanOut {
   public boolean splits(CommandSpec spec, RouteTable table) {
     return spec.route() == CommandSpec.Route.SPLIT_KEYS
         && (spec.combine() != CommandSpec.Combine.GATHER
-            || table.map().version() >= gather.clusterVersion());
+            || table.map().effectiveVersion() >= gather.clusterVersion());
   }
 
   /**
@@ -153,7 +153,7 @@ public final class FanOut {
    * whose slot has just moved does not execute its part, and then all parts are sent again.
    */
   public void every(CommandSpec spec, Args args, Submitter submitter, ReplySink sink) {
-    int version = submitter.clusterClient().table().map().version();
+    int version = submitter.clusterClient().table().map().effectiveVersion();
     if (spec.has(Trait.LISTS_KEYS)
         && version >= ClusterVersion.SLOT_SCANS
         && submitter.clusterClient().table().groups().length > 1) {
@@ -336,7 +336,8 @@ public final class FanOut {
    */
   public void keyspace(Submitter submitter, Consumer<long[]> then) {
     part.reset(new byte[0]);
-    boolean known = submitter.clusterClient().table().map().version() >= keyspace.clusterVersion();
+    boolean known =
+        submitter.clusterClient().table().map().effectiveVersion() >= keyspace.clusterVersion();
     every(
         known ? keyspace : dbsize,
         part,

@@ -5,7 +5,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,9 +73,7 @@ public record FetchedValues(TransactionParts parts) {
   public Args withValues(byte[] command) {
     List<ByteBuffer> words = new ArrayList<>(List.of(ByteBuffer.wrap(command)));
     values().forEach((key, value) -> Collections.addAll(words, key, value));
-    if (parts.clusterVersion() >= ClusterVersion.MESSAGES) {
-      words.add(ByteBuffer.allocate(0)); // asks for the keyspace events
-    }
+    words.add(ByteBuffer.allocate(0)); // asks for the keyspace events
     return args(words);
   }
 

@@ -223,7 +223,7 @@ public final class TransactionParts {
 
   /** Of the map by which it was split. */
   public int clusterVersion() {
-    return table.map().version();
+    return table.map().effectiveVersion();
   }
 
   void addOfAllKeys(AllKeysCommand command) {

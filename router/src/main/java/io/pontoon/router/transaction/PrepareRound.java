@@ -4,7 +4,6 @@ import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.OutcomeToken;
@@ -269,8 +268,7 @@ public final class PrepareRound {
 
   private PartHeader header(int group, PartRequest part) {
     int flags = part.flags() | (mayWait(group) ? PartHeader.WAITS : 0);
-    if (part.commands().changesReadKeys()
-        && context.routes().map().version() >= ClusterVersion.QUEUES) {
+    if (part.commands().changesReadKeys()) {
       flags |= PartHeader.EXCLUSIVE;
     }
     long index = Objects.requireNonNull(known.get(group));

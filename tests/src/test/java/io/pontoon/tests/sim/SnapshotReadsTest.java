@@ -44,8 +44,7 @@ final class SnapshotReadsTest extends Scenario {
    * the read takes less time than the second key has rested by its node's clock.
    */
   @ParameterizedTest
-  @ValueSource(
-      ints = {ClusterVersion.TRANSACTIONS, ClusterVersion.RUNS - 1, ClusterVersion.CURRENT})
+  @ValueSource(ints = {ClusterVersion.FLOOR - 1, ClusterVersion.RUNS - 1, ClusterVersion.CURRENT})
   void aReadShowsOneMomentThoughTheRoutersClockIsFarSlower(int version) {
     startWithTwoKeys(version);
     router(1).rate(0.02);

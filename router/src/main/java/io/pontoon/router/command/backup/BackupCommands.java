@@ -9,7 +9,6 @@ import io.pontoon.common.protocol.BackupRequest.Kind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
@@ -58,13 +57,6 @@ public final class BackupCommands {
       return;
     }
     ClusterMap map = loop.clusterClient().table().map();
-    if (map.version() < ClusterVersion.TRANSACTIONS) {
-      sink.onError(
-          Failure.of(
-              "ERR backups need a newer cluster version: upgrade all members, then run UPGRADE"
-                  + " FINISH"));
-      return;
-    }
     switch (spec.name()) {
       case "backup|path" -> save(args.text(1), sink);
       case "backup|begin" -> cut.take(new Begun(map, loop.clients().backupMeters(), sink));

@@ -557,7 +557,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   private boolean awaitsGroup() {
     return isStream()
         && !isRead()
-        && loop.clusterClient().table().map().version() >= blocking.awaitGroup.clusterVersion();
+        && loop.clusterClient().table().map().effectiveVersion()
+            >= blocking.awaitGroup.clusterVersion();
   }
 
   private void await() {

@@ -234,12 +234,8 @@ public final class BlockingCommands {
   }
 
   private int idLength() {
-    int version = loop.clusterClient().table().map().version();
-    if (version >= ClusterVersion.REVISED_WAITS) {
-      return CompoundCommand.BLOCK_ID_REVISED;
-    }
-    return version >= ClusterVersion.QUEUES
-        ? CompoundCommand.BLOCK_ID_WITH_TICKET
-        : CompoundCommand.BLOCK_ID;
+    return loop.clusterClient().table().map().version() >= ClusterVersion.REVISED_WAITS
+        ? CompoundCommand.BLOCK_ID_REVISED
+        : CompoundCommand.BLOCK_ID_WITH_TICKET;
   }
 }

@@ -6,7 +6,6 @@ import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.GroupLink;
@@ -148,11 +147,7 @@ public final class LateCommands implements LateReplies {
 
   /** Ends a wait whose client may ask for the outcome later. */
   void endKeepingOutcome(int group, long id) {
-    if (loop.clusterClient().table().map().version() >= ClusterVersion.TRANSACTIONS) {
-      keptOutcomes.cancel(group, id);
-    } else {
-      mayForget(group, id);
-    }
+    keptOutcomes.cancel(group, id);
   }
 
   /** Asks for the outcome of a wait, which ends it. False when the group cannot be asked now. */

@@ -94,17 +94,14 @@ public final class Transactions {
   }
 
   /** The error when the command cannot be part of a transaction; else null. */
-  public static String refusal(CommandSpec spec, RouteTable table) {
+  public static String refusal(CommandSpec spec) {
     if (spec.has(CommandSpec.Flag.NO_MULTI)) {
       return "ERR Command not allowed inside a transaction";
     }
     if (spec.has(Trait.NOT_IN_MULTI)) {
       return "ERR " + spec.title() + " inside MULTI is not allowed";
     }
-    boolean ofAllKeys =
-        spec.isOfAllKeys()
-            && (table == null || table.map().version() >= ClusterVersion.TRANSACTIONS);
-    return spec.route() == CommandSpec.Route.ROUTER || spec.hasKeys() || ofAllKeys
+    return spec.route() == CommandSpec.Route.ROUTER || spec.hasKeys() || spec.isOfAllKeys()
         ? null
         : "ERR " + spec.quoted() + " cannot be part of a transaction; not queued";
   }

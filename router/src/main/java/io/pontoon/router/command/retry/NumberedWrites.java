@@ -8,7 +8,6 @@ import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
@@ -104,12 +103,7 @@ public final class NumberedWrites {
     if (command.count() == 4 && !command.text(3).matches("[1-9][0-9]{0,17}")) {
       return "ERR the number of a write is not an integer or out of range";
     }
-    if (table == null) {
-      return Routing.NO_MAP;
-    }
-    return table.map().version() < ClusterVersion.TRANSACTIONS
-        ? "ERR sessions need a newer cluster version: upgrade all members, then run UPGRADE FINISH"
-        : null;
+    return table == null ? Routing.NO_MAP : null;
   }
 
   private void open(ClientContext client, byte[] key, long from, PendingReply pendingReply) {

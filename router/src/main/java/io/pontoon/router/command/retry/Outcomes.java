@@ -41,9 +41,6 @@ public final class Outcomes {
   private static final String FORGOTTEN =
       "ERR the outcome of the write has expired: outcomes are kept for ten minutes";
 
-  private static final String NOT_KNOWN =
-      "ERR outcomes need a newer cluster version: upgrade all members, then run UPGRADE FINISH";
-
   private final CommandTable table;
   private final RouterLoop loop;
   private final CommandSpec outcome;
@@ -88,8 +85,8 @@ public final class Outcomes {
     PendingReply pendingReply = request.reply();
     OutcomeToken token = verified(request.args().text(1));
     RouteTable routes = loop.clusterClient().table();
-    if (routes == null || routes.map().version() < ClusterVersion.TRANSACTIONS) {
-      client.fail(pendingReply, routes == null ? Routing.NO_MAP : NOT_KNOWN);
+    if (routes == null) {
+      client.fail(pendingReply, Routing.NO_MAP);
       return;
     }
     switch (token) {

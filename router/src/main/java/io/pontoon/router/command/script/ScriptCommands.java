@@ -214,7 +214,8 @@ public final class ScriptCommands {
     }
     return takesElements
         && !ofAllKeys
-        && compound.trial().clusterVersion() <= loop.clusterClient().table().map().version();
+        && compound.trial().clusterVersion()
+            <= loop.clusterClient().table().map().effectiveVersion();
   }
 
   /** Runs what {@link #mustPlan}; the client has nothing else under way. */

@@ -4,10 +4,8 @@ import io.pontoon.common.acl.User;
 import io.pontoon.common.command.ArgumentNumbers;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
-import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.cluster.MigrationReply;
 import io.pontoon.router.read.Consistency;
@@ -94,7 +92,6 @@ final class AdminCommands {
 
   private static void select(Args args, ClientContext client, RespWriter to) {
     Integer database = ArgumentNumbers.database(args);
-    RouteTable routes = client.clusterClient().table();
     String text = args.text(0);
     if (integer(text) == null) {
       to.error(
@@ -103,12 +100,6 @@ final class AdminCommands {
               : "ERR value is not an integer or out of range");
     } else if (database == null) {
       to.error("ERR DB index is out of range");
-    } else if (database != 0
-        && routes != null
-        && routes.map().version() < ClusterVersion.DATABASES) {
-      to.error(
-          "ERR databases other than 0 need a newer cluster version: upgrade all members, then run"
-              + " UPGRADE FINISH");
     } else {
       client.state().database = database;
       to.ok();

@@ -149,7 +149,7 @@ final class ConfigParameters {
     shared.keySet().removeIf(name -> !ConfigOption.find(name).scope().isOfCluster());
     for (String name : values.keySet()) {
       ConfigOption option = ConfigOption.find(name);
-      boolean tooNew = routes == null || routes.map().version() < option.clusterVersion();
+      boolean tooNew = routes == null || routes.map().effectiveVersion() < option.clusterVersion();
       if (tooNew
           && shared.containsKey(name)
           && !shared.remove(name, value(option))

@@ -68,7 +68,7 @@ public final class Planner {
   }
 
   public int clusterVersion() {
-    return routes.map().version();
+    return routes.map().effectiveVersion();
   }
 
   /**

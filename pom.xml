@@ -91,6 +91,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId><version>${project.version}</version><classifier>sim</classifier></dependency>
       <dependency><groupId>io.pontoon</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.pontoon</groupId><artifactId>router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.pontoon</groupId><artifactId>ops</artifactId><version>${project.version}</version></dependency>

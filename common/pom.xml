@@ -66,6 +66,25 @@
         </configuration>
       </plugin>
       <plugin>
+        <!-- The simulated disk is a second artifact: no server needs it, and the tests of node cannot depend on the module of tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration><excludes><exclude>io/pontoon/common/env/sim/**</exclude></excludes></configuration>
+          </execution>
+          <execution>
+            <id>sim</id>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>sim</classifier>
+              <includes><include>io/pontoon/common/env/sim/**</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.pontoon</groupId><artifactId>ops</artifactId></dependency>
+    <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId><classifier>sim</classifier></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
@@ -32,8 +33,26 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive><manifestEntries><Class-Path>common-sim.jar</Class-Path></manifestEntries></archive></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- The simulated disk lies beside this module's jar, whose manifest names it. -->
+            <id>sim</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeGroupIds>io.pontoon</includeGroupIds>
+              <includeClassifiers>sim</includeClassifiers>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
           <execution>
             <id>lint-tools</id>
             <phase>pre-integration-test</phase>

@@ -84,6 +84,8 @@
     <!-- What processes that tests start get besides, and the archive of their classes that the module of tests makes. -->
     <process.flags>-XX:TieredStopAtLevel=1 -XX:-UseZGC -XX:+UseSerialGC -XX:-UseCompressedOops</process.flags>
     <process.classes>${maven.multiModuleProjectDirectory}/tests/target/classes.jsa</process.classes>
+    <!-- Where .ci/install puts programs at named versions. -->
+    <test.servers>${user.home}/.cache/pontoon/servers</test.servers>
     <!-- From which seed the tests draw; written by ops/test-seed. -->
     <test.seed.flag>@${maven.multiModuleProjectDirectory}/target/test-seed.options</test.seed.flag>
   </properties>
@@ -228,6 +230,8 @@
                  in an idle process; ZGC looks about a hundred times a second. Their classes are read from an archive, which the module of tests makes. -->
             <environmentVariables>
               <PONTOON_JAVA_OPTS>${process.flags} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off,aot*=off</PONTOON_JAVA_OPTS>
+              <!-- Redis 7.0 comes first, where the system has another. -->
+              <PATH>${test.servers}/bin${path.separator}${env.PATH}</PATH>
               <!-- Their images would come from a registry; the tests close what they open. -->
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
@@ -337,6 +341,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>own-servers</id>
+      <activation><property><name>env.PONTOON_TEST_SERVERS</name></property></activation>
+      <properties><test.servers>${env.PONTOON_TEST_SERVERS}</test.servers></properties>
+    </profile>
     <profile>
       <!-- Everything, the tests that take long or want a quiet machine too. -->
       <id>long</id>

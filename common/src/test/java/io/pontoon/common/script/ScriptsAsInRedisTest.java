@@ -27,12 +27,18 @@ class ScriptsAsInRedisTest {
   private static final int DIFFERENCES_MAX = 25;
 
   private static RedisOracle redis;
+
+  /** Whether the server has the security fixes for Lua that Debian has added to Redis 7.0. */
+  private static boolean isHardened;
+
   private final List<String> differences = new ArrayList<>();
 
   @BeforeAll
   static void startRedis(@TempDir Path directory) throws IOException {
     assumeTrue(RedisOracle.isInstalled(), "redis-server is not installed");
     redis = new RedisOracle(directory);
+    isHardened =
+        redis.call("eval", "getmetatable('').a=1 getmetatable('').a=nil", "0").startsWith("-");
   }
 
   @AfterAll
@@ -111,7 +117,7 @@ class ScriptsAsInRedisTest {
 
   private void compare(String source, String expected, String actual) {
     int at = Arrays.mismatch(expected.toCharArray(), actual.toCharArray());
-    if (at >= 0) {
+    if (at >= 0 && (isHardened || !isChangedByHardening(source, expected))) {
       differences.add(
           "%s%n  Redis: %s%n  here:  %s"
               .formatted(
@@ -119,6 +125,12 @@ class ScriptsAsInRedisTest {
                   around(at, expected),
                   around(at, actual)));
     }
+  }
+
+  private static boolean isChangedByHardening(String source, String expected) {
+    return expected.contains("nesting of [[...]] is deprecated")
+        || source.startsWith("getmetatable('').")
+        || source.contains("setfenv");
   }
 
   private static String around(int at, String reply) {

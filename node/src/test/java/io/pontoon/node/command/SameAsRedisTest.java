@@ -289,8 +289,11 @@ class SameAsRedisTest {
     try (Client client = redis.connect(true)) {
       Store ours = new Store();
       ours.resp3 = true;
+      // The last release of 7.0 on conda-forge lacks the arguments NO ONE of these two commands.
+      boolean lacksNoOne = Replies.show(client.call("INFO", "server")).contains("version:7.0.12");
+      Set<String> older = lacksNoOne ? Set.of("replicaof", "slaveof") : Set.of();
       for (CommandSpec row : Store.TABLE.all()) {
-        if (isOurs(row) || SINCE_7_2.contains(row.name())) {
+        if (isOurs(row) || SINCE_7_2.contains(row.name()) || older.contains(row.name())) {
           continue;
         }
         List<byte[]> theirs =

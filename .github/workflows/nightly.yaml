@@ -2,31 +2,50 @@ name: Long tests
 on:
   schedule: [{cron: "17 2 * * *"}]
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      parts: {description: the parts to run as a JSON array, type: string, required: true}
 permissions: {contents: read}
 jobs:
   list:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
-        run: echo "parts=$(.ci/long-parts)" >>"$GITHUB_OUTPUT"
+        run: echo "parts=${PARTS:-$(.ci/long-parts)}" >>"$GITHUB_OUTPUT"
+        env:
+          PARTS: ${{ inputs.parts }}
   part:
     needs: list
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the linter and the upgrade tests need the released commits
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/install --long
       - run: ops/long-tests "$PART"
         env:
           PART: ${{ matrix.part }}
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: azure/setup-helm@v5
+      - uses: helm/kind-action@v1
+        with: {cluster_name: kind}
+      - run: ops/docker/build
+      - run: kind load docker-image "pontoon:$(sed -n 's/^appVersion. //p' charts/pontoon/Chart.yaml)"
+      # The cluster shares the runner's few processors with the tests, so it may take longer to return.
+      - run: KUBECONFIG=$HOME/.kube/config mvn -B -ntp -Pkubernetes -Dlint.skip=true -Dkubernetes.return=30 -pl tests -am integration-test

@@ -3,17 +3,34 @@ on:
   push: {tags: ["v*"]}
 permissions: {contents: read}
 jobs:
+  verify:
+    uses: ./.github/workflows/ci.yaml
+  # `mvn verify` runs only a sample of these parts.
+  long:
+    uses: ./.github/workflows/nightly.yaml
+    with: {parts: '["variants", "variants-2", "worlds", "placement"]'}
   artifacts:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
+    needs: [verify, long]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions: {contents: read, packages: write}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - run: ops/set-version --check "$GITHUB_REF_NAME"
-      - run: ops/release "$RUNNER_TEMP/release"
-      - uses: actions/upload-artifact@v4
+      - run: echo "RELEASE_IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
+      - run: ops/release "$RUNNER_TEMP/release" "$RELEASE_IMAGE"
+      - name: Test the image that is published
+        run: PONTOON_IMAGE=$RELEASE_IMAGE mvn -B -ntp -Plong -Dlint.skip=true -Dtests.of.units.left.out=true -Dtest=ImageTest integration-test
+      - name: Publish the image that the chart names
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          docker push "$RELEASE_IMAGE"
+        env:
+          TOKEN: ${{ github.token }}
+      - uses: actions/upload-artifact@v7
         with:
           name: pontoon-${{ github.ref_name }}
           path: ${{ runner.temp }}/release

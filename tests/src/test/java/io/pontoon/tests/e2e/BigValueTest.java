@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Retry;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
@@ -59,16 +59,14 @@ class BigValueTest {
     return connection.read();
   }
 
-  /** Within the deadline a busy machine may not get so much to its disks: then once more. */
+  /** A busy machine may not get so much to its disks within the deadline. */
   private static void keep(RespConnection connection, String key, Value value) {
-    Await.until(
-        () -> value.megabytes() + " MB kept in " + key,
-        Await.PATIENCE,
-        () -> {
-          Reply reply = set(connection, key, value);
-          assertTrue(reply.text().matches("OK|(INDETERMINATE|CLUSTERDOWN) .*"), reply.text());
-          return !reply.isError();
-        });
+    Reply stored =
+        Retry.call(
+            "SET of " + value.megabytes() + " MB",
+            reply -> reply.text().matches("(INDETERMINATE|CLUSTERDOWN) .*"),
+            () -> set(connection, key, value));
+    assertEquals("OK", stored.text());
   }
 
   private static void assertHolds(RespConnection connection, String key, Value value) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Retry;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
 import java.nio.charset.StandardCharsets;
@@ -24,20 +25,11 @@ class ConsistencyTest {
   private static final List<String> LEVELS = List.of("STRONG", "QUORUM", "ALL", "SESSION", "ANY");
   private static final String UNMET = "CLUSTERDOWN ALL cannot be met: ";
 
-  /**
-   * A read at ALL is refused at once while a voter is not heard, which on a busy machine it may not
-   * be for a moment: then once more.
-   */
+  /** A read at ALL is refused at once while a busy machine delays a voter's heartbeats. */
   private static String say(RespConnection connection, String words) {
-    String[] reply = new String[1];
-    Await.until(
-        () -> words + ": " + reply[0],
-        Await.PATIENCE,
-        () -> {
-          reply[0] = sayOnce(connection, words);
-          return !reply[0].startsWith(UNMET);
-        });
-    return reply[0];
+    return Retry.call(
+            words, reply -> reply.text().startsWith(UNMET), () -> connection.call(words.split(" ")))
+        .text();
   }
 
   private static String sayOnce(RespConnection connection, String words) {
@@ -181,7 +173,9 @@ class ConsistencyTest {
       assertEquals(List.of(1L, 1L), aof.parts().stream().map(Reply::number).toList());
       cluster.restart("node3");
       Await.until(
-          "all voters have it", Await.PATIENCE, () -> say(connection, "GET kept ALL").equals("2"));
+          "all voters have it",
+          Await.PATIENCE,
+          () -> sayOnce(connection, "GET kept ALL").equals("2"));
       assertEquals(3, connection.call("WAIT", "3", "300000").number());
     }
   }

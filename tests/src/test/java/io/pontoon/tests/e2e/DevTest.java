@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.DeathWatch;
 import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
@@ -108,6 +109,7 @@ class DevTest {
     String prlimit = Places.tool("prlimit");
     try (Launcher launcher = new Launcher("dev")) {
       Run run = new Run(launcher, "failing");
+      DeathWatch.expectExit(run.process.pid());
       Processes.Ended limited =
           Processes.run(
               Await.PATIENCE,

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RedisServer;
+import io.pontoon.tests.harness.TestCluster;
 import io.pontoon.tests.harness.Workload;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +57,33 @@ class HarnessControlTest {
       workload.awaitProgress(1_000, PROGRESS);
       workload.verify();
     }
+  }
+
+  @Test
+  void aNodeThatDiesUnaskedFailsTheTestAndOneThatIsKilledDoesNot() {
+    try (TestCluster cluster = TestCluster.start(1, 1)) {
+      cluster.kill("node1");
+      cluster.heal();
+      crash(cluster.pid("node1"));
+      AssertionError found = assertThrows(AssertionError.class, cluster::heal);
+      assertTrue(found.getMessage().startsWith("node1 has died unasked"), found::getMessage);
+      crash(cluster.pid(TestCluster.router()));
+      assertThrows(AssertionError.class, cluster::close);
+    }
+  }
+
+  @Test
+  void aServerOfOneTestThatDiesUnaskedFailsIt() {
+    DevServer server = new DevServer(1);
+    server.restart();
+    crash(server.pid());
+    assertThrows(AssertionError.class, server::close);
+  }
+
+  /** Kills a process behind the harness's back. */
+  private static void crash(long pid) {
+    ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+    Await.until("it is gone", Await.PATIENCE, () -> !Processes.alive(pid));
   }
 
   @Test

@@ -9,7 +9,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.RuleChange;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Retry;
 import io.pontoon.tests.harness.SteadyLoad;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.List;
@@ -29,14 +29,12 @@ class LocalityRulesTest {
 
   /** Repeats a change that a busy machine has made miss its time limit. */
   private static void change(RespConnection connection, String verb) {
-    Await.until(
-        "LOCALITY " + verb,
-        Await.PATIENCE,
-        () -> {
-          Reply reply = connection.call("LOCALITY", verb, "jobs:*:");
-          assertTrue(!reply.isError() || reply.text().contains("in time"), reply::text);
-          return !reply.isError();
-        });
+    Reply changed =
+        Retry.call(
+            "LOCALITY " + verb,
+            reply -> reply.isError() && reply.text().contains("in time"),
+            () -> connection.call("LOCALITY", verb, "jobs:*:"));
+    assertFalse(changed.isError(), changed::text);
   }
 
   @Test

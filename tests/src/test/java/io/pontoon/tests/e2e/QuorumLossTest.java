@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Retry;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,16 +75,9 @@ class QuorumLossTest {
         && (reply.text().startsWith("CLUSTERDOWN ") || reply.text().startsWith("INDETERMINATE "));
   }
 
-  /** The short deadline may pass on a busy machine: then once more. */
+  /** The short deadline may pass on a busy machine. */
   private static Reply get(RespConnection connection, String key) {
-    Reply[] reply = new Reply[1];
-    Await.until(
-        "a read of " + key,
-        Await.PATIENCE,
-        () -> {
-          reply[0] = connection.call("GET", key);
-          return !isUnavailable(reply[0]);
-        });
-    return reply[0];
+    return Retry.call(
+        "GET " + key, QuorumLossTest::isUnavailable, () -> connection.call("GET", key));
   }
 }

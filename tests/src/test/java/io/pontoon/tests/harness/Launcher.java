@@ -14,6 +14,9 @@ import java.util.Map;
  * the jars from under running processes.
  */
 public final class Launcher implements AutoCloseable {
+  /** The verbs that run until they are told to stop. */
+  private static final List<String> SERVERS = List.of("node", "router", "dev");
+
   private final Path dir;
   private final Leash leash;
 
@@ -38,7 +41,8 @@ public final class Launcher implements AutoCloseable {
 
   /** Starts it; what it says on both streams is appended to {@code output}. */
   public Process start(Path output, String... arguments) {
-    return start(leash, output, arguments);
+    Process process = start(leash, output, arguments);
+    return SERVERS.contains(arguments[0]) ? leash.deaths().watch(process, output) : process;
   }
 
   static Process start(Leash leash, Path output, String... arguments) {
@@ -64,6 +68,7 @@ public final class Launcher implements AutoCloseable {
 
   /** The launcher of another checkout. */
   static Processes.Ended run(Path program, Duration deadline, Leash leash, String... arguments) {
+    leash.deaths().beforeCommand(List.of(arguments));
     return Processes.run(deadline, environment(leash), new byte[0], command(program, arguments));
   }
 
@@ -85,7 +90,10 @@ public final class Launcher implements AutoCloseable {
 
   @Override
   public void close() {
-    leash.close();
-    Places.delete(dir);
+    try {
+      leash.close();
+    } finally {
+      Places.delete(dir);
+    }
   }
 }

@@ -25,6 +25,7 @@ final class Leash implements AutoCloseable {
       done
       """;
 
+  private final DeathWatch deaths = new DeathWatch();
   private final Process shell;
   private final PortRange ports;
   private final Map<String, String> environment;
@@ -55,8 +56,23 @@ final class Leash implements AutoCloseable {
     return environment;
   }
 
+  DeathWatch deaths() {
+    return deaths;
+  }
+
+  /** Fails if a process had already died unasked. */
   @Override
   public void close() {
+    if (shell.isAlive()) {
+      try {
+        deaths.check();
+      } finally {
+        killAll();
+      }
+    }
+  }
+
+  private void killAll() {
     try {
       shell.getOutputStream().close();
       shell.waitFor();

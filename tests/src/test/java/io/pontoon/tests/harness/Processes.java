@@ -103,6 +103,9 @@ public final class Processes {
 
   /** Sends a signal, by its name without SIG. */
   public static void signal(long pid, String name) {
+    if (List.of("KILL", "TERM", "INT").contains(name) && alive(pid)) {
+      DeathWatch.expectExit(pid);
+    }
     Ended ended =
         run(Await.PATIENCE, Map.of(), new byte[0], List.of("kill", "-" + name, Long.toString(pid)));
     if (ended.exit() != 0) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ClassTemplateInvocationContext;
 import org.junit.jupiter.api.extension.ClassTemplateInvocationContextProvider;
@@ -18,11 +19,13 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /**
  * Gives tests the cluster that all suites of a run share (a start costs seconds; there is one for
  * each number of groups, see {@link ForEachGroupCount}), healed and emptied before each test, and
- * attaches its logs to a failure. With {@code -Dpontoon.target=redis-server} a real redis-server
- * stands in its place: what Redis itself fails is a fault of the suite.
+ * attaches its logs to a failure. A test fails if a process dies unasked. With {@code
+ * -Dpontoon.target=redis-server} a real redis-server stands in its place: what Redis itself fails
+ * is a fault of the suite.
  */
 public final class TargetExtension
     implements BeforeEachCallback,
+        AfterEachCallback,
         AfterAllCallback,
         ClassTemplateInvocationContextProvider,
         ParameterResolver,
@@ -105,10 +108,11 @@ public final class TargetExtension
       try {
         cluster.heal();
       } catch (AssertionError | UncheckedIOException broken) {
-        // An earlier test left it beyond repair and has said so: this one gets a fresh one.
-        cluster.close();
+        // This test reports what an earlier one left behind, and the next gets a fresh cluster.
         context.getRoot().getStore(NAMESPACE).remove(groups(context));
-        target = shared(context);
+        try (cluster) {
+          throw new AssertionError("the shared cluster is broken" + cluster.logs(), broken);
+        }
       }
     }
     try (RespConnection connection = target.connect()) {
@@ -116,6 +120,13 @@ public final class TargetExtension
       if (flushed.isError()) {
         throw new AssertionError("FLUSHALL: " + flushed);
       }
+    }
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    if (context.getRoot().getStore(NAMESPACE).get(groups(context)) instanceof TestCluster cluster) {
+      cluster.assertNoDeaths();
     }
   }
 

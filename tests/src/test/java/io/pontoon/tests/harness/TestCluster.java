@@ -70,8 +70,9 @@ public final class TestCluster implements Target {
       return cluster;
     } catch (AssertionError | UncheckedIOException e) {
       e.addSuppressed(new Logs(cluster.logs()));
-      cluster.close();
-      throw e;
+      try (cluster) {
+        throw e;
+      }
     }
   }
 
@@ -224,6 +225,7 @@ public final class TestCluster implements Target {
    * cluster restart} does, without a JVM of its own.
    */
   public void restart(String member) {
+    assertNoDeaths();
     Path home = dir.resolve(member);
     Process process =
         Launcher.start(
@@ -257,11 +259,20 @@ public final class TestCluster implements Target {
     }
   }
 
-  /** Every member runs and every group takes writes: resumes and restarts whatever does not. */
+  /** Fails if a process has ended unasked since the last check. */
+  public void assertNoDeaths() {
+    leash.deaths().check();
+  }
+
+  /** Resumes and restarts what a test has paused or killed, and waits until writes succeed. */
   public void heal() {
+    assertNoDeaths();
     for (String member : List.copyOf(paused)) {
-      resume(member);
+      if (alive(member)) {
+        resume(member);
+      }
     }
+    paused.clear();
     for (String member : members()) {
       if (!alive(member)) {
         restart(member);
@@ -314,9 +325,12 @@ public final class TestCluster implements Target {
 
   @Override
   public void close() {
-    leash.close();
-    if (Files.exists(dir)) {
-      Places.delete(dir);
+    try {
+      leash.close();
+    } finally {
+      if (Files.exists(dir)) {
+        Places.delete(dir);
+      }
     }
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pontoon.common.env.Clock;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
@@ -77,23 +76,13 @@ class HostileInputTest {
     assertTrue(grown <= MEMORY_BOUND, "resident memory grew by " + (grown >> 20) + " MB");
   }
 
-  /**
-   * One of three fresh clients, one after the other, is answered in time: one bad moment of a busy
-   * machine is no verdict.
-   */
   private void assertServes() {
-    List<Long> taken = new ArrayList<>();
-    for (int attempt = 0; attempt < 3; attempt++) {
-      long start = Clock.system().monotonicNanos();
-      try (RespConnection connection = target.connect()) {
-        assertEquals("PONG", connection.call("PING").text());
-      }
-      taken.add(Clock.system().monotonicNanos() - start);
-      if (taken.getLast() <= PING_WITHIN_NANOS) {
-        return;
-      }
+    StallClock clock = new StallClock(target.pid());
+    try (RespConnection connection = target.connect()) {
+      assertEquals("PONG", connection.call("PING").text());
     }
-    throw new AssertionError("a fresh PING took " + taken + " ns");
+    long stalled = clock.stalledNanos();
+    assertTrue(stalled <= PING_WITHIN_NANOS, "a fresh PING was stalled for " + stalled + " ns");
   }
 
   private static byte[] bytes(String text) {

@@ -93,6 +93,8 @@ class LevelsTest {
           SOON,
           () -> reader.call("GET", "x", "ALL").text().equals("" + ROUNDS));
       assertEquals("" + ROUNDS, reader.call("GET", "x", "ANY").text(), "no ANY is older than ALL");
+      world.tend();
+      assertEquals(List.of(), world.remarks());
     }
   }
 

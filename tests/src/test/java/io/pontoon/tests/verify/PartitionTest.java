@@ -1,5 +1,7 @@
 package io.pontoon.tests.verify;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.local.LocalProcess;
 import io.pontoon.tests.harness.Await;
@@ -72,6 +74,8 @@ class PartitionTest {
       world.heal();
       Await.until("node1 reaches node2 again", SOON, () -> connected(node, other));
       Await.until("the router reaches node2 again", SOON, () -> connected(router, other));
+      world.tend();
+      assertEquals(List.of(), world.remarks());
     }
   }
 

@@ -2,5 +2,9 @@
  * The ClusterMap: which nodes, groups and replicas there are and which group owns each slot, as one
  * immutable value with an epoch. Everyone holds a copy. Pure; must not know how it is agreed on or
  * spread.
+ *
+ * <p>The meta group's leader is the only source of map changes. It sends each as a patch, and a
+ * process that has missed one asks any node. The leader also distributes the list of nodes that are
+ * down, since most nodes have no link on which to notice it.
  */
 package io.pontoon.common.topology;

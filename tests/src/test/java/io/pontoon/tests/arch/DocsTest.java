@@ -103,15 +103,17 @@ class DocsTest {
 
   @Test
   void settingsAndMetricsAreThoseOfTheTables() {
-    String ofNode = SettingReference.markdown("Settings of a node", NodeConfig.SCHEMA);
-    String ofRouter = SettingReference.markdown("Settings of a router", RouterConfig.SCHEMA);
+    String all = SettingReference.markdown(NodeConfig.SCHEMA, RouterConfig.SCHEMA);
+    List<String> sections = List.of(all.split("\n(?=## )"));
+    String ofNode = sections.get(0) + sections.get(1);
+    String ofRouter = sections.get(0) + sections.get(2);
     NodeConfig.SCHEMA
         .settings()
         .forEach(each -> assertTrue(ofNode.contains("| `" + each.name() + "` |"), each.name()));
     RouterConfig.SCHEMA
         .settings()
         .forEach(each -> assertTrue(ofRouter.contains("| `" + each.name() + "` |"), each.name()));
-    assertSection("ops/docs/settings.md", ofNode + "\n" + ofRouter);
+    assertSection("ops/docs/settings.md", all);
     assertSection("ops/docs/metrics.md", MetricTable.markdown());
   }
 

@@ -315,7 +315,7 @@ public final class ClientContext {
     }
     pipelineLimit.replied(length);
     boolean failed = length > 0 && ReplyScan.isError(from, offset);
-    long took = Math.max(0, loop.now() - pendingReply.since);
+    long took = Math.max(0, loop.readClock() - pendingReply.since);
     if (pendingReply.writes >= 0 || pendingReply.level != null) {
       pipelineLimit.took(took, pendingReply.ahead);
     }

@@ -302,6 +302,12 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     return now;
   }
 
+  /** Updates {@link #now}, which is otherwise as old as the last tick or timer, and returns it. */
+  long readClock() {
+    now = clock.monotonicNanos();
+    return now;
+  }
+
   public Scheduler scheduler() {
     return loop;
   }

@@ -72,4 +72,14 @@ class ClientAdministrationTest {
         "*1|*6|:0|:0|:15000|*2|$4|INCR|$1|k|$8|embedded|$3|app|",
         admin.send("SLOWLOG GET\r\n").replies());
   }
+
+  @Test
+  void aCommandThatTheRouterAnswersItselfTakesTime() {
+    world.creep(3_000_000);
+    other.send("PING\r\n");
+    world.creep(0);
+    assertEquals(
+        "*2|$4|ping|*4|$5|calls|:1|$14|histogram_usec|*2|:4194|:1|",
+        admin.send("LATENCY HISTOGRAM ping\r\n").replies());
+  }
 }

@@ -215,6 +215,11 @@ public final class CommandCounters {
     return loginsFailed;
   }
 
+  /** The failed logins of the whole router, including those at {@code /metrics}. Any thread. */
+  long allLoginsFailed() {
+    return metrics.sharedCounter(MetricName.AUTH_FAILURES, "").getCount();
+  }
+
   public SingleWriterCounter denied(Denial.Reason reason) {
     return denied.get(reason);
   }

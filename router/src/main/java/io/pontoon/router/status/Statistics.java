@@ -106,7 +106,7 @@ public final class Statistics {
     totals.put("keyspace_misses", nodes.misses());
     totals.put(
         "total_error_replies", allErrors().values().stream().mapToLong(count -> count).sum());
-    totals.put("acl_access_denied_auth", sum(loop -> loop.loginsFailed().value()));
+    totals.put("acl_access_denied_auth", loops.getFirst().allLoginsFailed());
     totals.put("acl_access_denied_cmd", sum(loop -> loop.denied(Reason.COMMAND).value()));
     totals.put("acl_access_denied_key", sum(loop -> loop.denied(Reason.KEY).value()));
     totals.put("acl_access_denied_channel", sum(loop -> loop.denied(Reason.CHANNEL).value()));

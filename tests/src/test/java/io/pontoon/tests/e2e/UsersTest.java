@@ -364,13 +364,20 @@ class UsersTest {
     call(admin, "ACL SETUSER counter on >c +info");
     for (String user : List.of("guessed", "unknown")) {
       long before = authFailures();
+      long deniedBefore = deniedLogins();
       for (int i = 0; i < 10; i++) {
         assertEquals(401, page("/metrics", user + ":wrong").statusCode());
       }
       assertEquals(429, page("/metrics", user + ":g").statusCode());
       assertEquals(before + 10, authFailures());
+      assertEquals(deniedBefore + 10, deniedLogins());
       assertTrue(admin.call("ACL", "LOG", "1").toString().contains(user));
     }
+  }
+
+  private long deniedLogins() {
+    String stats = call(admin, "INFO stats").text();
+    return Long.parseLong(stats.replaceAll("(?s).*acl_access_denied_auth:(\\d+).*", "$1"));
   }
 
   private static long authFailures() throws Exception {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 /** The console in headless Chromium, before a cluster of real processes. */
 @Tag("long")
 final class ConsoleBrowserTest {
+  private static final String NO_SANDBOX = "PONTOON_TEST_NO_SANDBOX";
+
   @Test
   void showsTheClusterAlsoWithoutAMajority() {
     assumeTrue(
@@ -62,11 +64,21 @@ final class ConsoleBrowserTest {
             + " --disable-background-networking --disable-component-update"
             + " --virtual-time-budget=1500 --dump-dom";
     List<String> command = new ArrayList<>(List.of(flags.split(" ")));
-    if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // Chromium does not start as root otherwise
+    // Chromium has no sandbox for root, nor where AppArmor forbids user namespaces.
+    if (System.getProperty("user.name").equals("root") || "1".equals(System.getenv(NO_SANDBOX))) {
+      command.add("--no-sandbox");
     }
     command.add("--user-data-dir=" + cluster.dir().resolve("chromium"));
     command.add("http://%3Chr%3E:pw@127.0.0.1:" + cluster.metricsPort(TestCluster.router()) + "/");
-    return Processes.run(Await.PATIENCE, Map.of(), new byte[0], command).out();
+    Processes.Ended ended = Processes.run(Await.PATIENCE, Map.of(), new byte[0], command);
+    assertEquals(
+        0,
+        ended.exit(),
+        () ->
+            "Chromium failed; if it cannot start its sandbox, set "
+                + NO_SANDBOX
+                + "=1: "
+                + ended.err());
+    return ended.out();
   }
 }

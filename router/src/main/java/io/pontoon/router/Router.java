@@ -183,15 +183,23 @@ public final class Router implements AutoCloseable {
     if (config.get(SentinelConfig.PORT) == NO_PORT) {
       core.join();
     } else {
-      sentinel = new Sentinel(config, tls.clients(), this::members, this::isReady);
-      core.join(sentinel.address().toString());
+      sentinel =
+          new Sentinel(config, tls.clients(), new RouterForSentinel(core, port()), Clock.system());
       sentinel.start();
     }
   }
 
   /** The Sentinel port; 0 if there is none. */
   public int sentinelPort() {
-    return sentinel == null ? 0 : sentinel.address().port();
+    return sentinel == null ? 0 : sentinel.port();
+  }
+
+  /**
+   * Opens a further Sentinel port, for libraries that insist on two Sentinels, and returns its
+   * number. The router must have a Sentinel port.
+   */
+  public int addSentinelPort(int port) throws StartupException {
+    return sentinel.listen(port);
   }
 
   /** The client port, also when 0 was asked for. */

@@ -27,6 +27,7 @@ import io.pontoon.router.read.NearCache;
 import io.pontoon.router.request.state.ClientLimits;
 import io.pontoon.router.status.GossipHealth;
 import io.pontoon.router.status.IncreasingTime;
+import io.pontoon.router.status.ReplicaOf;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.status.Statistics;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class RouterCore {
   private final CompletableFuture<Void> usersKnown = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = CompletableFuture.allOf(mapped, usersKnown);
   private volatile ClusterClient anyClusterClient;
+  private volatile ReplicaOf replicaOf;
 
   /** {@code port}: where clients reach it, once they do. */
   public RouterCore(RouterConfig config, RouterPorts ports, IntSupplier port) {
@@ -151,7 +153,8 @@ public final class RouterCore {
         clientGateway.messageMeters(),
         clientGateway::settings,
         new Statistics(CommandTable.standard(), clientGateway.counters()),
-        access);
+        access,
+        () -> replicaOf);
   }
 
   private static AccessControl access(
@@ -222,13 +225,12 @@ public final class RouterCore {
 
   /** Becomes a member of the cluster; once clients can reach it. */
   public void join() {
-    join("");
+    join("", config.get(RouterConfig.BIND) + ":" + port.getAsInt());
   }
 
   /** As {@link #join()}, and announces the address of a Sentinel port. */
-  void join(String sentinel) {
-    membership.join(
-        port.getAsInt(), sentinel, node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
+  void join(String sentinel, String clients) {
+    membership.join(clients, sentinel, node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
   }
 
   /** Tells the other members that it ends. */
@@ -249,6 +251,15 @@ public final class RouterCore {
   /** The clients, and where new ones are taken. */
   public ClientGateway clientGateway() {
     return clientGateway;
+  }
+
+  RouterMembership membership() {
+    return membership;
+  }
+
+  /** Sets the role that clients are told; null for a master. Any thread. */
+  void replicaOf(ReplicaOf master) {
+    replicaOf = master;
   }
 
   ClientLimits limits() {

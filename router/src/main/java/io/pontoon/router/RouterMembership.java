@@ -1,6 +1,7 @@
 package io.pontoon.router;
 
 import com.codahale.metrics.Counter;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.membership.GossipNetwork;
@@ -15,6 +16,8 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.router.sentinel.ServedRouter;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -30,6 +33,7 @@ final class RouterMembership {
   private final RouterConfig config;
   private final RouterPorts ports;
   private final long id;
+  private final long startedAt;
   private final GossipNetwork network;
   private final NodeFinder finder;
   private volatile Membership membership;
@@ -40,6 +44,7 @@ final class RouterMembership {
     this.config = config;
     this.ports = ports;
     this.id = id;
+    this.startedAt = ports.clock().wallMillis();
     Counter dropped = metrics.sharedCounter(MetricName.ROUTER_GOSSIP_DROPPED, "");
     this.network =
         new GossipNetwork(
@@ -68,17 +73,17 @@ final class RouterMembership {
   /**
    * Once it listens for clients.
    *
-   * @param port where it does
+   * @param clients where it does
    * @param sentinel the address of its Sentinel port; empty for none
    * @param newer called, on a loop, with a node that knows a newer map
    */
-  void join(int port, String sentinel, Consumer<Member> newer) {
+  void join(String clients, String sentinel, Consumer<Member> newer) {
     Membership joined =
         ports
             .membership()
             .join(
                 new Membership.Setup(
-                    self(port, sentinel),
+                    self(clients, sentinel),
                     MembershipSettings.of(config),
                     network,
                     ports.loops().getFirst(),
@@ -105,14 +110,14 @@ final class RouterMembership {
     }
   }
 
-  private Member self(int port, String sentinel) {
+  private Member self(String clients, String sentinel) {
     int metrics = config.get(RouterConfig.METRICS_PORT);
     Member.About about =
         new Member.About(
-            ports.clock().wallMillis(),
+            startedAt,
             "",
             sentinel,
-            config.get(RouterConfig.BIND) + ":" + port,
+            clients,
             metrics < 0 ? "" : config.get(RouterConfig.METRICS_BIND) + ":" + metrics,
             Member.About.ownVersion());
     return Member.self(Hello.Role.ROUTER, id, about, 0, ports.clock().monotonicNanos());
@@ -149,6 +154,36 @@ final class RouterMembership {
   /** All members as this router sees them; nobody before it has joined. Any thread. */
   List<Member> members() {
     return membership == null ? List.of() : membership.members();
+  }
+
+  long id() {
+    return id;
+  }
+
+  /** The peer addresses of the nodes that every router keeps a link to. Needs a map. */
+  List<HostPort> neighbors() {
+    ClusterMap known = map.get();
+    BitSet neighbors = Neighbors.ofRouter(known, 0);
+    return known.nodes().stream()
+        .filter(node -> neighbors.get(node.id()))
+        .map(node -> new HostPort(node.host(), node.port()))
+        .toList();
+  }
+
+  /** How many of those nodes are connected and not suspected. Only after {@link #join}. */
+  ServedRouter.Reach reach() {
+    BitSet nodes = Neighbors.ofRouter(map.get(), 0);
+    int all = nodes.cardinality();
+    for (Member member : members()) {
+      if (member.role() == Hello.Role.NODE && member.state() != Member.State.ALIVE) {
+        nodes.clear(Math.toIntExact(member.id()));
+      }
+    }
+    long reached =
+        nodes.stream()
+            .filter(node -> network.isConnected(Member.name(Hello.Role.NODE, node)))
+            .count();
+    return new ServedRouter.Reach((int) reached, all, membership.hasMemberList());
   }
 
   /** Says that the router ends. */

@@ -26,7 +26,20 @@ public final class SentinelConfig {
           ValueKind.text(),
           "",
           "the host by which clients and other routers reach this router; empty: router.bind, or"
-              + " this machine's address if that is a wildcard");
+              + " the address of its connections to the nodes if that is a wildcard; a leading *"
+              + " stands for that address with dashes");
+  public static final Setting<Integer> ANNOUNCE_PORT =
+      Setting.of(
+          "sentinel.announce-port",
+          ValueKind.integer(0, 65_535),
+          "0",
+          "the port by which clients and other routers reach sentinel.port; 0: the same");
+  public static final Setting<Integer> ANNOUNCE_CLIENT_PORT =
+      Setting.of(
+          "sentinel.announce-client-port",
+          ValueKind.integer(0, 65_535),
+          "0",
+          "the port by which Sentinel's clients reach router.port; 0: the same");
   public static final Setting<String> PASSWORD =
       Setting.of(
           "sentinel.requirepass",
@@ -40,7 +53,8 @@ public final class SentinelConfig {
           "on",
           "whether sentinel.port uses the TLS of the client port, if that has any");
 
-  static final List<Setting<?>> ALL = List.of(PORT, MASTER_NAME, ANNOUNCE_HOST, PASSWORD, TLS);
+  static final List<Setting<?>> ALL =
+      List.of(PORT, MASTER_NAME, ANNOUNCE_HOST, ANNOUNCE_PORT, ANNOUNCE_CLIENT_PORT, PASSWORD, TLS);
 
   private SentinelConfig() {}
 }

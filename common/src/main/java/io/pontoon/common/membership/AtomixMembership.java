@@ -54,6 +54,11 @@ public final class AtomixMembership implements Membership {
   /** Two members compare all that they know this often: news that got lost is found then. */
   private static final long SYNC_MILLIS = 2_000;
 
+  /** A router asks this often until it has the list once, because its Sentinel waits for that. */
+  private static final long FIRST_SYNC_MILLIS = 100;
+
+  private static final String SYNC = "atomix-membership-sync";
+
   /** Above this many members the interval grows, so that the bytes per second stay the same. */
   private static final int SYNC_MEMBERS = 100;
 
@@ -71,6 +76,7 @@ public final class AtomixMembership implements Membership {
   private final AtomicInteger lookPlanned = new AtomicInteger();
   private volatile GroupMembershipProtocol protocol;
   private volatile boolean closed;
+  private volatile boolean hasMemberList;
 
   private AtomixMembership(Setup setup) {
     this.setup = setup;
@@ -84,6 +90,7 @@ public final class AtomixMembership implements Membership {
             setup.settings().goneTimeout() * MILLI);
     this.carrier = new Carrier();
     String name = setup.self().name();
+    this.hasMemberList = !Member.isRouter(name);
     MemberConfig config = new MemberConfig();
     config.setId(MemberId.from(name)).setAddress(address(name));
     config.getProperties().setProperty(ABOUT, setup.self().about().text());
@@ -112,7 +119,7 @@ public final class AtomixMembership implements Membership {
             .setFailureTimeout(Duration.ofMillis(settings.failureTimeout()))
             .setBroadcastUpdates(true)
             .setBroadcastDisputes(true)
-            .setSyncInterval(Duration.ofMillis(SYNC_MILLIS));
+            .setSyncInterval(syncInterval(0));
     GroupMembershipProtocol made = SwimMembershipProtocol.TYPE.newProtocol(config);
     made.addListener(event -> planLook());
     made.join(carrier, discovery, self);
@@ -129,6 +136,15 @@ public final class AtomixMembership implements Membership {
   /** The interval at which a member fetches the whole list from another one. */
   public static long syncMillis(int members) {
     return SYNC_MILLIS * Math.max(SYNC_MEMBERS, members) / SYNC_MEMBERS;
+  }
+
+  private Duration syncInterval(int members) {
+    return Duration.ofMillis(hasMemberList ? syncMillis(members) : FIRST_SYNC_MILLIS);
+  }
+
+  @Override
+  public boolean hasMemberList() {
+    return hasMemberList;
   }
 
   private static Address address(String name) {
@@ -178,8 +194,7 @@ public final class AtomixMembership implements Membership {
         log.debug("{}: {}", name, unreadable.getMessage());
       }
     }
-    ((SwimMembershipProtocolConfig) protocol.config())
-        .setSyncInterval(Duration.ofMillis(syncMillis(seen.size())));
+    ((SwimMembershipProtocolConfig) protocol.config()).setSyncInterval(syncInterval(seen.size()));
     if (memberList.seen(seen, now())) {
       suspicionTimer.watch();
     }
@@ -296,6 +311,10 @@ public final class AtomixMembership implements Membership {
     public void onGossip(GossipFrame frame) {
       if (frame.kind() == GossipFrame.Kind.ANSWERED) {
         pendingRequests.onAnswer(frame);
+        if (!hasMemberList && frame.subject().equals(SYNC) && !Member.isRouter(frame.from())) {
+          hasMemberList = true;
+          planLook();
+        }
       } else if (frame.subject().equals(FAREWELL)) {
         onFarewell(frame);
       } else if (waiting.incrementAndGet() > WAITING_MAX) {

@@ -44,6 +44,13 @@ public interface Membership extends AutoCloseable {
   List<Member> members();
 
   /**
+   * Whether a node has sent this router its whole list of members. Until then some may be missing.
+   */
+  default boolean hasMemberList() {
+    return true;
+  }
+
+  /**
    * Calls {@code listener} for each member that comes, changes its state, or says something new of
    * itself, in order, on the loop of {@link Setup}.
    */

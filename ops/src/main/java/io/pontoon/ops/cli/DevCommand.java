@@ -23,6 +23,7 @@ import io.pontoon.ops.process.Logging;
 import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
 import io.pontoon.ops.process.Shutdown;
+import io.pontoon.router.Router;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -50,6 +51,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 final class DevCommand implements Callable<Integer> {
+  private static final int SENTINEL_PORT = 26_379;
+
   private static final int READY_TRIES = 600;
   private static final int READY_WAIT_MILLIS = 50;
 
@@ -162,20 +165,27 @@ final class DevCommand implements Callable<Integer> {
       flags.putIfAbsent(RouterConfig.METRICS_PORT.name(), "0");
     }
     if (!ProcessText.environment().containsKey(SentinelConfig.PORT.environment())) {
-      flags.putIfAbsent(SentinelConfig.PORT.name(), Integer.toString(defaultSentinelPort()));
+      flags.putIfAbsent(
+          SentinelConfig.PORT.name(), Integer.toString(port == 6379 ? ifFree(SENTINEL_PORT) : 0));
     }
   }
 
-  /** Sentinel's usual port beside Redis's usual one, if it is free; otherwise any. */
-  private int defaultSentinelPort() {
-    if (port != 6379) {
-      return 0;
-    }
-    try (ServerSocket probe = new ServerSocket(26_379, 1, InetAddress.getLoopbackAddress())) {
+  /** Returns 0, which picks any port, if this one is taken. */
+  private static int ifFree(int wanted) {
+    try (ServerSocket probe = new ServerSocket(wanted, 1, InetAddress.getLoopbackAddress())) {
       return probe.getLocalPort();
     } catch (IOException taken) {
       return 0;
     }
+  }
+
+  /** Redisson refuses to start with fewer than two Sentinels. */
+  private static void addSecondSentinel(Router router, String masterName, PrintWriter out)
+      throws StartupException {
+    int first = router.sentinelPort();
+    int second = router.addSentinelPort(first == SENTINEL_PORT ? ifFree(first + 1) : 0);
+    out.printf("sentinel: port %d, master name %s%n", first, masterName);
+    out.printf("second Sentinel: port %d%n", second);
   }
 
   private int start(Shutdown shutdown, PrintWriter out) throws StartupException {
@@ -209,9 +219,7 @@ final class DevCommand implements Callable<Integer> {
     RouterConfig config = RouterConfig.read(null, ProcessText.environment(), flags);
     Components.RunningRouter router = shutdown.closing(Components.router(config, tls));
     if (router.router().sentinelPort() != 0) {
-      out.printf(
-          "sentinel: port %d, master name %s%n",
-          router.router().sentinelPort(), config.get(SentinelConfig.MASTER_NAME));
+      addSecondSentinel(router.router(), config.get(SentinelConfig.MASTER_NAME), out);
     }
     parts.add(router);
     ClusterLogLevel.follow(router::settings);

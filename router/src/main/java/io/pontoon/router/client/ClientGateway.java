@@ -253,6 +253,13 @@ public final class ClientGateway {
     }
   }
 
+  /** Closes the present client connections: at once, or each when it has nothing in flight. */
+  public void disconnectClients(boolean atOnce) {
+    for (Connections each : connections) {
+      each.loop().scheduler().execute(() -> each.disconnect(atOnce));
+    }
+  }
+
   /** Closes all client connections when their replies have been written. */
   public void close() {
     for (Connections each : connections) {

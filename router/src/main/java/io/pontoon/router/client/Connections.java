@@ -118,6 +118,20 @@ final class Connections implements RouterLoop.Front {
     drain.stop(connections, loop.now(), then);
   }
 
+  /** Closes the present connections. Unless {@code atOnce}, a busy one ends after its reply. */
+  void disconnect(boolean atOnce) {
+    loop.wake();
+    for (ClientConnection connection : List.copyOf(connections)) {
+      if (atOnce) {
+        connection.closeNow();
+      } else if (connection.isQuiet() && !connection.isClosing()) {
+        connection.closeWhenWritten();
+      } else {
+        connection.endsFrom = loop.now();
+      }
+    }
+  }
+
   /** Closes all connections when their replies have been written. */
   void close() {
     loop.stopSoon();

@@ -4,7 +4,6 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.Hello;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,44 +12,76 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param id 40 hexadecimal digits, as a run ID
  * @param startedAt Unix time in ms
+ * @param sendsReports false for a router of release 0.4.0, which also calls itself a master always
+ * @param isLocal whether it listens on all addresses, but knows only loopback as its own
  */
 @NullMarked
-record Candidate(String id, HostPort sentinel, int clientPort, long startedAt, Member.State state) {
+record Candidate(
+    String id,
+    HostPort sentinel,
+    int clientPort,
+    long startedAt,
+    boolean sendsReports,
+    boolean isLocal) {
+  static final Comparator<Candidate> OLDEST_FIRST =
+      Comparator.comparingLong(Candidate::startedAt).thenComparing(Candidate::id);
 
-  /** The oldest first, so that a restarted router does not take the clients back. */
-  static List<Candidate> among(List<Member> members) {
-    return members.stream()
-        .filter(member -> member.role() == Hello.Role.ROUTER)
-        .flatMap(member -> of(member).stream())
-        .sorted(Comparator.comparingLong(Candidate::startedAt).thenComparing(Candidate::id))
-        .toList();
+  /** Release 0.4.0 reads only the port of a gossiped client address, so flags can precede it. */
+  private static final String REPORTS = "reports/";
+
+  private static final String LOCAL = "local/";
+
+  /** The client address as a router gossips it. */
+  static String gossiped(HostPort clients, boolean isLocal) {
+    return REPORTS + (isLocal ? LOCAL : "") + clients;
   }
 
-  private static Optional<Candidate> of(Member member) {
+  static String id(long member) {
+    return "%040x".formatted(member);
+  }
+
+  /** Empty for a node, and for a router without a Sentinel port. */
+  static Optional<Candidate> of(Member member) {
     Member.About about = member.about();
-    if (about.peerAddress().isEmpty()) {
+    if (member.role() != Hello.Role.ROUTER || about.peerAddress().isEmpty()) {
       return Optional.empty();
     }
     try {
       String clients = about.clientAddress();
       return Optional.of(
           new Candidate(
-              "%040x".formatted(member.id()),
+              id(member.id()),
               HostPort.parse(about.peerAddress()),
               Integer.parseInt(clients.substring(clients.lastIndexOf(':') + 1)),
               about.incarnation(),
-              member.state()));
+              clients.startsWith(REPORTS),
+              clients.startsWith(REPORTS + LOCAL)));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
   }
 
-  boolean isAlive() {
-    return state == Member.State.ALIVE;
+  HostPort clients() {
+    return new HostPort(sentinel.host(), clientPort);
   }
 
   /** The client address as Sentinel's events write it. */
   String address() {
     return sentinel.host() + " " + clientPort;
+  }
+
+  /** This router for a client that has reached this machine at {@code host}. */
+  Candidate seenAt(String host) {
+    return isLocal
+        ? new Candidate(
+            id, new HostPort(host, sentinel.port()), clientPort, startedAt, sendsReports, true)
+        : this;
+  }
+
+  /** A further Sentinel port of this router, which needs an ID of its own. */
+  Candidate onPort(int port) {
+    HostPort other = new HostPort(sentinel.host(), port);
+    return new Candidate(
+        "%04x".formatted(port) + id.substring(4), other, clientPort, startedAt, true, isLocal);
   }
 }

@@ -1,215 +1,306 @@
 package io.pontoon.router.sentinel;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.config.choice.Switch;
-import io.pontoon.common.env.ErrorText;
-import io.pontoon.common.membership.Member;
-import io.pontoon.common.socket.AcceptFailures;
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.TlsLayer;
-import java.net.InetAddress;
+import io.pontoon.router.sentinel.SentinelEvents.Event;
+import io.pontoon.router.status.ReplicaOf;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A router's Sentinel port, with an event loop for its clients and a thread for the watch. */
+/**
+ * A router as a Sentinel: it feeds {@link MasterChoice}, and tells clients and the router what
+ * follows from it. All state belongs to one event loop; the public methods are for other threads.
+ */
 @NullMarked
 public final class Sentinel {
   private static final Logger log = LoggerFactory.getLogger(Sentinel.class);
-  private static final int WATCH_MILLIS = 100;
+  private static final int TICK_MILLIS = 200;
 
-  /** The time that clients get to move before a stopping master closes their connections. */
+  /** The time that clients get to move before a former master closes their connections. */
   private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final String name;
-  private final byte @Nullable [] passwordDigest;
-  private final int connectionsMax;
-  private final EventLoopGroup loop = Transport.eventLoops(1, "sentinel");
-  private final ScheduledExecutorService watcher =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("sentinel-watch").daemon().factory());
+  /** A client can still arrive at a cut-off router by a stale answer, and must leave again. */
+  private static final long DISCONNECT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Used on the event loop. */
-  private final Set<SentinelConnection> connections = new LinkedHashSet<>();
+  /** How long clients wait for a router that has just started, and may be about to get the map. */
+  private static final long FIRST_MAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private long accepted;
+  /** How long they wait for one that has the map, and is about to know the master. */
+  private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Channel server;
-  private final HostPort address;
-  private final MasterWatch watch;
+  private final RouterConfig config;
+  private final ServedRouter router;
+  private final Clock clock;
+  private final EventLoopGroup group = Transport.eventLoops(1, "sentinel");
+  private final EventLoop loop = group.next();
+  private final ExecutorService lookups =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("sentinel-lookup").daemon().factory());
+  private final SentinelPort port;
+  private final int boundPort;
+  private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+  private final Map<Peer, ReportLink> links = new HashMap<>();
+
+  /** Completed when a stopping router has no reason to wait for a successor any longer. */
+  private final CompletableFuture<Void> succeeded = new CompletableFuture<>();
+
+  /** Null until the router has joined the gossip. */
+  private @Nullable MasterChoice choice;
+
+  /** Null while no master is known. */
   private volatile @Nullable SentinelView view;
+
+  /** The last view that named a master. */
+  private @Nullable SentinelView published;
+
+  private @Nullable Candidate self;
+  private long holdsUntil;
+  private boolean hasDisconnected;
+  private long disconnectedAt;
   private volatile boolean isStopping;
 
   /**
-   * Binds the port. Clients are accepted after {@link #start}.
+   * Binds the port, which names no master before {@link #start}.
    *
    * @param tls that of the client port; null if it has none
-   * @param isReady whether this router can serve keys
    */
-  public Sentinel(
-      RouterConfig config,
-      @Nullable TlsLayer tls,
-      Supplier<List<Member>> members,
-      BooleanSupplier isReady)
+  public Sentinel(RouterConfig config, @Nullable TlsLayer tls, ServedRouter router, Clock clock)
       throws StartupException {
-    name = config.get(SentinelConfig.MASTER_NAME);
-    String password = config.get(SentinelConfig.PASSWORD);
-    passwordDigest =
-        password.isEmpty() ? null : PasswordHash.digest(password.getBytes(StandardCharsets.UTF_8));
-    connectionsMax = config.get(RouterConfig.MAX_CLIENTS);
-    String host = announcedHost(config);
-    server = bind(config, config.get(SentinelConfig.TLS) == Switch.ON ? tls : null);
-    address = new HostPort(host, ((InetSocketAddress) server.localAddress()).getPort());
-    watch = new MasterWatch(address, members, () -> !isStopping && isReady.getAsBoolean());
-  }
-
-  private static String announcedHost(RouterConfig config) throws StartupException {
-    String given = config.get(SentinelConfig.ANNOUNCE_HOST);
-    if (!given.matches("[\\w.:-]*")) {
-      throw StartupException.configuration(
-          "sentinel.announce-host: give a host name or an IP address");
-    } else if (!given.isEmpty()) {
-      return given;
-    }
+    this.config = config;
+    this.router = router;
+    this.clock = clock;
+    holdsUntil = clock.monotonicNanos() + FIRST_MAP_NANOS;
+    port = new SentinelPort(config, tls, loop, this::viewAt);
     try {
-      InetAddress bound = InetAddress.getByName(config.get(RouterConfig.BIND));
-      return (bound.isAnyLocalAddress() ? InetAddress.getLocalHost() : bound).getHostAddress();
-    } catch (UnknownHostException unknown) {
-      log.warn(
-          "this machine's address is unknown, so Sentinel names loopback; set"
-              + " sentinel.announce-host");
-      return InetAddress.getLoopbackAddress().getHostAddress();
+      AnnouncedHost.check(config.get(SentinelConfig.ANNOUNCE_HOST));
+      boundPort = listen(config.get(SentinelConfig.PORT));
+    } catch (StartupException refused) {
+      var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      throw refused;
     }
   }
 
-  private Channel bind(RouterConfig config, @Nullable TlsLayer tls) throws StartupException {
-    String host = config.get(RouterConfig.BIND);
-    int port = config.get(SentinelConfig.PORT);
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(Transport.serverChannel())
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.AUTO_READ, false)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .handler(new AcceptFailures())
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accept(channel, tls);
-                  }
-                })
-            .bind(host, port)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-      throw new StartupException(
-          "sentinel.port: cannot listen on %s:%d: %s"
-              .formatted(host, port, ErrorText.ofBind(bound.cause())));
-    }
-    return bound.channel();
+  /** Opens a port that is listed as a Sentinel of its own, and returns its number. */
+  public int listen(int number) throws StartupException {
+    Channel listener = port.bind(number);
+    listeners.add(listener);
+    return address(listener).getPort();
   }
 
-  private void accept(Channel channel, @Nullable TlsLayer tls) {
-    if (connections.size() >= connectionsMax) {
-      var _ = channel.close();
-      return;
-    }
-    if (tls != null) {
-      tls.accept(channel);
-    }
-    SentinelConnection connection =
-        new SentinelConnection(
-            channel, () -> Objects.requireNonNull(view), passwordDigest, ++accepted);
-    connections.add(connection);
-    var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
-    channel.pipeline().addLast(connection);
+  private static InetSocketAddress address(Channel listener) {
+    return (InetSocketAddress) listener.localAddress();
   }
 
-  /** The address that this router must gossip as its peer address. */
-  public HostPort address() {
-    return address;
+  public int port() {
+    return boundPort;
   }
 
-  /** Begins to watch and to answer; after the router has joined the gossip. */
+  /** The router joins the gossip when it is ready, and knows its address. */
   public void start() {
-    var _ = watcher.scheduleWithFixedDelay(this::look, 0, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = loop.scheduleWithFixedDelay(() -> look(true), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = router.ready().thenRunAsync(this::onReady, loop);
   }
 
-  private void look() {
-    List<Candidate> all = watch.candidates();
-    Candidate self = all.stream().filter(watch::isSelf).findFirst().orElse(null);
-    Candidate master = watch.choose(all);
-    if (self == null || master == null) {
+  private void onReady() {
+    holdsUntil = clock.monotonicNanos() + FIRST_ANSWER_NANOS;
+    look(false);
+    findHost();
+  }
+
+  private void findHost() {
+    String setting = config.get(SentinelConfig.ANNOUNCE_HOST);
+    InetSocketAddress bound = address(listeners.getFirst());
+    var _ =
+        CompletableFuture.supplyAsync(
+                () -> AnnouncedHost.find(setting, bound.getAddress(), router.nodes()), lookups)
+            .thenAcceptAsync(this::join, loop);
+  }
+
+  private void join(Optional<AnnouncedHost> found) {
+    if (isStopping) {
+      return;
+    } else if (found.isEmpty()) {
+      var _ = loop.schedule(this::findHost, 1, TimeUnit.SECONDS);
       return;
     }
-    SentinelView before = view;
-    boolean switches = before != null && !before.master().address().equals(master.address());
-    List<Candidate> others =
-        all.stream().filter(each -> each.isAlive() && !watch.isSelf(each)).toList();
-    long epoch = before == null ? 0 : before.epoch() + (switches ? 1 : 0);
-    view = new SentinelView(name, self, master, others, epoch);
-    if (before == null) {
-      server.config().setAutoRead(true);
-    } else if (switches) {
-      String message = name + " " + before.master().address() + " " + master.address();
-      log.info("+switch-master {}", message);
-      loop.execute(
-          () -> List.copyOf(connections).forEach(each -> each.publish("+switch-master", message)));
+    AnnouncedHost host = found.get();
+    int sentinel = config.get(SentinelConfig.ANNOUNCE_PORT);
+    int clients = config.get(SentinelConfig.ANNOUNCE_CLIENT_PORT);
+    router.join(
+        new HostPort(host.name(), sentinel == 0 ? port() : sentinel).toString(),
+        Candidate.gossiped(
+            new HostPort(host.name(), clients == 0 ? router.clientPort() : clients),
+            host.isLocal()));
+    self =
+        router.members().stream()
+            .filter(member -> member.id() == router.id())
+            .flatMap(member -> Candidate.of(member).stream())
+            .findFirst()
+            .orElse(null);
+    if (self == null) {
+      log.error("sentinel.announce-host: '{}' is no host name or IP address", host.name());
+    } else {
+      choice = new MasterChoice(self, clock.monotonicNanos());
     }
+  }
+
+  /** The Sentinels of this router, in the order of {@link #listeners}. */
+  private List<Candidate> ownPorts() {
+    List<Candidate> ports = new ArrayList<>(List.of(Objects.requireNonNull(self)));
+    listeners.stream()
+        .skip(1)
+        .forEach(more -> ports.add(ports.getFirst().onPort(address(more).getPort())));
+    return ports;
+  }
+
+  private @Nullable SentinelView viewAt(InetSocketAddress local) {
+    SentinelView current = view;
+    if (current == null || choice == null) {
+      return null;
+    }
+    choice.asked();
+    Candidate asked = current.self();
+    return current.seenAt(local, local.getPort() == port() ? asked : asked.onPort(local.getPort()));
+  }
+
+  private void look(boolean isTick) {
+    long now = clock.monotonicNanos();
+    MasterChoice chooser = choice;
+    if (chooser != null && !loop.isShuttingDown()) {
+      ServedRouter.Reach reach = router.reach();
+      chooser.update(router.members(), reach, now);
+      maintainLinks(chooser.peers(), now);
+      port.send(chooser.report(), isTick);
+      show(chooser, chooser.view(config.get(SentinelConfig.MASTER_NAME), ownPorts()));
+      disconnectIfCutOff(chooser.isCutOff() && !isMaster(view), reach.isMinority(), now);
+    }
+    port.holdClients(published == null && now - holdsUntil < 0);
+  }
+
+  private void maintainLinks(List<Peer> peers, long now) {
+    for (Peer peer : List.copyOf(links.keySet())) {
+      if (peer.isGone || !peers.contains(peer)) {
+        Objects.requireNonNull(links.remove(peer)).close();
+      }
+    }
+    for (Peer peer : peers) {
+      if (!peer.isGone) {
+        links
+            .computeIfAbsent(
+                peer, _ -> new ReportLink(peer, loop, lookups, clock, () -> look(false)))
+            .maintain(now);
+      }
+    }
+  }
+
+  private void show(MasterChoice chooser, @Nullable SentinelView next) {
+    SentinelView before = view;
+    view = next;
+    if (next == null) {
+      router.replicaOf(chooser.isCutOff() ? ReplicaOf.UNKNOWN : null);
+      if (before != null) {
+        log.warn("this router is cut off from the nodes, and its Sentinel knows no master");
+        port.clients().forEach(SentinelConnection::close);
+      }
+      return;
+    }
+    HostPort master = next.master().router().clients();
+    router.replicaOf(
+        isMaster(next) ? null : new ReplicaOf(master.host(), master.port(), !chooser.isCutOff()));
+    SentinelView last = published;
+    published = next;
+    if (last != null && !last.equals(next)) {
+      for (Event event : SentinelEvents.between(last, next)) {
+        log.info("{} {}", event.channel(), event.message());
+      }
+      boolean hasDied = !isMaster(last) && chooser.hasFailed(last.master().router());
+      port.clients().forEach(client -> client.publish(last, next, hasDied));
+      if (isMaster(last) && !isMaster(next) && !isStopping && !chooser.isCutOff()) {
+        disconnectSoon(false);
+      }
+    }
+    if (isMaster(next) && next.hasReplica()) {
+      long now = clock.monotonicNanos();
+      port.clients().forEach(client -> client.sendWatcherElsewhere(now));
+    }
+    if (isStopping && !(isMaster(next) && next.hasReplica())) {
+      succeeded.complete(null);
+    }
+  }
+
+  private void disconnectIfCutOff(boolean isCutOff, boolean repeats, long now) {
+    if (isCutOff
+        && (!hasDisconnected || (repeats && now - disconnectedAt >= DISCONNECT_AGAIN_NANOS))) {
+      disconnectedAt = now;
+      disconnectSoon(true);
+    }
+    hasDisconnected = isCutOff;
+  }
+
+  /** Many libraries ask a Sentinel again only when their connection has ended. */
+  private void disconnectSoon(boolean atOnce) {
+    var _ =
+        loop.schedule(
+            () -> {
+              if (!isMaster(view) && !isStopping) {
+                router.disconnectClients(atOnce);
+              }
+            },
+            HAND_OVER_NANOS,
+            TimeUnit.NANOSECONDS);
   }
 
   /**
-   * Closes the port, which tells the other routers that this one stops. If it is the master, it
-   * first names a successor, and returns when the clients have had time to move.
+   * Tells the other routers that this one stops, and closes the port. If it is the master, it first
+   * names its successor, and returns when the clients have had time to move.
    */
   public void handOver() {
     if (isStopping) {
       return;
     }
+    boolean wasMaster = isMaster(view);
     isStopping = true;
-    boolean wasMaster = isMaster();
-    watcher.execute(
-        () -> {
-          look();
-          watch.close();
-        });
-    watcher.close();
-    server.close().awaitUninterruptibly();
-    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-    if (wasMaster && !isMaster()) {
+    loop.submit(
+            () -> {
+              if (choice != null) {
+                choice.stop();
+                look(false);
+              }
+            })
+        .awaitUninterruptibly();
+    if (wasMaster) {
+      succeeded.completeOnTimeout(null, 2 * HAND_OVER_NANOS, TimeUnit.NANOSECONDS).join();
+    }
+    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    lookups.shutdownNow();
+    if (wasMaster && !isMaster(view)) {
       LockSupport.parkNanos(HAND_OVER_NANOS);
     }
   }
 
-  private boolean isMaster() {
-    SentinelView current = view;
-    return current != null && watch.isSelf(current.master());
+  private static boolean isMaster(@Nullable SentinelView view) {
+    return view != null && view.master().router().equals(view.self());
   }
 }

@@ -12,12 +12,15 @@ import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.sentinel.SentinelEvents.Event;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** One client of the Sentinel port. Used on its event loop. */
 @NullMarked
 final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
+  /** Gives the view for a client of this local address; null while no master is known. */
+  @FunctionalInterface
+  interface Source {
+    @Nullable SentinelView viewAt(InetSocketAddress local);
+  }
+
   private static final RespReader.Limits LIMITS = new RespReader.Limits(512, 256, 4096, 128 << 10);
 
   /** A connection ends after so many wrong passwords, which slows a guesser down. */
@@ -32,8 +41,12 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   private static final Set<String> BEFORE_LOGIN = Set.of("auth", "hello", "quit");
 
+  /** The time that a library gets to finish connecting. */
+  private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Channel channel;
-  private final Supplier<SentinelView> view;
+  private final InetSocketAddress local;
+  private final Source source;
   private final byte @Nullable [] passwordDigest;
   private final long id;
   private final RespReader reader = new RespReader(LIMITS, _ -> true);
@@ -45,11 +58,16 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private boolean isEnding;
   private int failures;
   private String clientName = "";
+  private String library = "";
+  private boolean isHeld;
+  private final List<byte[]> heldInput = new ArrayList<>();
+  private @Nullable Event delayed;
+  private @Nullable Long watchesSince;
 
-  SentinelConnection(
-      Channel channel, Supplier<SentinelView> view, byte @Nullable [] passwordDigest, long id) {
+  SentinelConnection(Channel channel, Source source, byte @Nullable [] passwordDigest, long id) {
     this.channel = channel;
-    this.view = view;
+    this.local = (InetSocketAddress) channel.localAddress();
+    this.source = source;
     this.passwordDigest = passwordDigest;
     this.id = id;
     this.isLoggedIn = passwordDigest == null;
@@ -57,10 +75,28 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf input) {
+    if (isHeld) {
+      heldInput.add(ByteBufUtil.getBytes(input));
+      channel.config().setAutoRead(false);
+    } else {
+      take(ByteBufUtil.getBytes(input));
+    }
+  }
+
+  /** While it is held, the connection is not read after its first commands, and those wait. */
+  void hold(boolean holds) {
+    isHeld = holds;
+    if (!holds && !heldInput.isEmpty()) {
+      channel.config().setAutoRead(true);
+      heldInput.forEach(this::take);
+      heldInput.clear();
+    }
+  }
+
+  private void take(byte[] bytes) {
     if (isEnding) {
       return;
     }
-    byte[] bytes = ByteBufUtil.getBytes(input);
     reader.feed(bytes, 0, bytes.length);
     RespWriter to = new RespWriter(256).protocol(resp3);
     RespReader.Outcome outcome = reader.next(args);
@@ -93,7 +129,62 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     channel.config().setAutoRead(channel.isWritable());
   }
 
-  void publish(String event, String message) {
+  void close() {
+    var _ = channel.close();
+  }
+
+  /**
+   * Publishes a change. After a master's death, ioredis reconnects by itself, and ends for good if
+   * {@code +switch-master} arrives meanwhile. So it gets that message later, as from Redis's
+   * Sentinel, and so do libraries that do not give their name.
+   */
+  void publish(SentinelView before, SentinelView after, boolean masterHasDied) {
+    if (subscribed.count() == 0) {
+      return;
+    }
+    boolean delays = masterHasDied && library.matches("|io(redis|valkey).*");
+    for (Event event :
+        SentinelEvents.between(
+            before.seenAt(local, before.self()), after.seenAt(local, after.self()))) {
+      boolean isSwitch = event.channel().equals(SentinelEvents.SWITCH_MASTER);
+      if (isSwitch) {
+        publishDelayed(delayed);
+      }
+      if (isSwitch && delays) {
+        delayed = event;
+        var _ =
+            channel
+                .eventLoop()
+                .schedule(() -> publishDelayed(event), CONNECTING_NANOS, TimeUnit.NANOSECONDS);
+      } else {
+        publish(event.channel(), event.message());
+      }
+    }
+  }
+
+  private void publishDelayed(@Nullable Event event) {
+    if (event != null && event.equals(delayed)) {
+      delayed = null;
+      publish(event.channel(), event.message());
+    }
+  }
+
+  /**
+   * Called on the master while another router can serve. node-redis listens to one Sentinel only,
+   * without a timeout, and this one would hang together with the master. When its subscription is
+   * closed, it moves to another Sentinel, but only after it has finished connecting.
+   */
+  void sendWatcherElsewhere(long now) {
+    if (library.startsWith("node-redis") && subscribed.hasPattern("[-+]sdown")) {
+      if (watchesSince == null) {
+        watchesSince = now;
+      } else if (now - watchesSince >= CONNECTING_NANOS) {
+        close();
+      }
+    }
+  }
+
+  private void publish(String event, String message) {
     if (subscribed.count() > 0 && !channel.isWritable()) {
       var _ = channel.close(); // it asks for the master again when it reconnects
     } else if (subscribed.count() > 0) {
@@ -113,21 +204,33 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
       to.error("ERR wrong number of arguments for '" + name + "' command");
       return;
     }
+    SentinelView view = source.viewAt(local);
+    if (view == null && (name.equals("hello") || name.equals("client"))) {
+      // Lettuce asks only the first Sentinel whose handshake succeeds.
+      to.error(SentinelView.NO_MASTER);
+      isEnding = true;
+      return;
+    }
     switch (name) {
-      case "sentinel" -> view.get().reply(words, to);
+      case "sentinel" -> sentinel(view, words, to);
       case "subscribe", "psubscribe", "unsubscribe", "punsubscribe" ->
           subscribed.change(name, words, to);
       case "ping" -> ping(words, to);
       case "auth" -> auth(words, to);
       case "hello" -> hello(words, to);
       case "client" -> client(words, to);
-      case "info" -> to.bulk(view.get().info(RedisVersion.TEXT));
+      case "info" ->
+          to.bulk(
+              view == null
+                  ? SentinelView.infoWithoutMaster(RedisVersion.TEXT)
+                  : view.info(RedisVersion.TEXT));
       case "command" -> to.array(0);
       case "role" -> {
         to.array(2);
         to.bulk("sentinel");
-        to.array(1);
-        to.bulk(view.get().name());
+        List<String> masters = view == null ? List.of() : List.of(view.name());
+        to.array(masters.size());
+        masters.forEach(to::bulk);
       }
       case "quit" -> {
         to.ok();
@@ -138,6 +241,14 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
               "ERR unknown command '"
                   + shown(typed)
                   + "', this is the Sentinel port; send data commands to the master");
+    }
+  }
+
+  private static void sentinel(@Nullable SentinelView view, List<String> words, RespWriter to) {
+    if (view == null) {
+      SentinelView.replyWithoutMaster(words, to);
+    } else {
+      view.reply(words, to);
     }
   }
 
@@ -229,7 +340,10 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
           to.bulk(clientName);
         }
       }
-      case "setinfo 3" -> to.ok();
+      case "setinfo 3" -> {
+        library = words.get(1).equalsIgnoreCase("lib-name") ? words.getLast() : library;
+        to.ok();
+      }
       case "id 1" -> to.integer(id);
       default ->
           to.error("ERR unknown subcommand '" + shown(words.getFirst()) + "'. Try CLIENT HELP.");

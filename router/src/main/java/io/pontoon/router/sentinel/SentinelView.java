@@ -1,6 +1,10 @@
 package io.pontoon.router.sentinel;
 
+import io.netty.util.NetUtil;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.resp.RespWriter;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -8,13 +12,61 @@ import org.jspecify.annotations.NullMarked;
 /**
  * What this router tells as a Sentinel at one moment, and the replies that show it.
  *
- * @param others the other routers with a Sentinel port that are alive
- * @param epoch counts this router's changes of the master
+ * @param sentinels all of them, {@code self} included
+ * @param epoch grows with each change of the master
  */
 @NullMarked
 record SentinelView(
-    String name, Candidate self, Candidate master, List<Candidate> others, long epoch) {
-  private static final String DOWN_AFTER_MILLIS = "1000";
+    String name,
+    Candidate self,
+    Watched master,
+    List<Watched> replicas,
+    List<Watched> sentinels,
+    long epoch) {
+  static final String NO_MASTER =
+      "LOADING this router does not reach the cluster and knows no master; ask another Sentinel";
+
+  record Watched(Candidate router, boolean isDown) {
+    private Watched seenAt(String host) {
+      return new Watched(router.seenAt(host), isDown);
+    }
+  }
+
+  /** This view for a client that is connected to {@code local}, the port of {@code asked}. */
+  SentinelView seenAt(InetSocketAddress local, Candidate asked) {
+    if (local.getAddress().isLoopbackAddress()) {
+      return new SentinelView(name, asked, master, replicas, sentinels, epoch);
+    }
+    String host = NetUtil.toAddressString(local.getAddress());
+    return new SentinelView(
+        name,
+        asked,
+        master.seenAt(host),
+        replicas.stream().map(each -> each.seenAt(host)).toList(),
+        sentinels.stream().map(each -> each.seenAt(host)).toList(),
+        epoch);
+  }
+
+  private List<Watched> others() {
+    return sentinels.stream().filter(each -> !each.router.id().equals(self.id())).toList();
+  }
+
+  /** Whether another router can serve, and so its Sentinel can too. */
+  boolean hasReplica() {
+    return replicas.stream().anyMatch(each -> !each.isDown);
+  }
+
+  /**
+   * Answers {@code SENTINEL} while no master is known. Each reply has the form on which libraries
+   * ask the next Sentinel; some give up after an error.
+   */
+  static void replyWithoutMaster(List<String> words, RespWriter to) {
+    switch (words.getFirst().toLowerCase(Locale.ROOT)) {
+      case "get-master-addr-by-name", "get-primary-addr-by-name" -> to.nilArray();
+      case "masters", "primaries", "replicas", "slaves", "sentinels" -> to.array(0);
+      default -> to.error(NO_MASTER);
+    }
+  }
 
   /** Answers {@code SENTINEL}; {@code words} begin with the subcommand. */
   void reply(List<String> words, RespWriter to) {
@@ -53,25 +105,26 @@ record SentinelView(
     if (subcommand.startsWith("get-")) {
       if (asked.equals(name)) {
         to.array(2);
-        to.bulk(master.sentinel().host());
-        to.bulk(Integer.toString(master.clientPort()));
+        to.bulk(master.router.sentinel().host());
+        to.bulk(Integer.toString(master.router.clientPort()));
       } else {
         to.nilArray();
       }
     } else if (!asked.equals(name)) {
       to.error("ERR No such master with that name");
     } else if (subcommand.equals("sentinels")) {
-      to.array(others.size());
-      others.forEach(other -> describeSentinel(other, to));
+      to.array(others().size());
+      others().forEach(other -> describeSentinel(other, to));
     } else if (subcommand.equals("ckquorum")) {
       to.simple(
           "OK "
-              + (others.size() + 1)
+              + sentinels.stream().filter(each -> !each.isDown).count()
               + " usable Sentinels. Quorum and failover authorization can be reached");
     } else if (subcommand.equals("master") || subcommand.equals("primary")) {
       describeMaster(to);
     } else {
-      to.array(0); // clients would send reads to a replica, and expect it to refuse writes
+      to.array(replicas.size());
+      replicas.forEach(replica -> describeReplica(replica, to));
     }
   }
 
@@ -82,23 +135,43 @@ record SentinelView(
             "role-reported", "master",
             "role-reported-time", "0",
             "config-epoch", Long.toString(epoch),
-            "num-slaves", "0",
-            "num-other-sentinels", Integer.toString(others.size()),
+            "num-slaves", Integer.toString(replicas.size()),
+            "num-other-sentinels", Integer.toString(others().size()),
             "quorum", "1",
             "failover-timeout", "0",
             "parallel-syncs", "1");
-    describe(name, master, master.clientPort(), "master", more, to);
+    describe(name, master, master.router.clientPort(), "master", more, to);
   }
 
-  private static void describeSentinel(Candidate router, RespWriter to) {
+  private void describeReplica(Watched replica, RespWriter to) {
+    List<String> more =
+        List.of(
+            "info-refresh", "0",
+            "role-reported", "slave",
+            "role-reported-time", "0",
+            "master-link-down-time", "0",
+            "master-link-status", replica.isDown ? "err" : "ok",
+            "master-host", master.router.sentinel().host(),
+            "master-port", Integer.toString(master.router.clientPort()),
+            "slave-priority", "100",
+            "slave-repl-offset", "0",
+            "replica-announced", "1");
+    HostPort address = replica.router.clients();
+    describe(address.toString(), replica, address.port(), "slave", more, to);
+  }
+
+  private static void describeSentinel(Watched other, RespWriter to) {
     List<String> more =
         List.of("last-hello-message", "0", "voted-leader", "?", "voted-leader-epoch", "0");
-    describe(router.id(), router, router.sentinel().port(), "sentinel", more, to);
+    describe(other.router.id(), other, other.router.sentinel().port(), "sentinel", more, to);
   }
 
   /** The fields are Sentinel's, in its order. Those about its own pings have no meaning here. */
   private static void describe(
-      String title, Candidate router, int port, String flags, List<String> more, RespWriter to) {
+      String title, Watched watched, int port, String role, List<String> more, RespWriter to) {
+    Candidate router = watched.router;
+    String down = role.equals("master") ? "s_down,o_down," : "s_down,";
+    String flags = watched.isDown ? down + role + ",disconnected" : role;
     List<String> fields =
         List.of(
             "name",
@@ -120,11 +193,15 @@ record SentinelView(
             "last-ok-ping-reply",
             "0",
             "last-ping-reply",
-            "0",
-            "down-after-milliseconds",
-            DOWN_AFTER_MILLIS);
-    to.map((fields.size() + more.size()) / 2);
+            "0");
+    List<String> times = new ArrayList<>();
+    if (watched.isDown) {
+      times.addAll(List.of("s-down-time", "0"));
+    }
+    times.addAll(List.of("down-after-milliseconds", "" + Peer.DOWN_AFTER_NANOS / 1_000_000));
+    to.map((fields.size() + times.size() + more.size()) / 2);
     fields.forEach(to::bulk);
+    times.forEach(to::bulk);
     more.forEach(to::bulk);
   }
 
@@ -141,8 +218,21 @@ record SentinelView(
         "# Sentinel",
         "sentinel_masters:1",
         "sentinel_tilt:0",
-        "master0:name=%s,status=ok,address=%s:%d,slaves=0,sentinels=%d"
-            .formatted(name, master.sentinel().host(), master.clientPort(), others.size() + 1),
+        "master0:name=%s,status=%s,address=%s:%d,slaves=%d,sentinels=%d"
+            .formatted(
+                name,
+                master.isDown ? "odown" : "ok",
+                master.router.sentinel().host(),
+                master.router.clientPort(),
+                replicas.size(),
+                sentinels.size()),
         "");
+  }
+
+  /** The text of {@code INFO} while no master is known. */
+  static String infoWithoutMaster(String version) {
+    return "# Server\r\nredis_version:"
+        + version
+        + "\r\nredis_mode:sentinel\r\n\r\n# Sentinel\r\nsentinel_masters:0\r\n";
   }
 }

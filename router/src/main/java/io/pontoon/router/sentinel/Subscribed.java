@@ -19,6 +19,10 @@ final class Subscribed {
     return channels.size() + patterns.size();
   }
 
+  boolean hasPattern(String pattern) {
+    return patterns.contains(pattern);
+  }
+
   /** Executes {@code command}, which is one of the four in lower case. */
   void change(String command, List<String> names, RespWriter to) {
     Set<String> held = command.startsWith("p") ? patterns : channels;

@@ -1,5 +1,5 @@
 /**
  * Redis Sentinel's discovery protocol on a port of its own. It names one router as the master, so
- * that clients find another when theirs has died. It serves no data.
+ * that clients find another when theirs cannot serve. The other routers are its replicas.
  */
 package io.pontoon.router.sentinel;

@@ -39,6 +39,7 @@ import java.util.function.Supplier;
  * @param messages its subscriptions and tracked keys
  * @param order of pipelined commands, for clients that have not chosen one
  * @param settings the newest that any loop has found in a map
+ * @param replicaOf gives null unless Sentinel names another router as the master
  */
 public record RouterFacts(
     CommandTable table,
@@ -63,7 +64,8 @@ public record RouterFacts(
     MessageMeters messages,
     Supplier<ClusterSettings> settings,
     Statistics statistics,
-    AccessControl access) {
+    AccessControl access,
+    Supplier<ReplicaOf> replicaOf) {
   /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
   public static final String REDIS_VERSION = RedisVersion.TEXT;
 
@@ -94,7 +96,8 @@ public record RouterFacts(
             messages,
             settings,
             statistics,
-            access);
+            access,
+            replicaOf);
   }
 
   /**

@@ -90,7 +90,7 @@ class GroupViewTest {
     assertTrue(shown.toString().contains("checksums=differ,checksum_index=20,compared=3"));
     shown.setLength(0);
     new ClusterInfo(cluster(List.of(AT_20), List.of(OTHER_AT_20), List.of(AT_20)))
-        .replication(shown, "id", 200);
+        .replication(shown, "id", 200, null);
     assertTrue(shown.toString().contains("pontoon_groups_checksums_differ:1\r\n"));
   }
 
@@ -101,7 +101,7 @@ class GroupViewTest {
     assertEquals(FakeStatus.LAST, group.last());
     assertEquals(10, group.lag(group.members().get(memberOf(group, 3))));
     StringBuilder shown = new StringBuilder();
-    new ClusterInfo(cluster(null, List.of(), List.of())).replication(shown, "id", 200);
+    new ClusterInfo(cluster(null, List.of(), List.of())).replication(shown, "id", 200, null);
     assertTrue(shown.toString().contains("pontoon_groups_without_leader:2\r\n"), shown.toString());
     assertTrue(shown.toString().contains("connected_slaves:2\r\n"));
   }
@@ -161,7 +161,7 @@ class GroupViewTest {
   void beforeThereIsAMapNothingIsClaimed() {
     StringBuilder shown = new StringBuilder();
     ClusterInfo info = new ClusterInfo(new ClusterStatus(null, List.of()));
-    info.replication(shown, "id", 200);
+    info.replication(shown, "id", 200, null);
     info.raft(shown);
     assertTrue(shown.toString().startsWith("role:master\r\nconnected_slaves:0\r\n"));
   }

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPoolConfig;
 import redis.clients.jedis.JedisSentinelPool;
@@ -134,6 +138,47 @@ final class SentinelTest {
     }
   }
 
+  @Test
+  void anotherRouterIsAReplicaThatStillTakesWrites() throws StartupException {
+    Router first = startRouter(Map.of());
+    Router second = startRouter(Map.of());
+    awaitAgreement(List.of(first.sentinelPort(), second.sentinelPort()), first.port());
+    assertEquals(
+        List.of("slave", "127.0.0.1", "" + first.port(), "connected"),
+        ask(second.port(), "ROLE").texts().subList(0, 4));
+    assertTrue(ask(second.port(), "INFO replication").text().contains("role:slave\r\n"));
+    assertTrue(ask(second.port(), "HELLO 2").texts().contains("replica"));
+    assertEquals("master", ask(first.port(), "ROLE").parts().getFirst().text());
+    assertEquals("OK", ask(second.port(), "SET k v").text());
+  }
+
+  @Test
+  void theAnnouncedPortsAreNamed() throws StartupException {
+    Router router =
+        startRouter(Map.of("sentinel.announce-client-port", "7", "sentinel.announce-port", "8"));
+    assertEquals("7", master(router.sentinelPort()));
+    assertTrue(ask(router.sentinelPort(), "INFO").text().contains("tcp_port:8\r\n"));
+  }
+
+  @Tag("long")
+  @Test
+  void redissonStartsOnOneRouterWithTwoSentinelPorts() throws StartupException {
+    Router router = startRouter(Map.of());
+    router.addSentinelPort(0);
+    Config config = new Config();
+    config
+        .useSentinelServers()
+        .setMasterName(NAME)
+        .setTimeout((int) Await.PATIENCE.toMillis())
+        .addSentinelAddress("redis://127.0.0.1:" + router.sentinelPort());
+    RedissonClient client = Redisson.create(config);
+    try {
+      assertEquals(1, client.getAtomicLong("count").incrementAndGet());
+    } finally {
+      client.shutdown();
+    }
+  }
+
   /** Types, lengths and field names; an error by its first word. */
   private static String shape(Reply reply) {
     if (reply.parts() == null) {
@@ -155,15 +200,7 @@ final class SentinelTest {
     Router router = startRouter(Map.of());
     int port = Places.freePort();
     try (RedisServer redis = new RedisServer("--repl-diskless-sync-delay", "0")) {
-      Path config =
-          Files.writeString(
-              launcher.dir().resolve("sentinel.conf"),
-              "port %d\nbind 127.0.0.1\nsentinel monitor %s 127.0.0.1 %d 1\n"
-                  .formatted(port, NAME, redis.port()));
-      Process real =
-          new ProcessBuilder(Places.tool("redis-server"), config.toString(), "--sentinel")
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
+      Process real = startRealSentinel(port, redis, "");
       try {
         Await.until("the Sentinel answers", Await.PATIENCE, () -> RedisServer.answersPing(port));
         compare(port, router.sentinelPort());
@@ -179,6 +216,64 @@ final class SentinelTest {
       } finally {
         real.destroyForcibly();
       }
+    }
+  }
+
+  private Process startRealSentinel(int port, RedisServer master, String more) throws IOException {
+    Path config =
+        Files.writeString(
+            launcher.dir().resolve("sentinel.conf"),
+            "port %d\nbind 127.0.0.1\nsentinel monitor %s 127.0.0.1 %d 1\n%s"
+                .formatted(port, NAME, master.port(), more));
+    return new ProcessBuilder(Places.tool("redis-server"), config.toString(), "--sentinel")
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
+  @Tag("long")
+  @Test
+  void replicasAndAFailoverHaveTheFormOfARealSentinel() throws StartupException, IOException {
+    Router first = startRouter(Map.of());
+    Router second = startRouter(Map.of());
+    awaitAgreement(List.of(first.sentinelPort(), second.sentinelPort()), first.port());
+    int port = Places.freePort();
+    try (RedisServer master = new RedisServer("--repl-diskless-sync-delay", "0");
+        RedisServer replica = new RedisServer("--replicaof", "127.0.0.1", "" + master.port())) {
+      Process real =
+          startRealSentinel(port, master, "sentinel down-after-milliseconds mymaster 5000\n");
+      try {
+        String replicas = "SENTINEL REPLICAS " + NAME;
+        Await.until(
+            "the Sentinel knows the replica",
+            Await.PATIENCE,
+            () ->
+                RedisServer.answersPing(port)
+                    && ask(port, replicas).parts().stream()
+                        .anyMatch(one -> one.texts().contains("ok")));
+        assertEquals(shape(ask(port, replicas)), shape(ask(second.sentinelPort(), replicas)));
+        assertEquals(shape(ask(replica.port(), "ROLE")), shape(ask(second.port(), "ROLE")));
+        Set<String> expected = eventsOfFailover(port, master::kill);
+        Set<String> own =
+            eventsOfFailover(second.sentinelPort(), () -> routers.removeFirst().close());
+        assertTrue(expected.containsAll(own), () -> own + " are not among " + expected);
+        assertTrue(own.contains("+sdown master mymaster N.N.N.N N"), own::toString);
+      } finally {
+        real.destroyForcibly();
+      }
+    }
+  }
+
+  /** The events until the old master is a replica that is down, with N for each number. */
+  private static Set<String> eventsOfFailover(int sentinel, Runnable endMaster) {
+    try (RespConnection subscriber = RespConnection.open(sentinel)) {
+      subscriber.call("PSUBSCRIBE", "*");
+      endMaster.run();
+      Set<String> events = new HashSet<>();
+      while (events.stream().noneMatch(event -> event.startsWith("+sdown slave"))) {
+        events.add(
+            String.join(" ", subscriber.read().texts().subList(2, 4)).replaceAll("\\d+", "N"));
+      }
+      return events;
     }
   }
 

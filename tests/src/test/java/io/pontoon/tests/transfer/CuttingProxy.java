@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** A TCP proxy in front of a local port that can cut its connections, or silently stall them. */
-final class CuttingProxy implements AutoCloseable {
+public final class CuttingProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final int to;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -22,7 +22,7 @@ final class CuttingProxy implements AutoCloseable {
   private volatile boolean refuses;
   private volatile Consumer<String> observer;
 
-  CuttingProxy(int to) {
+  public CuttingProxy(int to) {
     this.to = to;
     try {
       listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -32,7 +32,7 @@ final class CuttingProxy implements AutoCloseable {
     Thread.ofPlatform().daemon().start(this::accept);
   }
 
-  int port() {
+  public int port() {
     return listener.getLocalPort();
   }
 
@@ -106,10 +106,17 @@ final class CuttingProxy implements AutoCloseable {
 
   /** Cuts, and refuses new connections while {@code meanwhile} runs. */
   void downDuring(Runnable meanwhile) {
-    refuses = true;
-    cut();
+    down(true);
     meanwhile.run();
-    refuses = false;
+    down(false);
+  }
+
+  /** Cuts, and refuses new connections until it is called with false. */
+  public void down(boolean isDown) {
+    refuses = isDown;
+    if (isDown) {
+      cut();
+    }
   }
 
   private static void close(java.io.Closeable socket) {

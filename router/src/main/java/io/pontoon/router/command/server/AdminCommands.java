@@ -202,7 +202,7 @@ final class AdminCommands {
       to.bulk("id");
       to.integer(state.id());
       pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
-      pair(to, "role", "master");
+      pair(to, "role", facts.replicaOf().get() == null ? "master" : "replica");
       to.bulk("modules");
       to.array(0);
     };

@@ -5,6 +5,7 @@ import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.GroupView;
+import io.pontoon.router.status.ReplicaOf;
 import io.pontoon.router.status.ReplicationSummary;
 
 /**
@@ -30,9 +31,21 @@ public final class ClusterInfo {
    * lag} is the age of the node's status in seconds.
    *
    * @param end this router's offset
+   * @param master null unless this router is a replica for Sentinel's clients
    */
-  public void replication(StringBuilder to, String replicationId, long end) {
-    line(to, "role", "master");
+  public void replication(StringBuilder to, String replicationId, long end, ReplicaOf master) {
+    line(to, "role", master == null ? "master" : "slave");
+    if (master != null) {
+      line(to, "master_host", master.host());
+      line(to, "master_port", master.port());
+      line(to, "master_link_status", master.isLinkUp() ? "up" : "down");
+      line(to, "master_last_io_seconds_ago", master.isLinkUp() ? 0 : -1);
+      line(to, "master_sync_in_progress", 0);
+      line(to, "slave_repl_offset", end);
+      line(to, "slave_priority", 100);
+      line(to, "slave_read_only", 0);
+      line(to, "replica_announced", 1);
+    }
     ReplicationSummary summary = ReplicationSummary.of(cluster);
     StringBuilder slaves = new StringBuilder();
     int count = 0;

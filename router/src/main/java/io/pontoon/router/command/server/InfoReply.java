@@ -112,7 +112,12 @@ final class InfoReply {
         text,
         sections,
         "replication",
-        to -> info.replication(to, replicationId, facts.statistics().history.offset(cluster)));
+        to ->
+            info.replication(
+                to,
+                replicationId,
+                facts.statistics().history.offset(cluster),
+                facts.replicaOf().get()));
     section(text, sections, "cpu", InfoReply::cpu);
     section(text, sections, "modules", to -> {});
     section(text, sections, "commandstats", this::commandStats);

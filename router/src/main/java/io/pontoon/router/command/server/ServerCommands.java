@@ -8,6 +8,7 @@ import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommand.Writing;
 import io.pontoon.router.request.LocalCommands;
+import io.pontoon.router.status.ReplicaOf;
 import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.status.Statistics;
@@ -93,7 +94,13 @@ final class ServerCommands {
   /** No replicas are named: a client would try to read from them. */
   private void role(ClusterStatus status, RespWriter to) {
     long offset = statistics.history.offset(status);
-    ReplyValue.write(to, List.of("master", offset, List.of()));
+    ReplicaOf master = facts.replicaOf().get();
+    if (master == null) {
+      ReplyValue.write(to, List.of("master", offset, List.of()));
+    } else {
+      String link = master.isLinkUp() ? "connected" : "connect";
+      ReplyValue.write(to, List.of("slave", master.host(), master.port(), link, offset));
+    }
   }
 
   private void histogram(Args args, RespWriter to) {

@@ -1,0 +1,60 @@
+package io.pontoon.router.sentinel;
+
+import io.pontoon.router.sentinel.ServedRouter.Reach;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides whether this router is cut off, so that its clients would be better served elsewhere. It
+ * compares itself with the other routers: when the nodes themselves are down, all routers reach
+ * equally few, and a failover would gain nothing.
+ */
+@NullMarked
+final class CutOff {
+  /** Routers notice a node's death or return at different times, which must not count. */
+  private static final long MINORITY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final long MAJORITY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A router that returns needs this long to hear of a newer master. */
+  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private boolean isCutOff;
+  private long confirmedAt;
+
+  CutOff(long now) {
+    confirmedAt = now;
+  }
+
+  /** This process has stood still for so long, and has seen nothing meanwhile. */
+  void excuse(long nanos) {
+    confirmedAt += nanos;
+  }
+
+  boolean holds() {
+    return isCutOff;
+  }
+
+  /** {@code wasAsked}: whether a client has ever asked this Sentinel. */
+  void update(Reach own, List<Peer> peers, boolean wasAsked, long now) {
+    List<Peer> living = peers.stream().filter(peer -> !peer.isGone).toList();
+    // The clients of a single router may know of routers that have started since it was cut off.
+    boolean seems =
+        living.isEmpty()
+            ? own.reached() == 0 && wasAsked
+            : living.stream().anyMatch(peer -> mayBeBetter(peer, own, now));
+    long patience = isCutOff ? RETURN_NANOS : own.isMinority() ? MINORITY_NANOS : MAJORITY_NANOS;
+    if (seems == isCutOff || now - confirmedAt >= patience) {
+      isCutOff = seems;
+      confirmedAt = now;
+    }
+  }
+
+  private static boolean mayBeBetter(Peer peer, Reach own, long now) {
+    Report report = peer.report(now);
+    return (report == null || !peer.router.sendsReports())
+        ? own.isMinority()
+        : report.reached() > own.reached();
+  }
+}

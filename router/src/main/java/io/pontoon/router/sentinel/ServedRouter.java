@@ -1,0 +1,48 @@
+package io.pontoon.router.sentinel;
+
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.membership.Member;
+import io.pontoon.router.status.ReplicaOf;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a Sentinel needs of the router that it belongs to. Any thread; no method blocks. */
+@NullMarked
+public interface ServedRouter {
+  /**
+   * How many nodes a router reaches, of those to which every router keeps a link.
+   *
+   * @param hasMemberList whether gossip has shown it all members once
+   */
+  record Reach(int reached, int nodes, boolean hasMemberList) {
+    boolean isMinority() {
+      return 2 * reached < nodes;
+    }
+  }
+
+  /** The router's ID among the members. */
+  long id();
+
+  int clientPort();
+
+  /** Completed when the router has the cluster's map and users. */
+  CompletableFuture<Void> ready();
+
+  /** The peer addresses of some nodes, once the router is ready. */
+  List<HostPort> nodes();
+
+  /** Joins the gossip with these addresses. Called once. */
+  void join(String sentinel, String clients);
+
+  List<Member> members();
+
+  Reach reach();
+
+  /** Sets the role that the client port reports; null for a master. */
+  void replicaOf(@Nullable ReplicaOf master);
+
+  /** Closes the client connections: at once, or each after its next reply. */
+  void disconnectClients(boolean atOnce);
+}

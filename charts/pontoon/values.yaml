@@ -155,6 +155,10 @@ backup:
   tolerations: []
   extraInitContainers: []
 
+# A Job that restores a file from backup.existingClaim into an empty cluster. Its pod is set up like the backups'.
+restore:
+  file: "" # the file's name, or "latest"; empty: no Job
+
 # The secret that nodes and routers prove to each other. "helm install" generates one, and upgrades keep it. "helm template" generates
 # none, so name your own there.
 peerSecret:

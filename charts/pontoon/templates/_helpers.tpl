@@ -83,13 +83,22 @@ annotations:
 {{- if gt $port 0 }}{{ $port }}{{ end }}
 {{- end }}
 
+{{/*
+The wildcard for the DNS names of pods, if Sentinel must announce those: a certificate from cert-manager cannot list pod addresses.
+*/}}
+{{- define "pontoon.sentinelHosts" -}}
+{{- if and (include "pontoon.sentinelPort" .) .Values.tls.clients.certManager.issuerRef (not (hasKey .Values.config "sentinel.announce-host")) }}
+{{- printf "*.%s.pod.%s" .Release.Namespace .Values.clusterDomain }}
+{{- end }}
+{{- end }}
+
 {{/* The values of config as variables, lists joined by commas. Takes root, component, options. */}}
 {{- define "pontoon.settings" -}}
 {{- $ := .root }}
 {{- $config := deepCopy $.Values.config }}
 {{- if eq .component "node" }}
 {{- /* Nodes serve no clients here, and have no certificate for them. */}}
-{{- $config = omit $config "tls.clients.auth" "tls.clients.user" "http.api" "http.hosts" "http.idle-timeout" "sentinel.port" "sentinel.master-name" "sentinel.announce-host" "sentinel.requirepass" "sentinel.tls" }}
+{{- $config = omit $config "tls.clients.auth" "tls.clients.user" "http.api" "http.hosts" "http.idle-timeout" "sentinel.port" "sentinel.master-name" "sentinel.announce-host" "sentinel.announce-port" "sentinel.announce-client-port" "sentinel.requirepass" "sentinel.tls" }}
 {{- else if include "pontoon.httpApi" $ }}
 {{- $service := include "pontoon.fullname" $ }}
 {{- $full := printf "%s.%s" $service $.Release.Namespace }}

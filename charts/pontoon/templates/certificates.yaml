@@ -21,7 +21,7 @@ spec:
   usages: [digital signature, server auth, client auth]
   {{- else }}
   {{- $inNamespace := printf "%s.%s" $service $.Release.Namespace }}
-  dnsNames: {{ concat (list $service $inNamespace (printf "%s.svc" $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain)) $o.certManager.dnsNames | toJson }}
+  dnsNames: {{ concat (list $service $inNamespace (printf "%s.svc" $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain)) $o.certManager.dnsNames (list (include "pontoon.sentinelHosts" $) | compact) | toJson }}
   usages: [digital signature, server auth]
   {{- end }}
 {{- end }}

@@ -76,6 +76,10 @@ spec:
 - name: PONTOON_ROUTER_ZONE
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
 {{- end }}
+{{- with include "pontoon.sentinelHosts" . }}
+- name: PONTOON_SENTINEL_ANNOUNCE_HOST
+  value: {{ quote . }}
+{{- end }}
 {{- if not (hasKey .Values.config "router.stop-delay") }}
 - name: PONTOON_ROUTER_STOP_DELAY
   value: 10s

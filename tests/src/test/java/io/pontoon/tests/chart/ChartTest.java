@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -414,7 +415,8 @@ class ChartTest {
             .findFirst()
             .get()
             .toString();
-    for (String client : List.of("app=shop", "component=test", "component=backup")) {
+    for (String client :
+        List.of("app=shop", "component=test", "component=backup", "component=restore")) {
       assertTrue(routers.contains(client), routers);
     }
   }
@@ -501,6 +503,56 @@ class ChartTest {
     }
     assertEquals(
         List.of("front/ca.crt", "tools/tls.crt", "tools/tls.key", "users/password"), given);
+  }
+
+  private static Job restoreJob(String file) {
+    Map<String, Object> values = new TreeMap<>(SECURED);
+    values.put("restore.file", file);
+    return one(Job.class, render("db", TODAY, values));
+  }
+
+  @Test
+  void aRestoreRunsInThePodOfABackup() {
+    String rendered = render("db", TODAY, SECURED);
+    assertFalse(rendered.contains("kind: Job"));
+    PodSpec backup =
+        one(CronJob.class, rendered).getSpec().getJobTemplate().getSpec().getTemplate().getSpec();
+    Job job = restoreJob("it's monday.rdb");
+    PodSpec restore = job.getSpec().getTemplate().getSpec();
+    var ofBackup = backup.getContainers().getFirst();
+    var container = restore.getContainers().getFirst();
+    assertEquals(
+        List.of("sh", "-c", "exec pontoon restore \"/data/$0\" \"$@\"", "it's monday.rdb"),
+        container.getCommand());
+    List<String> args = ofBackup.getArgs();
+    assertEquals(
+        Stream.concat(Stream.of("--to"), args.stream().skip(args.indexOf("--from") + 1)).toList(),
+        container.getArgs());
+    container.setName(ofBackup.getName());
+    container.setCommand(ofBackup.getCommand());
+    container.setArgs(args);
+    assertEquals(backup, restore);
+    assertFalse(job.getMetadata().getName().equals(restoreJob("latest").getMetadata().getName()));
+    assertTrue(refusal(Map.of("restore.file", "latest")).contains("backup.existingClaim"));
+  }
+
+  @Test
+  void theCertificateCoversTheHostsThatSentinelAnnounces() {
+    String rendered =
+        render(
+            "db",
+            TODAY,
+            Map.of(
+                "tls.clients.certManager.issuerRef.name",
+                "company",
+                "config.sentinel\\.port",
+                26379));
+    String hosts = "\\*\\.data\\.pod\\.cluster\\.local";
+    assertTrue(Pattern.compile("dnsNames: .*\"" + hosts + "\"").matcher(rendered).find());
+    assertTrue(
+        Pattern.compile("PONTOON_SENTINEL_ANNOUNCE_HOST\\W+value\\W+" + hosts)
+            .matcher(rendered)
+            .find());
   }
 
   @Test

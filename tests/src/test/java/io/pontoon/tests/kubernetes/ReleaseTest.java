@@ -67,6 +67,8 @@ class ReleaseTest {
   private static final String MISSING_IMAGE =
       "--set image.tag=missing --set image.pullPolicy=Never";
 
+  private static final String BACKED_UP = "backed-up";
+
   @TempDir static Path directory;
 
   private static KubernetesClient client;
@@ -331,6 +333,10 @@ class ReleaseTest {
             """)
         .inNamespace(namespace)
         .create();
+    try (RespConnection admin =
+        RespConnection.open(new InetSocketAddress(release.host(), release.port()), 10_000)) {
+      assertEquals("OK", admin.call("SET", BACKED_UP, "yes").text());
+    }
     step("backups are switched on, and one is taken", () -> release.typeFromReadme("Backups"));
     assertTrue(release.type("kubectl logs job/backup-now").contains("read again and whole"));
   }
@@ -460,6 +466,25 @@ class ReleaseTest {
     release.test();
     for (Pod pod : release.pods("router")) {
       assertEquals(0, pod.getStatus().getContainerStatuses().getFirst().getRestartCount());
+    }
+  }
+
+  /** The backup is that of the first release; this one has passwords and TLS, and no keys. */
+  @Test
+  @Order(15)
+  void aBackupIsRestored() throws Exception {
+    step(
+        "the latest backup is restored, with passwords and TLS",
+        () -> {
+          String log = release.typeFromReadme("Restoring");
+          assertTrue(log.contains("the file is intact"), log);
+          return null;
+        });
+    TestAuthority authority = TestAuthority.in(directory.resolve("tls"));
+    try (TlsConnection admin =
+        TlsConnection.open(release.host(), release.port(), TlsConnection.trusting(authority))) {
+      admin.call("AUTH " + Files.readString(directory.resolve("password")).strip());
+      assertEquals(":1", admin.call("EXISTS " + BACKED_UP).strip());
     }
   }
 

@@ -35,6 +35,7 @@ jobs:
       - run: ops/long-tests "$PART"
         env:
           PART: ${{ matrix.part }}
+          PONTOON_TEST_NO_SANDBOX: "1" # the runner does not let Chromium start its sandbox
   kubernetes:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -18,18 +18,23 @@ async function repeat(title, command) {
   }
 }
 
-function ioredis(title, options, command) {
-  const client = new Redis({ name, sentinels: sentinels(), sentinelCommandTimeout: 2000, ...options });
-  client.on('error', () => {});
+// With several clients, the result is their address only if all have the same.
+function ioredis(title, optionsOfEach, command) {
+  const clients = optionsOfEach.map((options) =>
+    new Redis({ name, sentinels: sentinels(), sentinelCommandTimeout: 2000, ...options }).on('error', () => {}));
   repeat(title, async () => {
-    await command(client);
-    return client.client('INFO');
+    const infos = await Promise.all(clients.map((client) => command(client).then(() => client.client('INFO'))));
+    const addresses = new Set(infos.map((info) => /laddr=\S+/.exec(info)[0]));
+    return [...addresses].join(',');
   });
 }
 
-ioredis('ioredis', { socketTimeout: 10_000 }, (client) => client.incr('ioredis'));
-ioredis('ioredis-detector', { failoverDetector: true }, (client) => client.incr('ioredis'));
-ioredis('ioredis-replica', { role: 'slave', socketTimeout: 10_000 }, (client) => client.get('ioredis'));
+// Their delays differ, so that some are reconnecting whenever +switch-master arrives.
+const detectors = Array.from({ length: 20 }, (_, i) => ({ failoverDetector: true, retryStrategy: () => 5 * i }));
+
+ioredis('ioredis', [{ socketTimeout: 10_000 }], (client) => client.incr('ioredis'));
+ioredis('ioredis-detector', detectors, (client) => client.incr('ioredis'));
+ioredis('ioredis-replica', [{ role: 'slave', socketTimeout: 10_000 }], (client) => client.get('ioredis'));
 
 async function nodeRedis(title, options, reads) {
   const client = createSentinel({ name, sentinelRootNodes: sentinels(), ...options });

@@ -44,6 +44,9 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   /** The time that a library gets to finish connecting. */
   private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The time in which a busy application reconnects all its clients. */
+  private static final long RECONNECTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Channel channel;
   private final InetSocketAddress local;
   private final Source source;
@@ -135,14 +138,18 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   /**
    * Publishes a change. After a master's death, ioredis reconnects by itself, and ends for good if
-   * {@code +switch-master} arrives meanwhile. So it gets that message later, as from Redis's
-   * Sentinel, and so do libraries that do not give their name.
+   * {@code +switch-master} arrives meanwhile. So it gets that message seconds later, as from
+   * Redis's Sentinel. A library that gives no name may be an older ioredis, or may need the message
+   * to move, and gets a shorter delay.
    */
   void publish(SentinelView before, SentinelView after, boolean masterHasDied) {
     if (subscribed.count() == 0) {
       return;
     }
-    boolean delays = masterHasDied && library.matches("|io(redis|valkey).*");
+    long delay =
+        library.matches("io(redis|valkey).*")
+            ? RECONNECTING_NANOS
+            : library.isEmpty() ? CONNECTING_NANOS : 0;
     for (Event event :
         SentinelEvents.between(
             before.seenAt(local, before.self()), after.seenAt(local, after.self()))) {
@@ -150,12 +157,10 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
       if (isSwitch) {
         publishDelayed(delayed);
       }
-      if (isSwitch && delays) {
+      if (isSwitch && masterHasDied && delay > 0) {
         delayed = event;
         var _ =
-            channel
-                .eventLoop()
-                .schedule(() -> publishDelayed(event), CONNECTING_NANOS, TimeUnit.NANOSECONDS);
+            channel.eventLoop().schedule(() -> publishDelayed(event), delay, TimeUnit.NANOSECONDS);
       } else {
         publish(event.channel(), event.message());
       }

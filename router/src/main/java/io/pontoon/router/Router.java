@@ -14,6 +14,7 @@ import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.net.ClusterIdCheck;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
@@ -80,17 +81,18 @@ public final class Router implements AutoCloseable {
     this.loops = loops;
     this.ownsLoops = own == null;
     this.deadlineMillis = config.get(RouterConfig.DEADLINE);
+    ClusterIdCheck clusterId = ClusterIdCheck.ofRouter();
     RouterPorts ports =
         new RouterPorts(
             Clock.system(),
             Randomness.system(),
-            toOthers.apply(new NettyPeerNetwork(loops, tls)),
+            toOthers.apply(new NettyPeerNetwork(loops, tls, clusterId)),
             id -> id == node ? own : null,
             ByteBufAllocator.DEFAULT,
             loops.all(),
             AtomixMembership::join,
             background);
-    core = new RouterCore(config, ports, this::port, node);
+    core = new RouterCore(config, ports, this::port, node, clusterId::learn);
     server =
         new ClientServer(loops, core.clientGateway(), core.limits().outputPause(), tls.clients());
   }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * A router over its ports: what it knows of the cluster, and its clients. Makes no thread and opens
@@ -59,14 +60,16 @@ public final class RouterCore {
 
   /** {@code port}: where clients reach it, once they do. */
   public RouterCore(RouterConfig config, RouterPorts ports, IntSupplier port) {
-    this(config, ports, port, 0);
+    this(config, ports, port, 0, _ -> {});
   }
 
   /**
    * {@code node}: not 0 for a node's own client port, which serves the keys of the groups that this
-   * node leads, and tells clients of others where to go.
+   * node leads, and tells clients of others where to go. {@code clusterId} is told the ID in each
+   * map.
    */
-  public RouterCore(RouterConfig config, RouterPorts ports, IntSupplier port, int node) {
+  public RouterCore(
+      RouterConfig config, RouterPorts ports, IntSupplier port, int node, LongConsumer clusterId) {
     this.config = config;
     this.node = node;
     this.port = port;
@@ -74,7 +77,7 @@ public final class RouterCore {
     this.limits = limits(config);
     this.metrics =
         new Metrics(MetricName.Of.ROUTER, () -> Integer.toString(port.getAsInt()))
-            .ofCluster(config.get(RouterConfig.CLUSTER_NAME));
+            .ofCluster(config.clusterName());
     this.clientGateway =
         new ClientGateway(
             ports.loops(),
@@ -93,11 +96,7 @@ public final class RouterCore {
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));
     List<NodeInfo> bootstrap =
         config.get(RouterConfig.CLUSTER_NODES).stream().map(RouterCore::info).toList();
-    Hello self =
-        new Hello(
-            Hello.Role.ROUTER,
-            ports.randomness().nextLong(),
-            config.get(RouterConfig.CLUSTER_NAME));
+    Hello self = new Hello(Hello.Role.ROUTER, ports.randomness().nextLong(), config.clusterName());
     this.membership = new RouterMembership(config, ports, metrics, self.id());
     AtomicInteger missing = new AtomicInteger(ports.loops().size());
     clientGateway.connect(
@@ -118,6 +117,7 @@ public final class RouterCore {
         Dispatcher::new,
         clusterClient -> {
           anyClusterClient = clusterClient;
+          clusterId.accept(clusterClient.table().map().clusterId());
           membership.mapChanged(clusterClient.table().map());
           if (missing.decrementAndGet() == 0) {
             mapped.complete(null);

@@ -51,11 +51,11 @@ final class RouterMembership {
             ports.network(),
             Hello.Role.ROUTER,
             id,
-            config.get(RouterConfig.CLUSTER_NAME),
+            config.clusterName(),
             node -> true,
             dropped::inc);
     this.finder = new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), this::members);
-    Hello hello = new Hello(Hello.Role.ROUTER, id, config.get(RouterConfig.CLUSTER_NAME));
+    Hello hello = new Hello(Hello.Role.ROUTER, id, config.clusterName());
     network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
     for (Member.State state : Member.State.values()) {
       metrics.gauge(

@@ -74,6 +74,13 @@ public final class NodeConfig {
           ValueKind.name(64),
           "pontoon",
           "the cluster's name; nodes and data directories of other clusters are rejected");
+  public static final Setting<String> CLUSTER_FORK =
+      Setting.of(
+          "cluster.fork",
+          word(64),
+          "",
+          "makes copied data directories a cluster of their own; the same name on all its nodes"
+              + " and routers");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
           "cluster.nodes",
@@ -362,6 +369,7 @@ public final class NodeConfig {
                   NODE_ZONE,
                   STOP_WAIT,
                   CLUSTER_NAME,
+                  CLUSTER_FORK,
                   CLUSTER_NODES,
                   CLUSTER_SEEDS,
                   CLUSTER_SHARDS,
@@ -514,6 +522,16 @@ public final class NodeConfig {
         .map(NodeAddress::host)
         .findFirst()
         .orElse(own);
+  }
+
+  /** The name under which the cluster's processes greet each other and report metrics. */
+  public String clusterName() {
+    return clusterName(get(CLUSTER_NAME), get(CLUSTER_FORK));
+  }
+
+  /** No {@code cluster.name} contains a slash, so a fork's name is no other cluster's. */
+  static String clusterName(String name, String fork) {
+    return fork.isEmpty() ? name : name + "/" + fork;
   }
 
   /** Whether this node joins a cluster that there is, and founds none. */

@@ -48,6 +48,8 @@ public final class RouterConfig {
           ValueKind.name(64),
           "pontoon",
           "the cluster's name; nodes of other clusters are rejected");
+  public static final Setting<String> CLUSTER_FORK =
+      Setting.of("cluster.fork", ValueKind.word(64), "", "the nodes' cluster.fork");
   public static final Setting<List<NodeAddress>> CLUSTER_NODES =
       Setting.of(
           "cluster.nodes",
@@ -261,6 +263,7 @@ public final class RouterConfig {
                   TEXT_PORT,
                   LOOPS,
                   CLUSTER_NAME,
+                  CLUSTER_FORK,
                   CLUSTER_NODES,
                   DEADLINE,
                   CONSISTENCY,
@@ -372,5 +375,10 @@ public final class RouterConfig {
               + " is more than client-output-limit, "
               + get(CLIENT_OUTPUT_LIMIT));
     }
+  }
+
+  /** See {@link NodeConfig#clusterName()}. */
+  public String clusterName() {
+    return NodeConfig.clusterName(get(CLUSTER_NAME), get(CLUSTER_FORK));
   }
 }

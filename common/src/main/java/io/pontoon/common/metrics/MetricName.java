@@ -742,6 +742,13 @@ public enum MetricName {
       "use,outcome",
       "TLS handshakes, by outcome: ok, failed, timeout, evicted (too many pending) or plain (no"
           + " TLS)"),
+  SECRET_HANDSHAKES(
+      Of.PROCESS,
+      "pontoon_peer_secret_handshakes_total",
+      Kind.COUNT,
+      "outcome",
+      "Handshakes of a process with a peer secret, by the other end's secret: ok, wrong or"
+          + " missing"),
   START_TIME(
       Of.PROCESS,
       "process_start_time_seconds",

@@ -56,6 +56,7 @@ final class NettyPeerLink implements PeerLink {
       HostLookup lookup,
       TlsLayer tls,
       PeerSecret secret,
+      ClusterIdCheck clusterId,
       Hello self,
       PeerHandler handler) {
     this.loop = loop;
@@ -93,7 +94,7 @@ final class NettyPeerLink implements PeerLink {
                     if (tls != null && !plain) {
                       tls.connect(channel, () -> foundPlain = true);
                     }
-                    PeerPipeline.install(channel, target, self, secret, watched);
+                    PeerPipeline.install(channel, target, self, secret, clusterId, watched);
                   }
                 });
     loop.execute(this::connect);

@@ -22,17 +22,24 @@ public final class NettyPeerNetwork implements PeerNetwork {
   private final TlsLayer tls;
 
   private final PeerSecret secret;
+  private final ClusterIdCheck clusterId;
 
   /** {@code loops}: those that connections live on. */
   public NettyPeerNetwork(NettyLoops loops) {
     this(loops, Tls.NONE);
   }
 
+  /** The network of a router. */
   public NettyPeerNetwork(NettyLoops loops, Tls tls) {
-    this(loops, HostLookup.SYSTEM, tls);
+    this(loops, tls, ClusterIdCheck.ofRouter());
   }
 
-  NettyPeerNetwork(NettyLoops loops, HostLookup lookup, Tls tls) {
+  public NettyPeerNetwork(NettyLoops loops, Tls tls, ClusterIdCheck clusterId) {
+    this(loops, HostLookup.SYSTEM, tls, clusterId);
+  }
+
+  NettyPeerNetwork(NettyLoops loops, HostLookup lookup, Tls tls, ClusterIdCheck clusterId) {
+    this.clusterId = clusterId;
     this.tls = tls.peers();
     this.secret = tls.secret();
     this.loops = loops;
@@ -42,7 +49,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
   @Override
   public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
     return new NettyPeerLink(
-        NettyLoops.eventLoop(loop), target, lookup, tls, secret, self, handler);
+        NettyLoops.eventLoop(loop), target, lookup, tls, secret, clusterId, self, handler);
   }
 
   @Override
@@ -62,7 +69,8 @@ public final class NettyPeerNetwork implements PeerNetwork {
                     if (tls != null) {
                       tls.accept(child);
                     }
-                    PeerPipeline.install(child, null, self, secret, handlers.apply(loop));
+                    PeerPipeline.install(
+                        child, null, self, secret, clusterId, handlers.apply(loop));
                   }
                 })
             .bind(address)

@@ -38,9 +38,15 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   /**
    * Peers of other clusters or without the secret, each logged once: they try again twice a second.
    */
-  private static final Set<Hello> STRANGERS = ConcurrentHashMap.newKeySet();
+  private static final Set<Complaint> STRANGERS = ConcurrentHashMap.newKeySet();
+
+  private record Complaint(Hello peer, String text) {}
 
   private static final int STRANGERS_MAX = 1_000;
+
+  private static final String WRONG_SECRET =
+      "has another peer secret, and is admitted only because cluster.secret-mode is optional; the"
+          + " files cluster.secret-file need a common line";
 
   /**
    * Acknowledgements and entries alternate on a link. Netty would shrink its buffer to the size of
@@ -55,14 +61,22 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   private final PeerHandler handler;
   private final FrameDecoder decoder;
   private final SecretHandshake handshake;
+  private final ClusterIdCheck clusterId;
   private NettyPeerChannel peer;
+  private long theirClusterId;
 
   /** The greeting of the end that accepted, while its proofs are awaited. */
   private Greeting unproven;
 
   private PeerPipeline(
-      FrameDecoder decoder, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
+      FrameDecoder decoder,
+      PeerTarget target,
+      Hello self,
+      PeerSecret secret,
+      ClusterIdCheck clusterId,
+      PeerHandler handler) {
     this.handshake = new SecretHandshake(secret, self, target == null);
+    this.clusterId = clusterId;
     this.decoder = decoder;
     this.target = target;
     this.self = self;
@@ -71,7 +85,12 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
 
   /** {@code target}: whom this end wants; null where connections are taken. */
   static void install(
-      Channel channel, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
+      Channel channel,
+      PeerTarget target,
+      Hello self,
+      PeerSecret secret,
+      ClusterIdCheck clusterId,
+      PeerHandler handler) {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     Transport.giveUpSoon(channel);
     channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
@@ -80,20 +99,27 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
         .setRecvByteBufAllocator(
             new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
                 .maxMessagesPerRead(channel.metadata().defaultMaxMessagesPerRead()));
-    addHandlers(channel, target, self, secret, handler);
+    addHandlers(channel, target, self, secret, clusterId, handler);
   }
 
   static void addHandlers(
-      Channel channel, PeerTarget target, Hello self, PeerSecret secret, PeerHandler handler) {
+      Channel channel,
+      PeerTarget target,
+      Hello self,
+      PeerSecret secret,
+      ClusterIdCheck clusterId,
+      PeerHandler handler) {
     FrameDecoder decoder = new FrameDecoder();
-    channel.pipeline().addLast(decoder, new PeerPipeline(decoder, target, self, secret, handler));
+    channel
+        .pipeline()
+        .addLast(decoder, new PeerPipeline(decoder, target, self, secret, clusterId, handler));
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     peer = new NettyPeerChannel(context.channel());
     if (target == null) { // who connects greets second, once it knows whom it has found
-      peer.send(Frame.of(context.alloc(), Frame.HELLO, handshake.greeting(null)));
+      peer.send(Frame.of(context.alloc(), Frame.HELLO, handshake.greeting(null, clusterId.id())));
     }
     if (!TlsLayer.isInHandshake(context.channel())) {
       awaitGreeting(context);
@@ -130,7 +156,9 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
       }
       frame.skipBytes(4);
       byte kind = frame.readByte();
-      if (peer.hello() != null) {
+      if (clusterId.isForeign(theirClusterId)) {
+        context.close(); // This process has learnt its cluster's ID since the greeting.
+      } else if (peer.hello() != null) {
         handler.onFrame(peer, kind, frame);
       } else if (unproven != null) {
         admit(context, unproven, kind == Frame.PROOF ? ByteBufUtil.getBytes(frame) : null);
@@ -150,16 +178,19 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
     }
     boolean ours = theirs.cluster().equals(self.cluster());
     if (target != null) {
-      if (ours && !target.isRight(theirs.hello())) {
+      if (ours && !clusterId.isForeign(theirs.clusterId()) && !target.isRight(theirs.hello())) {
         context.close();
         return;
       }
-      peer.send(Frame.of(context.alloc(), Frame.HELLO, handshake.greeting(ours ? theirs : null)));
+      Greeting own = handshake.greeting(ours ? theirs : null, clusterId.id());
+      peer.send(Frame.of(context.alloc(), Frame.HELLO, own));
     }
     if (!ours) {
       String why =
           "it belongs to cluster '" + theirs.cluster() + "', this is '" + self.cluster() + "'";
       refuseStranger(context, theirs.hello(), why);
+    } else if (clusterId.isForeign(theirs.clusterId())) {
+      refuseStranger(context, theirs.hello(), clusterId.refusal(theirs.clusterId()));
     } else if (!handshake.takesPlace(theirs)) {
       admit(context, theirs, null);
     } else if (target != null) {
@@ -176,18 +207,32 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
   }
 
   private void admit(ChannelHandlerContext context, Greeting theirs, byte[] proofs) {
+    boolean hasWrongSecret = handshake.countsAsWrong(theirs, proofs);
     String refusal = handshake.refusal(theirs, proofs);
     if (refusal != null) {
       refuseStranger(context, theirs.hello(), refusal);
       return;
     }
+    theirClusterId = theirs.clusterId();
+    clusterId.onGreeting(theirClusterId);
+    if (clusterId.isForeign(theirClusterId)) {
+      refuseStranger(context, theirs.hello(), clusterId.refusal(theirClusterId));
+      return;
+    }
     peer.hello(theirs.hello());
+    if (hasWrongSecret && isNews(theirs.hello(), WRONG_SECRET)) {
+      log.warn("{} {}", peer, WRONG_SECRET);
+    }
     decoder.trust();
     handler.onUp(peer);
   }
 
+  private static boolean isNews(Hello theirs, String text) {
+    return STRANGERS.size() < STRANGERS_MAX && STRANGERS.add(new Complaint(theirs, text));
+  }
+
   private void refuseStranger(ChannelHandlerContext context, Hello theirs, String why) {
-    if (STRANGERS.size() < STRANGERS_MAX && STRANGERS.add(theirs)) {
+    if (isNews(theirs, why)) {
       refuse(context, why);
     } else {
       context.close();

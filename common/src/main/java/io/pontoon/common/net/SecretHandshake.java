@@ -40,13 +40,17 @@ final class SecretHandshake {
   }
 
   /** This end's greeting; {@code theirs} is null if that has not arrived or must get no proof. */
-  Record greeting(@Nullable Greeting theirs) {
-    if (!secret.isSet()) {
-      return self;
-    }
+  Greeting greeting(@Nullable Greeting theirs, long clusterId) {
     byte[] proofs = theirs != null && takesPlace(theirs) ? proofs(theirs) : EMPTY;
     return new Greeting(
-        self.role(), self.id(), self.cluster(), self.store(), challenge, proofs, isRequired());
+        self.role(),
+        self.id(),
+        self.cluster(),
+        self.store(),
+        challenge,
+        proofs,
+        isRequired(),
+        clusterId);
   }
 
   /** Whether both ends have a secret, and so exchange proofs. */
@@ -78,6 +82,21 @@ final class SecretHandshake {
       }
     }
     return found;
+  }
+
+  /** Counts the handshake, and returns whether the other end has tried a wrong secret. */
+  boolean countsAsWrong(Greeting theirs, byte @Nullable [] proofs) {
+    if (!secret.isSet()) {
+      return false;
+    }
+    PeerSecret.Outcome outcome;
+    if (!theirs.hasChallenge()) {
+      outcome = PeerSecret.Outcome.MISSING;
+    } else {
+      outcome = verifies(theirs, proofs) ? PeerSecret.Outcome.OK : PeerSecret.Outcome.WRONG;
+    }
+    secret.count(outcome);
+    return outcome == PeerSecret.Outcome.WRONG;
   }
 
   /** Why the link must be closed, with the remedy; null if it may open. */

@@ -4,12 +4,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Hello} with the fields of the peer secret's handshake. They follow Hello's fields, so a
- * peer of an earlier release reads it as a Hello, and its Hello reads as a greeting without them.
+ * A {@link Hello} with the cluster's ID and the fields of the peer secret's handshake. They follow
+ * Hello's fields, so a peer of an earlier release reads it as a Hello, and its Hello reads as a
+ * greeting without them.
  *
  * @param challenge random bytes; absent if the sender has no secret
  * @param proofs of the end that connects: one for each of its secrets
  * @param requiresSecret whether the sender refuses peers without a common secret
+ * @param clusterId tells clusters of one name apart; 0 if the sender does not know it
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // A wire message, which is never compared.
@@ -20,7 +22,8 @@ public record Greeting(
     long store,
     byte @Nullable [] challenge,
     byte @Nullable [] proofs,
-    boolean requiresSecret) {
+    boolean requiresSecret,
+    long clusterId) {
 
   public Hello hello() {
     return new Hello(role, id, cluster, store);

@@ -1,6 +1,9 @@
 package io.pontoon.common.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
@@ -10,7 +13,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.NullMarked;
@@ -37,10 +44,19 @@ public final class PeerSecret {
   private static final int SECRETS_MAX = 4;
   private static final int FILE_BYTES_MAX = 4096;
 
+  /** How the other end of a link has answered the challenge. */
+  public enum Outcome {
+    OK,
+    WRONG,
+    MISSING
+  }
+
+  private final Map<Outcome, LongAdder> handshakes = new ConcurrentHashMap<>();
   private final Path file;
   private final boolean isRequired;
   private volatile List<String> secrets;
   private volatile String lastFailure = "";
+  private volatile boolean isExposed;
 
   private PeerSecret(Path file, boolean isRequired, List<String> secrets) {
     this.file = file;
@@ -62,6 +78,7 @@ public final class PeerSecret {
     // Loading the cryptographic provider would otherwise delay the first handshake on an event
     // loop.
     secret.proofs(new byte[0]);
+    secret.checkMode();
     return secret;
   }
 
@@ -102,6 +119,7 @@ public final class PeerSecret {
         log.info("{} reloaded: {} secrets", file, found.size());
       }
       secrets = found;
+      checkMode();
       lastFailure = "";
     } catch (StartupException e) {
       String failure = String.valueOf(e.getMessage());
@@ -110,6 +128,39 @@ public final class PeerSecret {
       }
       lastFailure = failure;
     }
+  }
+
+  /** Only warns, because a refusal would stop running deployments at their next restart. */
+  private void checkMode() {
+    boolean exposed = isOpenToOthers(file);
+    if (exposed && !isExposed) {
+      log.warn(
+          "{}: other users can read or change {}; run: chmod 600 {}",
+          TlsConfig.SECRET_FILE.name(),
+          file,
+          file);
+    }
+    isExposed = exposed;
+  }
+
+  /** Kubernetes and Docker mount secrets read-only, with a mode that their user cannot change. */
+  private static boolean isOpenToOthers(Path file) {
+    try {
+      return !Collections.disjoint(
+              Files.getPosixFilePermissions(file), List.of(OTHERS_READ, OTHERS_WRITE, GROUP_WRITE))
+          && !Files.getFileStore(file).isReadOnly();
+    } catch (IOException | UnsupportedOperationException noMode) {
+      return false;
+    }
+  }
+
+  public void count(Outcome outcome) {
+    handshakes.computeIfAbsent(outcome, _ -> new LongAdder()).increment();
+  }
+
+  public long counted(Outcome outcome) {
+    LongAdder count = handshakes.get(outcome);
+    return count == null ? 0 : count.sum();
   }
 
   public boolean isSet() {

@@ -63,6 +63,12 @@ public record Tls(TlsLayer clients, TlsLayer peers, PeerSecret secret) {
   public void measure(Metrics process) {
     measure(process, Use.CLIENTS.word(), clients);
     measure(process, Use.PEERS.word(), peers);
+    for (PeerSecret.Outcome outcome : PeerSecret.Outcome.values()) {
+      process.reading(
+          MetricName.SECRET_HANDSHAKES,
+          outcome.name().toLowerCase(Locale.ROOT),
+          () -> secret.counted(outcome));
+    }
   }
 
   private static void measure(Metrics process, String use, TlsLayer layer) {

@@ -93,7 +93,8 @@ class PeerLinkTest {
                 default -> new InetAddress[] {here};
               };
             });
-    NettyPeerNetwork network = new NettyPeerNetwork(loops, changing, Tls.NONE);
+    NettyPeerNetwork network =
+        new NettyPeerNetwork(loops, changing, Tls.NONE, ClusterIdCheck.ofRouter());
     try (PeerNetwork.Listener listener =
         network.listen(
             new InetSocketAddress(here, 0), new Hello(Hello.Role.NODE, 1, "test"), on -> handler)) {

@@ -46,8 +46,8 @@ class PeerSecretTest {
     return PeerSecret.open(file(lines), false);
   }
 
-  private static EmbeddedChannel end(String name, PeerSecret secret, List<String> up)
-      throws Exception {
+  private static EmbeddedChannel end(
+      String name, PeerSecret secret, ClusterIdCheck id, List<String> up) throws Exception {
     PeerHandler handler =
         new PeerHandler() {
           @Override
@@ -64,16 +64,22 @@ class PeerSecretTest {
     PeerTarget target = PeerTarget.anybodyAt(InetSocketAddress.createUnresolved("node", 1));
     EmbeddedChannel channel = new EmbeddedChannel(false, false);
     PeerPipeline.addHandlers(
-        channel, accepts ? null : target, accepts ? NODE : ROUTER, secret, handler);
+        channel, accepts ? null : target, accepts ? NODE : ROUTER, secret, id, handler);
     channel.register();
     return channel;
   }
 
   /** Returns the ends at which the link came up. */
   private static List<String> link(PeerSecret connecting, PeerSecret accepting) throws Exception {
+    return link(connecting, ClusterIdCheck.ofRouter(), accepting, ClusterIdCheck.ofNode());
+  }
+
+  private static List<String> link(
+      PeerSecret connecting, ClusterIdCheck router, PeerSecret accepting, ClusterIdCheck node)
+      throws Exception {
     List<String> up = new ArrayList<>();
     List<EmbeddedChannel> ends =
-        List.of(end("accepting", accepting, up), end("connecting", connecting, up));
+        List.of(end("accepting", accepting, node, up), end("connecting", connecting, router, up));
     for (int turn = 0; turn < 4; turn++) {
       EmbeddedChannel to = ends.get((turn + 1) % 2);
       while (ends.get(turn % 2).readOutbound() instanceof ByteBuf frame) {
@@ -112,6 +118,36 @@ class PeerSecretTest {
   }
 
   @Test
+  void theOptionalModeCountsAWrongSecretAtBothEnds() throws Exception {
+    PeerSecret connecting = optional(NEW);
+    PeerSecret accepting = optional(OLD);
+    link(connecting, accepting);
+    link(PeerSecret.NONE, accepting);
+    link(optional(OLD), accepting);
+    assertEquals(1, connecting.counted(PeerSecret.Outcome.WRONG));
+    for (PeerSecret.Outcome outcome : PeerSecret.Outcome.values()) {
+      assertEquals(1, accepting.counted(outcome), outcome::name);
+    }
+  }
+
+  @Test
+  void aRouterStaysWithTheFirstClusterThatItMeets() throws Exception {
+    for (PeerSecret secret : List.of(PeerSecret.NONE, required(OLD))) {
+      ClusterIdCheck router = ClusterIdCheck.ofRouter();
+      assertEquals(BOTH, link(secret, router, secret, nodeOf(1)));
+      assertEquals(List.of(), link(secret, router, secret, nodeOf(2)));
+      assertEquals(BOTH, link(secret, router, secret, nodeOf(0)));
+      assertEquals(BOTH, link(secret, router, secret, nodeOf(1)));
+    }
+  }
+
+  private static ClusterIdCheck nodeOf(long clusterId) {
+    ClusterIdCheck node = ClusterIdCheck.ofNode();
+    node.learn(clusterId);
+    return node;
+  }
+
+  @Test
   void aChangedFileAppliesToNewLinksUnlessItIsInvalid() throws Exception {
     Path file = file(OLD);
     PeerSecret rotating = PeerSecret.open(file, true);
@@ -134,8 +170,8 @@ class PeerSecretTest {
     PeerSecret secret = required(OLD);
     SecretHandshake accepting = new SecretHandshake(secret, NODE, true);
     SecretHandshake connecting = new SecretHandshake(secret, ROUTER, false);
-    Greeting first = (Greeting) accepting.greeting(null);
-    Greeting second = (Greeting) connecting.greeting(first);
+    Greeting first = accepting.greeting(null, 0);
+    Greeting second = connecting.greeting(first, 0);
     assertNull(accepting.refusal(second, second.proofs()));
     assertNotNull(new SecretHandshake(secret, NODE, true).refusal(second, second.proofs()));
     assertNotNull(connecting.refusal(first, second.proofs()));
@@ -143,7 +179,7 @@ class PeerSecretTest {
 
   @Test
   void anEarlierReleaseReadsAGreetingAsItsHello() throws Exception {
-    Record greeting = new SecretHandshake(optional(OLD), NODE, true).greeting(null);
+    Record greeting = new SecretHandshake(optional(OLD), NODE, true).greeting(null, 5);
     ByteBuffer sent = ByteBuffer.wrap(MessageCodec.encode(greeting));
     assertEquals(NODE, MessageCodec.decode(Hello.class, sent));
     Greeting read = MessageCodec.decode(Greeting.class, ByteBuffer.wrap(MessageCodec.encode(NODE)));

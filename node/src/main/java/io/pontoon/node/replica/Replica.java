@@ -68,6 +68,7 @@ public final class Replica {
   private long appliedIndex;
   private long appliedTerm;
   private long leaderCommit;
+  private long leaderCommitTerm;
   private boolean closed;
 
   /**
@@ -313,15 +314,23 @@ public final class Replica {
         sink, reads, batch.group(), batch.requestId(), batch.epoch(), strong, batch.changedSince());
   }
 
+  /** In a fork, an earlier leader may have been copied later than the log that has won. */
+  private void onLeaderCommit(long term, long index) {
+    if (term >= leaderCommitTerm) {
+      leaderCommit = term == leaderCommitTerm ? Math.max(leaderCommit, index) : index;
+      leaderCommitTerm = term;
+    }
+  }
+
   /**
    * Entries that the disk, the buffers or a new replica's memory have no space for are dropped, as
    * if lost on the way: the leader sends them again.
    */
   public void onMessage(Message message) {
     if (message instanceof Message.Append append) {
-      leaderCommit = Math.max(leaderCommit, append.commit());
+      onLeaderCommit(append.term(), append.commit());
     } else if (message instanceof Message.Commit commit) {
-      leaderCommit = Math.max(leaderCommit, commit.index());
+      onLeaderCommit(commit.term(), commit.index());
     }
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()

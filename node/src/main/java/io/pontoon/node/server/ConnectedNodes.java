@@ -34,11 +34,10 @@ final class ConnectedNodes {
     one.heardAt = now;
   }
 
-  void down(Hello hello) {
+  /** Returns whether that was the directory's last connection. */
+  boolean down(Hello hello) {
     Seen one = seen.get(Name.of(hello));
-    if (one != null && --one.connections <= 0) {
-      seen.remove(Name.of(hello));
-    }
+    return one != null && --one.connections <= 0 && seen.remove(Name.of(hello)) != null;
   }
 
   void heard(Hello hello, long now) {

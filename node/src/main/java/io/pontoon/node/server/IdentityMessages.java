@@ -38,9 +38,15 @@ final class IdentityMessages {
    *
    * @param own the sender's mark, or none; see {@link OldCopyCheck}
    * @param yours the receiver's mark as the sender has stored it, when a connection is made
+   * @param duplicate the receiver must stop, because another process runs as its node
    */
   record Announce(
-      boolean member, long epoch, ClientPorts clients, List<Mark> own, List<Mark> yours) {}
+      boolean member,
+      long epoch,
+      ClientPorts clients,
+      List<Mark> own,
+      List<Mark> yours,
+      boolean duplicate) {}
 
   /**
    * Body of {@link Frame#NOTED}: what is noted of the node that announced itself, durably.
@@ -85,7 +91,7 @@ final class IdentityMessages {
     }
     if (kind == Frame.REFILL || kind == Frame.REFILL_REPLY) {
       if (nodeIdentity.isListenedTo(from)) {
-        nodeIdentity.refill().read(from, kind, body);
+        nodeIdentity.refill().read(from, kind, body, work -> ifSole(from, work));
       }
       return;
     }
@@ -106,7 +112,7 @@ final class IdentityMessages {
       case Frame.NODE_MOVED -> {
         MapChange.Relocated moved = MessageCodec.decode(MapChange.Relocated.class, bytes);
         if (nodeIdentity.isListenedTo(from)) {
-          nodeIdentity.request(moved);
+          ifSole(from, () -> nodeIdentity.request(moved));
         }
       }
       case Frame.RULE_REPORT -> {
@@ -125,12 +131,25 @@ final class IdentityMessages {
     }
   }
 
+  /** A copy must not take the replicas or the address of an original that is still connected. */
+  private void ifSole(PeerChannel from, Runnable work) {
+    thread.execute(
+        () -> {
+          if (!nodeIdentity.isDoubled(from)) {
+            work.run();
+          }
+        });
+  }
+
   private void announced(PeerChannel from, Announce said) {
     said.yours.forEach(mark -> nodeIdentity.oldCopies().check((int) from.hello().id(), mark));
     thread.execute(
         () -> {
-          nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
-          nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty());
+          if (said.duplicate) {
+            nodeIdentity.onDuplicate(from);
+          } else if (nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty())) {
+            nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
+          }
         });
   }
 }

@@ -14,6 +14,7 @@ import io.pontoon.common.membership.AtomixMembership;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.ProcessMemory;
+import io.pontoon.common.net.ClusterIdCheck;
 import io.pontoon.common.net.LocalNetwork;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
@@ -22,6 +23,8 @@ import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.fault.FaultSwitch;
 import io.pontoon.node.lane.pool.Lanes;
+import io.pontoon.node.server.directory.NodeFiles;
+import io.pontoon.node.server.directory.RunHistory.Mark;
 import io.pontoon.node.server.thread.StartupThreads;
 import io.pontoon.node.server.thread.WalThread;
 import java.io.IOException;
@@ -126,6 +129,7 @@ public final class Node implements AutoCloseable {
             config.get(NodeConfig.NODE_ID),
             Clock.system(),
             Randomness.system());
+    ClusterIdCheck clusterId = ClusterIdCheck.ofNode();
     NodePorts ports =
         withFaults(
             config,
@@ -133,7 +137,7 @@ public final class Node implements AutoCloseable {
                 Clock.system(),
                 Randomness.system(),
                 disk,
-                new NettyPeerNetwork(loops, tls),
+                new NettyPeerNetwork(loops, tls, clusterId),
                 PooledByteBufAllocator.DEFAULT,
                 loops.all(),
                 scheduler(files),
@@ -146,7 +150,12 @@ public final class Node implements AutoCloseable {
                 ProcessMemory.machineBytes()));
     NodeCore opened = null;
     try {
+      ClusterMap stored = new NodeFiles(disk).map();
+      clusterId.learn(stored == null ? 0 : stored.clusterId());
+      List<Mark> marks = OriginalSearch.run(config, ports, stored);
       opened = new NodeCore(config, ports, progress);
+      opened.refuseIfOlderThan(marks);
+      opened.onMap(map -> clusterId.learn(map.clusterId()));
       opened.start();
     } catch (IOException | RuntimeException refused) {
       loops.shutdown(0);

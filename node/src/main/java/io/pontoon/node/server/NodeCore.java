@@ -38,9 +38,11 @@ import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.server.directory.CurrentMap;
+import io.pontoon.node.server.directory.Fork;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.server.directory.OldCopyCheck;
 import io.pontoon.node.server.directory.Refill;
+import io.pontoon.node.server.directory.RunHistory.Mark;
 import io.pontoon.node.server.directory.Seeds;
 import io.pontoon.node.server.thread.TickSchedule;
 import io.pontoon.node.snapshot.SnapshotDamagedException;
@@ -88,6 +90,7 @@ public final class NodeCore {
   private final ReplicaLoader replicaLoader;
   private final CompletableFuture<Exception> failure = new CompletableFuture<>();
   private PeerNetwork.Listener listener;
+  private Consumer<ClusterMap> mapListener = _ -> {};
 
   /**
    * Reads back what the data directory holds.
@@ -102,8 +105,7 @@ public final class NodeCore {
     this.config = config;
     this.ports = ports;
     this.metrics =
-        new Metrics(MetricName.Of.NODE, Integer.toString(id()))
-            .ofCluster(config.get(NodeConfig.CLUSTER_NAME));
+        new Metrics(MetricName.Of.NODE, Integer.toString(id())).ofCluster(config.clusterName());
     this.snapshotShare = new SnapshotRateLimiter(config.get(NodeConfig.SNAPSHOT_DISK_SHARE));
     this.diskSpace = NodeSettings.diskSpace(config, ports.disk().totalBytes());
     this.syncTimes = new SyncTimes(ports.clock());
@@ -111,7 +113,8 @@ public final class NodeCore {
     ClusterMap first = NodeSettings.firstMap(config);
     maps = new CurrentMap(files, ports.files(), first, this::fail);
     nodeIdentity = identity(files);
-    refill = new Refill(id(), files, maps, leaderBroadcast, ports.files(), this::fail);
+    boolean forked = Fork.claim(files, config.get(NodeConfig.CLUSTER_FORK));
+    refill = new Refill(id(), files, forked, maps, leaderBroadcast, ports.files(), this::fail);
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
     maps.onChange(this::mapChanged);
     membership.finder().follow(maps.map().nodes());
@@ -207,6 +210,15 @@ public final class NodeCore {
     seeds.start(ports.loops().getFirst());
   }
 
+  /** Fails if one of the marks that {@link OriginalSearch} found is ahead of this directory. */
+  void refuseIfOlderThan(List<Mark> marks) throws IOException {
+    if (marks.stream().anyMatch(nodeIdentity.oldCopies()::isOlderThan)) {
+      String evidence =
+          "its cluster runs at other addresses than cluster.nodes has, with newer data";
+      throw Fork.copyError(id(), new NodeFiles(ports.disk()), evidence);
+    }
+  }
+
   /** Takes connections here, too, from now on: those of routers that live on the lanes' loops. */
   public void listen(PeerNetwork within) {
     InetSocketAddress address =
@@ -226,6 +238,7 @@ public final class NodeCore {
 
   /** {@code before}: null unless it was agreed on. */
   private void mapChanged(ClusterMap before, ClusterMap map) {
+    mapListener.accept(map);
     membership.mapChanged(map);
     nodeIdentity.onMapChanged(map);
     nodeIdentity
@@ -323,8 +336,7 @@ public final class NodeCore {
   }
 
   private Hello hello() {
-    return new Hello(
-        Hello.Role.NODE, id(), config.get(NodeConfig.CLUSTER_NAME), nodeIdentity.store());
+    return new Hello(Hello.Role.NODE, id(), config.clusterName(), nodeIdentity.store());
   }
 
   /** It travels with the first lane. */
@@ -446,6 +458,11 @@ public final class NodeCore {
    */
   public void onFailure(Consumer<Exception> action) {
     failure.thenAccept(action);
+  }
+
+  /** Sets who is told of each new map, on the files thread; before {@link #start}. */
+  void onMap(Consumer<ClusterMap> action) {
+    mapListener = action;
   }
 
   /** The port where peers and routers reach it. */

@@ -21,6 +21,9 @@ import io.pontoon.node.lane.replicas.Quarantine;
 import io.pontoon.node.lane.wire.NodeMessageHandler;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.server.directory.CurrentMap;
+import io.pontoon.node.server.directory.DuplicateRuns;
+import io.pontoon.node.server.directory.DuplicateRuns.Verdict;
+import io.pontoon.node.server.directory.Fork;
 import io.pontoon.node.server.directory.IdentityVotes;
 import io.pontoon.node.server.directory.KnownDirectories;
 import io.pontoon.node.server.directory.NodeFiles;
@@ -68,6 +71,7 @@ final class NodeIdentity implements NodeMessageHandler {
   private final NotedStores noted;
   private final PendingMapUpdates pendingMapUpdates;
   private final ConnectedNodes connectedNodes = new ConnectedNodes();
+  private final DuplicateRuns runs = new DuplicateRuns();
   private final RepeatedRefusal repeatedRefusal = new RepeatedRefusal();
   private final IdentityMessages frames;
   private final MapFeed feed;
@@ -261,8 +265,12 @@ final class NodeIdentity implements NodeMessageHandler {
   }
 
   private byte[] announcement(List<Mark> own, List<Mark> yours) {
+    return announcement(own, yours, false);
+  }
+
+  private byte[] announcement(List<Mark> own, List<Mark> yours, boolean duplicate) {
     return MessageCodec.encode(
-        new IdentityMessages.Announce(member, maps.agreedEpoch(), clients, own, yours));
+        new IdentityMessages.Announce(member, maps.agreedEpoch(), clients, own, yours, duplicate));
   }
 
   /** A new mark replaces a peer's proof of an old copy, so the quarantine must be stored first. */
@@ -271,15 +279,42 @@ final class NodeIdentity implements NodeMessageHandler {
     return member && refill.isSaved() ? oldCopies.own() : List.of();
   }
 
-  /** {@code checked}: the peer has just returned this node's mark, and gets the new one at once. */
-  void onMarks(PeerChannel from, List<Mark> theirs, boolean checked) {
+  /**
+   * Returns false if the sender is a second process of its node.
+   *
+   * @param checked the peer has just returned this node's mark, and gets the new one at once
+   */
+  boolean onMarks(PeerChannel from, List<Mark> theirs, boolean checked) {
     for (Mark mark : theirs) {
       if (mark.node() == from.hello().id() && mark.store() == expected(mark.node())) {
+        Verdict verdict = runs.heard(mark.node(), mark.runId(), clock.monotonicNanos());
+        if (verdict == Verdict.NEW) {
+          // An original that was paused has kept its connections, and so has missed this mark.
+          List<Mark> stored = oldCopies.of(mark.node());
+          IdentityMessages.send(from, Frame.ANNOUNCE, announcement(List.of(), stored));
+        } else if (verdict == Verdict.CONTESTED) {
+          return false;
+        } else if (verdict == Verdict.DUPLICATE) {
+          log.warn("{} must stop: another process runs as node {}", from, mark.node());
+          IdentityMessages.send(from, Frame.ANNOUNCE, announcement(List.of(), List.of(), true));
+          return false;
+        }
         oldCopies.remember(mark);
       }
     }
     if (checked && !stopped) {
       IdentityMessages.send(from, Frame.ANNOUNCE, announcement(ownMark(), List.of()));
+    }
+    return true;
+  }
+
+  boolean isDoubled(PeerChannel node) {
+    return runs.isDoubled((int) node.hello().id(), clock.monotonicNanos());
+  }
+
+  void onDuplicate(PeerChannel from) {
+    if (isListenedTo(from)) {
+      stop(Fork.duplicateError(self, from.hello().id()));
     }
   }
 
@@ -327,7 +362,12 @@ final class NodeIdentity implements NodeMessageHandler {
   public void onDown(PeerChannel node) {
     Hello hello = node.hello();
     if (hello.role() == Hello.Role.NODE) {
-      thread.execute(() -> connectedNodes.down(hello));
+      thread.execute(
+          () -> {
+            if (connectedNodes.down(hello) && hello.store() == expected((int) hello.id())) {
+              runs.gone((int) hello.id());
+            }
+          });
     } else {
       feed.onRouterDown(node);
     }

@@ -54,7 +54,7 @@ final class NodeMembership {
             ports.network(),
             Hello.Role.NODE,
             config.get(NodeConfig.NODE_ID),
-            config.get(NodeConfig.CLUSTER_NAME),
+            config.clusterName(),
             trusted,
             dropped::inc);
     this.finder = new NodeFinder(config.clusterNodes(), this::members);

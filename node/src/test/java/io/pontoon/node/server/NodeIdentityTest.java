@@ -148,7 +148,8 @@ class NodeIdentityTest {
   private List<Byte> answerToWhoIsNoMember(long store) throws IOException {
     NodeIdentity nodeIdentity = registrar(1, 11, true, NEW);
     Peer asking = node(2, store);
-    Record said = new IdentityMessages.Announce(false, 0, ClientPorts.NONE, List.of(), List.of());
+    Record said =
+        new IdentityMessages.Announce(false, 0, ClientPorts.NONE, List.of(), List.of(), false);
     nodeIdentity.onFrame(asking, Frame.ANNOUNCE, body(said));
     return asking.kinds;
   }

@@ -46,11 +46,17 @@ final class TestRouter implements AutoCloseable {
   private final AtomicLong requests = new AtomicLong();
   private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();
   private final long session = System.identityHashCode(this) + 1L;
+  private final String clusterName;
   private volatile ClusterMap map;
 
   record Answer(ReplyBatch.Status status, String reply) {}
 
   TestRouter(ClusterMap map) {
+    this(map, map.cluster());
+  }
+
+  TestRouter(ClusterMap map, String clusterName) {
+    this.clusterName = clusterName;
     this.map = map;
     for (NodeInfo node : map.nodes()) {
       links.put(node.id(), link(node));
@@ -61,7 +67,7 @@ final class TestRouter implements AutoCloseable {
     return network.connect(
         loops.all().getFirst(),
         PeerTarget.anybodyAt(InetSocketAddress.createUnresolved(node.host(), node.port())),
-        new Hello(Hello.Role.ROUTER, 1, map.cluster()),
+        new Hello(Hello.Role.ROUTER, 1, clusterName),
         new Listener());
   }
 

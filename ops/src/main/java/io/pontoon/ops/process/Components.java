@@ -318,6 +318,7 @@ public final class Components {
                     .with(RouterConfig.WAL_FSYNC, config.get(NodeConfig.WAL_FSYNC))
                     .with(RouterConfig.MEMORY_POLICY, config.get(NodeConfig.MEMORY_POLICY))
                     .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
+                    .with(RouterConfig.CLUSTER_FORK, config.get(NodeConfig.CLUSTER_FORK))
                     .with(RouterConfig.CLUSTER_NODES, List.of(self))),
             tls,
             id,

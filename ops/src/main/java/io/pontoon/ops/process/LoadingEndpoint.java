@@ -38,7 +38,7 @@ final class LoadingEndpoint implements AutoCloseable {
           MetricsServer.start(
               config.get(NodeConfig.METRICS_BIND),
               config.get(NodeConfig.METRICS_PORT),
-              List.of(progress.metrics(config.get(NodeConfig.CLUSTER_NAME))),
+              List.of(progress.metrics(config.clusterName())),
               progress::describe,
               readers);
     } catch (StartupException taken) {

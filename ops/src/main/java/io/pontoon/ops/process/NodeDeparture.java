@@ -189,6 +189,7 @@ final class NodeDeparture {
             .with(RouterConfig.PORT, 0)
             .with(RouterConfig.LOOPS, 1)
             .with(RouterConfig.CLUSTER_NAME, config.get(NodeConfig.CLUSTER_NAME))
+            .with(RouterConfig.CLUSTER_FORK, config.get(NodeConfig.CLUSTER_FORK))
             .with(RouterConfig.CLUSTER_NODES, nodes);
     try (Components.RunningRouter router =
         Components.router(own, new Tls(null, tls.peers(), tls.secret()))) {

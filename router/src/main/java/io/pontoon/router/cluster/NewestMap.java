@@ -12,13 +12,27 @@ final class NewestMap {
    * A whole map came; the same one comes from every node.
    *
    * @param known null: none yet
-   * @throws IllegalArgumentException when the bytes are not a map
+   * @throws IllegalArgumentException when the bytes are not a map of this cluster
    */
   static ClusterMap whole(ClusterMap known, byte[] bytes) {
-    boolean isKnown =
-        known != null
-            && MessageCodec.decode(ClusterMap.Epoch.class, bytes).epoch() <= known.epoch();
-    return isKnown ? known : MessageCodec.decode(ClusterMap.class, bytes);
+    if (known != null
+        && MessageCodec.decode(ClusterMap.Epoch.class, bytes).epoch() <= known.epoch()) {
+      return known;
+    }
+    ClusterMap next = MessageCodec.decode(ClusterMap.class, bytes);
+    if (known != null) {
+      requireSameCluster(known, next.clusterId());
+    }
+    return next;
+  }
+
+  /** A node of an earlier release does not tell its cluster's ID when it greets. */
+  private static void requireSameCluster(ClusterMap known, long theirs) {
+    if (known.clusterId() != 0 && theirs != known.clusterId()) {
+      throw new IllegalArgumentException(
+          "it has the map of another cluster; if the cluster was created anew, restart this"
+              + " router");
+    }
   }
 
   /**

@@ -38,6 +38,13 @@ class NewestMapTest {
   }
 
   @Test
+  void aNewerMapOfAnotherClusterIsRefused() {
+    byte[] foreign = MessageCodec.encode(third.next(22L));
+    assertThrows(IllegalArgumentException.class, () -> NewestMap.whole(first.next(11L), foreign));
+    assertEquals(22, NewestMap.whole(first, foreign).clusterId(), "the first map has no ID yet");
+  }
+
+  @Test
   void aPatchMakesTheNextMap() {
     assertEquals(second, NewestMap.patched(first, patch(first, second)));
     assertEquals(third, NewestMap.patched(first, patch(first, third)));

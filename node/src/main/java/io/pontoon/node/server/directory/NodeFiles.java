@@ -142,6 +142,11 @@ public final class NodeFiles {
     }
   }
 
+  /** The directory's path, for messages. */
+  String describe() {
+    return disk.describe();
+  }
+
   /** What to do about a directory that cannot be used any more, for people. */
   public String wayOut() {
     return "if other nodes hold its groups too, wipe "

@@ -102,11 +102,18 @@ public final class OldCopyCheck {
    */
   public void check(int peer, Mark mark) {
     // The replicas that the node had up to listedAt have been quarantined already.
-    if (mark.store() == store
-        && mark.epoch() > quarantine.state().listedAt()
-        && history.lacks(mark)) {
+    if (mark.epoch() > quarantine.state().listedAt() && isOlderThan(mark)) {
       isOld("node " + peer + " has seen it with newer data");
     }
+  }
+
+  /** Whether the mark is of this directory, and of data that it lacks. Any thread. */
+  public boolean isOlderThan(Mark mark) {
+    return mark.store() == store && history.lacks(mark);
+  }
+
+  static void forgetPeers(NodeFiles files) throws IOException {
+    files.write(MARKS, new PeerMarks(List.of()));
   }
 
   private void isOld(String why) {

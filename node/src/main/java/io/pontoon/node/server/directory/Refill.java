@@ -55,6 +55,10 @@ public final class Refill {
 
   private final int self;
   private final NodeFiles files;
+
+  /** In a new fork, a replica conflicts with its group only because it was copied later. */
+  private final boolean forked;
+
   private final CurrentMap maps;
   private final LeaderBroadcast leaders;
   private final Scheduler thread;
@@ -75,6 +79,7 @@ public final class Refill {
   public Refill(
       int self,
       NodeFiles files,
+      boolean forked,
       CurrentMap maps,
       LeaderBroadcast leaders,
       Scheduler thread,
@@ -82,6 +87,7 @@ public final class Refill {
       throws IOException {
     this.self = self;
     this.files = files;
+    this.forked = forked;
     this.maps = maps;
     this.leaders = leaders;
     this.thread = thread;
@@ -95,6 +101,10 @@ public final class Refill {
     if (!saved.isEmpty()) {
       log.warn("node {} still has quarantined replicas, which neither vote nor serve", self);
     }
+  }
+
+  static void forgetQuarantine(NodeFiles files) throws IOException {
+    files.write(FILE, new Stored(false, 0, List.of()));
   }
 
   public Quarantine quarantine() {
@@ -186,7 +196,7 @@ public final class Refill {
   }
 
   private void request(Lanes all, ClusterMap map, State state) {
-    List<Held> old = held(state, map).stream().filter(held -> !held.conflict()).toList();
+    List<Held> old = held(state, map).stream().filter(held -> forked || !held.conflict()).toList();
     if (old.isEmpty() && !state.all()) {
       return;
     }
@@ -207,11 +217,15 @@ public final class Refill {
     }
   }
 
-  /** A frame of another node. On its event loop. */
-  public void read(PeerChannel from, byte kind, ByteBuf body) {
+  /**
+   * A frame of another node. On its event loop.
+   *
+   * @param ifSole runs a request on the files thread, unless its sender may be a duplicate
+   */
+  public void read(PeerChannel from, byte kind, ByteBuf body, Consumer<Runnable> ifSole) {
     if (kind == Frame.REFILL) {
       Request request = Frame.message(Request.class, body);
-      thread.execute(() -> onRequest(from, request));
+      ifSole.accept(() -> onRequest(from, request));
     } else {
       Reply reply = Frame.message(Reply.class, body);
       thread.execute(() -> onReply(reply));

@@ -1,7 +1,6 @@
 package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.option.ClusterSettings;
-import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterStatus;
@@ -44,7 +43,7 @@ final class InfoReply {
 
   InfoReply(RouterFacts facts) {
     this.facts = facts;
-    this.replicationId = replicationId(facts.config().get(RouterConfig.CLUSTER_NAME));
+    this.replicationId = replicationId(facts.config().clusterName());
   }
 
   /** Forty hexadecimal digits, as Redis's: the same on all routers of a cluster. */

@@ -1,0 +1,91 @@
+package io.pontoon.node.server.directory;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Recognizes two processes that run as one node, on a data directory and on its copy. That happens
+ * when the copy could not reach the original at its start. The run that was heard first keeps its
+ * place. A restart after a power failure looks the same until the old connections time out, so the
+ * later run is a duplicate only if the first one goes on announcing itself. Owned by one thread.
+ */
+@NullMarked
+public final class DuplicateRuns {
+  /** What an announcement shows about its sender. */
+  public enum Verdict {
+    /** It is the node, or may be the node after a restart. */
+    ACCEPTED,
+    /** It has just appeared beside another run. */
+    NEW,
+    /** The other run has been heard since it appeared. */
+    CONTESTED,
+    /** It must stop. */
+    DUPLICATE
+  }
+
+  private static final long SILENT_NANOS = 5_000_000_000L;
+
+  /** Announcements that were delayed arrive in a burst, which must count as one. */
+  private static final long SPACING_NANOS = 750_000_000;
+
+  private static final int OVERLAPS_MAX = 8;
+
+  private static final class Runs {
+    long first;
+    long firstHeardAt;
+    boolean hasSecond;
+    long second;
+    long secondHeardAt;
+    int overlaps;
+    long overlapAt;
+
+    boolean isDoubled(long now) {
+      return hasSecond && now - firstHeardAt < SILENT_NANOS && now - secondHeardAt < SILENT_NANOS;
+    }
+  }
+
+  private final Map<Integer, Runs> byNode = new HashMap<>();
+
+  /** Takes an announcement of a node's run. */
+  public Verdict heard(int node, long runId, long now) {
+    Runs runs = byNode.get(node);
+    if (runs == null || (runId != runs.first && now - runs.firstHeardAt >= SILENT_NANOS)) {
+      runs = new Runs();
+      runs.first = runId;
+      byNode.put(node, runs);
+    }
+    if (runId == runs.first) {
+      runs.firstHeardAt = now;
+      if (runs.isDoubled(now) && (runs.overlaps == 0 || now - runs.overlapAt >= SPACING_NANOS)) {
+        runs.overlaps++;
+        runs.overlapAt = now;
+      }
+      return Verdict.ACCEPTED;
+    }
+    boolean isNew = !runs.isDoubled(now);
+    boolean isOther = runId != runs.second;
+    runs.hasSecond = true;
+    runs.second = runId;
+    runs.secondHeardAt = now;
+    if (isNew) {
+      runs.overlaps = 0;
+      return Verdict.NEW;
+    }
+    if (runs.overlaps == 0) {
+      return isOther ? Verdict.NEW : Verdict.ACCEPTED;
+    }
+    return runs.overlaps < OVERLAPS_MAX ? Verdict.CONTESTED : Verdict.DUPLICATE;
+  }
+
+  /** Whether two runs of this node may be alive. */
+  public boolean isDoubled(int node, long now) {
+    Runs runs = byNode.get(node);
+    return runs != null && runs.isDoubled(now);
+  }
+
+  /** The node's last connection has closed. */
+  public void gone(int node) {
+    byNode.remove(node);
+  }
+}

@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.pontoon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.pontoon</groupId><artifactId>router</artifactId></dependency>
+    <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId></dependency>

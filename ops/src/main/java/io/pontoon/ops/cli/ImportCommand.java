@@ -206,7 +206,7 @@ final class ImportCommand implements Callable<Integer> {
     if (file != null) {
       return readFile(target);
     } else if (onlyCompares) {
-      Endpoint source = source();
+      SentinelLookup source = source();
       Comparison comparison = new Comparison(report, options(), new Messages(this::show, report));
       return attempt(() -> comparison.withServer(source, target));
     }
@@ -245,7 +245,7 @@ final class ImportCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  private Endpoint source() throws StartupException {
+  private SentinelLookup source() throws StartupException {
     ServerUrl url = AccessOptions.urlOfAllDatabases("--from", from);
     TlsClient tls =
         AccessOptions.tls(
@@ -259,7 +259,7 @@ final class ImportCommand implements Callable<Integer> {
       return SentinelLookup.resolve(
           named, fromMaster, ProcessText.environment().get(SentinelLookup.PASSWORD_VARIABLE));
     } catch (ServerException unreachable) {
-      return named; // the import reports this with its remedy
+      return SentinelLookup.none(named); // the import reports this with its remedy
     } catch (SourceException refused) {
       throw new StartupException("import: " + refused.getMessage(), refused);
     }

@@ -22,7 +22,7 @@ public final class ServerException extends UncheckedIOException {
   }
 
   /** The server returned an error reply. */
-  ServerException(String action, String error) {
+  public ServerException(String action, String error) {
     super(action + ": " + error, new IOException(error));
     this.error = error;
   }

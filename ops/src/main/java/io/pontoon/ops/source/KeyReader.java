@@ -84,9 +84,8 @@ public final class KeyReader implements AutoCloseable {
               numbers.add(Integer.parseInt(name.substring(2)));
             }
           }
-          for (int number = 1;
-              info.isError() && !source.isCluster() && exists(place, number);
-              number++) {
+          boolean mustProbe = info.isError() && mayHaveSeveralDatabases(place);
+          for (int number = 1; mustProbe && exists(place, number); number++) {
             numbers.add(number);
           }
         });
@@ -125,6 +124,12 @@ public final class KeyReader implements AutoCloseable {
           isNew = true;
         }
       }
+    }
+  }
+
+  private boolean mayHaveSeveralDatabases(HostPort place) {
+    try (SourceServer server = new SourceServer(source.at(place))) {
+      return !source.isCluster() || server.mayHaveClusterDatabases();
     }
   }
 

@@ -13,11 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A single server, or a whole Redis Cluster that was found through one node. One thread may refresh
- * it; any may ask for what is known.
+ * A single server, the master behind a Sentinel, or a whole Redis Cluster that was found through
+ * one node. One thread may refresh it; any may ask for what is known.
  */
 @NullMarked
 public final class Source implements AutoCloseable {
+  private final SentinelLookup lookup;
   private final Endpoint seed;
   private final boolean isCluster;
   private SourceServer asked;
@@ -26,27 +27,33 @@ public final class Source implements AutoCloseable {
   /** The id of the node that the user has named: it is reached at that address. */
   private volatile String seedId = "";
 
-  private Source(Endpoint seed, SourceServer asked, boolean isCluster) {
-    this.seed = seed;
+  private Source(SentinelLookup lookup, SourceServer asked, boolean isCluster) {
+    this.lookup = lookup;
+    this.seed = lookup.firstMaster();
     this.asked = asked;
     this.isCluster = isCluster;
+    this.nodes = alone(seed.place());
+  }
+
+  private static ClusterNodes alone(HostPort master) {
     BitSet all = new BitSet();
     all.set(0, Slots.COUNT);
-    ClusterNodes.Node only = new ClusterNodes.Node("", seed.place(), "", false, all);
-    this.nodes = new ClusterNodes(List.of(only), false);
+    return new ClusterNodes(List.of(new ClusterNodes.Node("", master, "", false, all)), false);
   }
 
   /** A server that is known to serve all slots. */
   public static Source single(Endpoint server) {
-    return new Source(server, new SourceServer(server), false);
+    return new Source(SentinelLookup.none(server), new SourceServer(server), false);
   }
 
   /** Finds out what kind of server it is. */
-  public static Source discover(Endpoint seed) {
-    SourceServer server = new SourceServer(seed);
+  public static Source discover(SentinelLookup lookup) {
+    SourceServer server = new SourceServer(lookup.firstMaster());
     try {
-      Source source = new Source(seed, server, server.isCluster());
-      source.refresh();
+      Source source = new Source(lookup, server, server.isCluster());
+      if (source.isCluster) {
+        source.refresh();
+      }
       return source;
     } catch (RuntimeException e) {
       server.close();
@@ -56,7 +63,7 @@ public final class Source implements AutoCloseable {
 
   /** The same source with a connection of its own, for another thread. */
   Source copy() {
-    Source copy = new Source(seed, new SourceServer(seed), isCluster);
+    Source copy = new Source(lookup, new SourceServer(seed), isCluster);
     copy.nodes = nodes;
     copy.seedId = seedId;
     return copy;
@@ -94,6 +101,7 @@ public final class Source implements AutoCloseable {
    */
   public ClusterNodes refresh() {
     if (!isCluster) {
+      nodes = alone(lookup.currentMaster());
       return nodes;
     }
     Iterator<ClusterNodes.Node> others = nodes.nodes().iterator();
@@ -118,6 +126,26 @@ public final class Source implements AutoCloseable {
       asked.close();
       asked = new SourceServer(at(others.next().place()));
     }
+  }
+
+  /**
+   * The cluster as each of its reachable masters sees it; empty for another source. A node shows
+   * only its own migrations, and one that is cut off does not know that it has been replaced.
+   */
+  List<ClusterNodes> viewsOfMasters() {
+    List<ClusterNodes> views = new ArrayList<>();
+    for (ClusterNodes.Node master : isCluster ? nodes.masters() : List.<ClusterNodes.Node>of()) {
+      try (SourceServer server = new SourceServer(at(master.place()))) {
+        Reply reply = server.call("CLUSTER", "NODES");
+        ClusterNodes view = ClusterNodes.parse(reply.utf8(), master.place(), false);
+        if (!reply.isError() && view.unassignedSlots() < Slots.COUNT) {
+          views.add(view);
+        }
+      } catch (ServerException unreachable) {
+        // Reading its keys fails too, unless it has none.
+      }
+    }
+    return views;
   }
 
   private ClusterNodes ask() {

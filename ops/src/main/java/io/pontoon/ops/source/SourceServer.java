@@ -7,6 +7,7 @@ import io.pontoon.ops.client.ServerException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,15 @@ public final class SourceServer implements AutoCloseable {
                   : " is a writable replica, whose own writes are not replicated; use --scan,")
               + " or import from its master");
     }
+  }
+
+  /**
+   * Whether it may be Valkey 9 or later, whose clusters can have several databases. With {@code
+   * extended-redis-compatibility} every Valkey calls itself Redis 7.2.4.
+   */
+  boolean mayHaveClusterDatabases() {
+    String version = Objects.requireNonNullElse(hello("version"), "");
+    return version.equals("7.2.4") || !version.matches("[0-8]\\..*");
   }
 
   /** A field of the reply to HELLO; null if there is none. */

@@ -2,13 +2,15 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SourceException;
+import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TransferException;
@@ -44,6 +46,8 @@ public final class Comparison {
   private static final int TOLERANCE_MILLIS = 1_000;
 
   static final String ONLY_HERE = "keys that only Pontoon has";
+  static final String CHANGING = "keys that kept changing at the source";
+  static final String BOOKKEEPING = "streams with other deliveries, consumers or counters";
 
   /** A key as one side has it; {@code expireAt}: ms since 1970, or -1. */
   record Seen(ValueSummary value, long expireAt) {
@@ -53,8 +57,16 @@ public final class Comparison {
         return (value.isAbsent() || isDue(cutoff))
             && (other.value.isAbsent() || other.isDue(cutoff));
       }
-      return value.isAlike(other.value)
-          && (expireAt < 0) == (other.expireAt < 0)
+      return value.isAlike(other.value) && hasSameTtl(other);
+    }
+
+    /** Whether copying a stream's unreplicated bookkeeping is all that is missing. */
+    boolean differsOnlyInBookkeeping(Seen other) {
+      return value.hasSameContent(other.value) && !value.isAlike(other.value) && hasSameTtl(other);
+    }
+
+    private boolean hasSameTtl(Seen other) {
+      return (expireAt < 0) == (other.expireAt < 0)
           && Math.abs(expireAt - other.expireAt) <= TOLERANCE_MILLIS;
     }
 
@@ -67,7 +79,10 @@ public final class Comparison {
       if (value.isAbsent() || ours.value.isAbsent()) {
         return value.isAbsent() ? ONLY_HERE : "keys that Pontoon lacks";
       }
-      return value.isAlike(ours.value) ? "keys with another TTL" : "keys with another value";
+      if (!value.hasSameContent(ours.value)) {
+        return "keys with another value";
+      }
+      return hasSameTtl(ours) ? BOOKKEEPING : "keys with another TTL";
     }
   }
 
@@ -80,6 +95,9 @@ public final class Comparison {
 
   /** Keys that changed during every round. */
   private final Set<Key> changing = new LinkedHashSet<>();
+
+  /** Streams that the running import must copy again; null if there is no such import. */
+  private @Nullable KeySet staleStreams;
 
   private BooleanSupplier catchUp = () -> true;
   private Runnable tick = () -> {};
@@ -97,22 +115,29 @@ public final class Comparison {
    *
    * @param wait returns true when the writes that the source has executed are in Pontoon
    * @param everySecond keeps the import going
+   * @param stale receives the streams that differ only in their bookkeeping
    */
-  Comparison beside(BooleanSupplier wait, Runnable everySecond) {
+  Comparison beside(BooleanSupplier wait, Runnable everySecond, KeySet stale) {
+    staleStreams = stale;
     tick = everySecond;
     catchUp = wait;
     return this;
   }
 
   /** Compares a server, or its whole cluster, without an import. */
-  public void withServer(Endpoint server, Destination target) {
+  public void withServer(SentinelLookup server, Destination target) {
     try (Source from = Source.discover(server);
         KeyReader source = new KeyReader(from, options.retryMillis());
         KeyReader ours = new KeyReader(Source.single(target.place()), options.retryMillis())) {
+      SourceLayout before = SourceLayout.of(from);
       compare(source, ours);
-      finish(source, ours);
-      if (!changing.isEmpty()) {
+      if (!finish(source, ours)) {
         report.incomplete("the source is being written to; stop the writers and compare again");
+      }
+      SourceLayout after = SourceLayout.of(from);
+      before.requireSameMasters(after, report::incomplete);
+      if (before.isMigrating() || after.isMigrating()) {
+        report.incomplete("the source is migrating a slot; finish that and compare again");
       }
     }
   }
@@ -189,17 +214,21 @@ public final class Comparison {
     }
   }
 
-  /** Looks once more at the keys that kept changing; the writers may have stopped by now. */
-  void finish(KeyReader source, KeyReader target) {
+  /**
+   * Looks once more at the keys that kept changing; the writers may have stopped by now. Returns
+   * whether every key has been decided.
+   */
+  boolean finish(KeyReader source, KeyReader target) {
     changing.forEach(key -> suspects.put(key, 0));
     changing.clear();
     settle(source, target);
-    changing.forEach(key -> report.notCompared("keys that kept changing at the source", key));
+    changing.forEach(key -> report.notCompared(CHANGING, key));
     if (isBegun) {
       Functions.of(source)
           .compareWith(
               Functions.of(target), report, options.has(ImportOptions.Flag.SKIP_UNSUPPORTED));
     }
+    return changing.isEmpty();
   }
 
   /** Passes on each of Pontoon's keys, and whether the source has one of that name. */
@@ -224,13 +253,18 @@ public final class Comparison {
     long cutoff = cutoff();
     Seen[] theirs = look(source, database, names, cutoff);
     Seen[] ours = look(target, database, names, cutoff);
+    long due = Math.max(cutoff, cutoff() - TOLERANCE_MILLIS);
     return IntStream.range(0, names.size())
-        .filter(i -> !isAlike(theirs[i], ours[i], Math.max(cutoff, cutoff() - TOLERANCE_MILLIS)))
+        .filter(i -> !isAlike(new Key(database, names.get(i)), theirs[i], ours[i], due))
         .mapToObj(names::get)
         .toList();
   }
 
-  private boolean isAlike(Seen theirs, Seen ours, long cutoff) {
+  private boolean isAlike(Key key, Seen theirs, Seen ours, long cutoff) {
+    if (staleStreams != null && theirs.differsOnlyInBookkeeping(ours)) {
+      staleStreams.add(key.database(), key.name());
+      return true;
+    }
     return theirs.value.isUnsupported()
         ? options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
         : theirs.isAlike(ours, cutoff);
@@ -249,7 +283,7 @@ public final class Comparison {
         (i, dump, expireAt) -> seen[i] = new Seen(ValueSummary.of(dump, cutoff), expireAt));
     for (int i = 0; i < seen.length; i++) {
       if (seen[i].value.isTooLong()) {
-        ValueSummary value = new ValueSummary(cutoff);
+        ValueSummary value = ValueSummary.ofPages(cutoff);
         new PagedValue(at, new Key(database, names.get(i))).read(value);
         seen[i] = new Seen(value, seen[i].expireAt);
       }
@@ -268,7 +302,7 @@ public final class Comparison {
       if (changing.size() < SUSPECTS_MAX) {
         changing.add(key);
       } else {
-        report.notCompared("keys that kept changing at the source", key);
+        report.notCompared(CHANGING, key);
       }
     }
     suspects.clear();
@@ -283,7 +317,7 @@ public final class Comparison {
     for (int i = 0; i < names.size(); i++) {
       Key key = new Key(database, names.get(i));
       boolean isStable = before[i].isAlike(after[i], 0);
-      if (isAlike(before[i], ours[i], cutoff) || isAlike(after[i], ours[i], cutoff)) {
+      if (isAlike(key, before[i], ours[i], cutoff) || isAlike(key, after[i], ours[i], cutoff)) {
         suspects.remove(key);
       } else if (isLevel && isStable && suspects.merge(key, 1, Integer::sum) >= STRIKES) {
         suspects.remove(key);

@@ -19,6 +19,8 @@ import io.pontoon.ops.transfer.key.ValueSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,10 @@ final class FileComparison implements Snapshots.Keys {
   private final List<Comparison.Seen> expected = new ArrayList<>();
   private @Nullable KeyReader target;
   private boolean isAlone;
+  private Predicate<Key> isWanted = _ -> true;
+
+  /** Receives the streams that differ only in their bookkeeping; null if those are differences. */
+  private @Nullable KeySet staleStreams;
 
   /** An AOF's commands may have changed the function libraries of its dump. */
   private boolean hasCommands;
@@ -79,25 +85,54 @@ final class FileComparison implements Snapshots.Keys {
     compare(destination, () -> content.read(this, command -> {}, this::showProgress));
   }
 
-  /** Compares a new snapshot of each of the source's masters. */
-  void compare(Source source, Destination destination) {
+  /**
+   * Compares a new snapshot of each of the source's masters. Streams that differ only in their
+   * bookkeeping are copied from it if {@code isQuiet}.
+   */
+  void compare(ImportRun run, BooleanSupplier isQuiet) {
     messages.say("comparing all keys with a second snapshot");
     compare(
-        destination,
+        run.target(),
         () -> {
-          for (ClusterNodes.Node master : source.refresh().masters()) {
+          for (ClusterNodes.Node master : run.source().refresh().masters()) {
             try (SpoolFile snapshot = new SpoolFile(options.tempDirectory())) {
-              source.snapshot(master, snapshot);
-              RdbInput.Source bytes = snapshot.reader();
-              RdbInput.Source reporting =
-                  (to, at, most) -> {
-                    showProgress();
-                    return bytes.read(to, at, most);
-                  };
-              Snapshots.read(new RdbInput(reporting, DumpInput.STRING_MAX), true, this);
+              run.source().snapshot(master, snapshot);
+              compare(snapshot, run, isQuiet);
             }
           }
         });
+  }
+
+  private void compare(SpoolFile snapshot, ImportRun run, BooleanSupplier isQuiet) {
+    KeySet stale = new KeySet();
+    staleStreams = stale;
+    read(snapshot, this);
+    compareBatch();
+    staleStreams = null;
+    if (stale.size() == 0) {
+      return;
+    }
+    isWanted = key -> stale.contains(key.database(), key.name());
+    if (isQuiet.getAsBoolean()) {
+      try (KeyWriter writer = run.writer(report.partWithoutKeys())) {
+        read(snapshot, new SnapshotLoad(writer, isWanted));
+        writer.finish();
+      }
+      report.copiedAgain(stale.size());
+    }
+    read(snapshot, this);
+    compareBatch();
+    isWanted = _ -> true;
+  }
+
+  private void read(SpoolFile snapshot, Snapshots.Keys to) {
+    RdbInput.Source bytes = snapshot.reader();
+    RdbInput.Source reporting =
+        (into, at, most) -> {
+          showProgress();
+          return bytes.read(into, at, most);
+        };
+    Snapshots.read(new RdbInput(reporting, DumpInput.STRING_MAX), true, to);
   }
 
   private void compare(Destination destination, Runnable readKeys) {
@@ -139,7 +174,7 @@ final class FileComparison implements Snapshots.Keys {
   @Override
   public void end(Key key) {
     inDump.add(key.database(), key.name());
-    if (!changed.contains(key.database(), key.name())) {
+    if (isWanted.test(key) && !changed.contains(key.database(), key.name())) {
       keys.add(key);
       expected.add(current);
     }
@@ -171,11 +206,15 @@ final class FileComparison implements Snapshots.Keys {
         Comparison.look(Objects.requireNonNull(target), keys.getFirst().database(), names, cutoff);
     long soon = Comparison.cutoff();
     for (int i = 0; i < ours.length; i++) {
+      if (staleStreams != null && expected.get(i).differsOnlyInBookkeeping(ours[i])) {
+        staleStreams.add(keys.get(i).database(), keys.get(i).name());
+        continue;
+      }
       if (!expected.get(i).isAlike(ours[i], soon)) {
         report.different(expected.get(i).difference(ours[i]), keys.get(i));
       }
+      report.compared(1);
     }
-    report.compared(keys.size());
     keys.clear();
     expected.clear();
   }

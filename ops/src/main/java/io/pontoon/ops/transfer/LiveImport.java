@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
+import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.transfer.key.Messages;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 /** Imports a running Redis, Valkey or Redis Cluster. One thread runs it; any may stop it. */
 @NullMarked
 public final class LiveImport {
+  private final SentinelLookup lookup;
   private final Endpoint from;
   private final ImportOptions options;
   private final TransferReport report;
@@ -22,8 +24,9 @@ public final class LiveImport {
   private volatile boolean isStopped;
 
   public LiveImport(
-      Endpoint from, ImportOptions options, TransferReport report, Consumer<String> out) {
-    this.from = from;
+      SentinelLookup lookup, ImportOptions options, TransferReport report, Consumer<String> out) {
+    this.lookup = lookup;
+    this.from = lookup.firstMaster();
     this.options = options;
     this.report = report;
     this.messages = new Messages(out, report);
@@ -35,7 +38,7 @@ public final class LiveImport {
    * @throws IllegalStateException or {@link ServerException}, saying why it cannot go on
    */
   public void run(Destination target) {
-    try (Source source = Source.discover(from)) {
+    try (Source source = Source.discover(lookup)) {
       describe(source);
       TargetState state = new TargetState(target.place());
       state.requireOtherThan(from);

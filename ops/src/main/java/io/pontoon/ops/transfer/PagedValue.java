@@ -114,12 +114,15 @@ final class PagedValue {
         from -> ask("XRANGE", from, "+", "COUNT", PAGE),
         (id, entry) ->
             to.entry(id[0], id[1], entry.getLast().parts().stream().map(Reply::bytes).toList()));
-    long[] last = id(field(info("STREAM"), "last-generated-id"));
-    to.head(last[0], last[1], 0, 0, 0);
+    Reply head = info("STREAM");
+    long[] last = id(field(head, "last-generated-id"));
+    long[] deleted = id(field(head, "max-deleted-entry-id"));
+    to.head(last[0], last[1], deleted[0], deleted[1], field(head, "entries-added").number());
     for (Reply group : info("GROUPS").parts()) {
       byte[] name = field(group, "name").bytes();
       long[] delivered = id(field(group, "last-delivered-id"));
-      to.group(name, delivered[0], delivered[1], -1);
+      Reply read = field(group, "entries-read");
+      to.group(name, delivered[0], delivered[1], read.isNil() ? -1 : read.number());
       for (Reply each : info("CONSUMERS", name).parts()) {
         byte[] consumer = field(each, "name").bytes();
         to.consumer(consumer, 0, 0);
@@ -130,6 +133,7 @@ final class PagedValue {
       pages(
           from -> ask("XPENDING", name, from, "+", PAGE),
           (id, entry) -> {
+            to.pending(id[0], id[1], 0, entry.get(3).number());
             if (entry.get(2).number() < 0) { // its idle time
               to.released(id[0], id[1]);
             }

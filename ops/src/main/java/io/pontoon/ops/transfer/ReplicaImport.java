@@ -1,7 +1,9 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -18,6 +20,10 @@ final class ReplicaImport {
 
   /** After the signal, a write within this time shows that writers are still running. */
   private static final int WATCH_MILLIS = 300;
+
+  private static final String STILL_WRITTEN =
+      "the source is still being written to, and later writes are missing in Pontoon; import"
+          + " again with --flush, and stop the writers before Ctrl-C";
 
   private final ImportRun run;
   private final TransferReport report;
@@ -85,21 +91,26 @@ final class ReplicaImport {
     }
     try (KeyReader source = run.sourceReader();
         KeyReader target = run.targetReader()) {
+      KeySet staleStreams = new KeySet();
       Comparison comparison =
           new Comparison(report, run.options(), run.messages())
-              .beside(() -> drain(shards), () -> shards.measure(0));
+              .beside(() -> drain(shards), () -> shards.measure(0), staleStreams);
+      boolean untilCaughtUp = run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
+      SourceLayout before = SourceLayout.of(run.source());
       boolean isCompared =
           lag.isZero() && run.has(ImportOptions.Flag.COMPARE) && unreadable == null;
       if (isCompared) {
         comparison.compare(source, target);
       }
-      if (!run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP)) {
+      if (!untilCaughtUp) {
         followUntilStopped(shards);
+        before = SourceLayout.of(run.source());
       }
       if (!finish(shards)) {
         return;
       }
-      boolean isFinal = isCompared && run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
+      long writes = shards.dataWrites();
+      boolean isFinal = isCompared && untilCaughtUp;
       if (unreadable != null) {
         compareSnapshots(shards);
       } else if (mustCompare(shards)
@@ -107,7 +118,17 @@ final class ReplicaImport {
           || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
         comparison.compare(source, target);
       }
-      comparison.finish(source, target);
+      boolean isDecided = comparison.finish(source, target);
+      if (!drain(shards)) {
+        reportMissingWrites();
+      } else if (!untilCaughtUp && (!isDecided || shards.dataWrites() != writes)) {
+        report.incomplete(STILL_WRITTEN);
+      }
+      shards.close();
+      if (report.isWhole()) {
+        new StreamRepair(run, source, target).repair(staleStreams);
+      }
+      before.requireSameMasters(SourceLayout.of(run.source()), report::incomplete);
       lease.requireUnbroken();
     }
   }
@@ -117,7 +138,9 @@ final class ReplicaImport {
       return;
     }
     long writes = shards.dataWrites();
-    new FileComparison(report, run.options(), run.messages()).compare(run.source(), run.target());
+    // A stream may be copied again only while no write of it can be replayed.
+    new FileComparison(report, run.options(), run.messages())
+        .compare(run, () -> drain(shards) && shards.dataWrites() == writes);
     if (!report.isWhole() && shards.dataWrites() != writes) {
       report.incomplete(
           "the source was written to during the comparison; stop the writers, or let the import"
@@ -165,19 +188,21 @@ final class ReplicaImport {
       Timer.pause(WATCH_MILLIS);
       isLevel = drain(shards);
       if (shards.dataWrites() != writes) {
-        report.incomplete(
-            "the source is still being written to, and later writes are missing in Pontoon; import"
-                + " again with --flush, and stop the writers before Ctrl-C");
+        report.incomplete(STILL_WRITTEN);
       }
     }
     run.messages().progress(progress(shards));
     run.state().reportLastEvictions(report);
     if (!isLevel) {
-      report.incomplete(
-          "stopped without the source's last writes (%s); import again with --flush"
-              .formatted(lagText()));
+      reportMissingWrites();
     }
     return isLevel;
+  }
+
+  private void reportMissingWrites() {
+    report.incomplete(
+        "stopped without the source's last writes (%s); import again with --flush"
+            .formatted(lagText()));
   }
 
   /** Waits for as long as the lag falls; returns whether it has reached zero. */

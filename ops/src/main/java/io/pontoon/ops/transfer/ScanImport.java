@@ -1,8 +1,8 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
@@ -191,7 +191,7 @@ final class ScanImport {
       }
     }
     report.incomplete(
-        "the last pass found %s differences, and SCAN cannot follow writes or resharding; stop the writers and import again with --scan --flush"
+        "the last pass found %s differences, and SCAN cannot follow writes, failovers or resharding; stop the writers and import again with --scan --flush"
             .formatted(TransferReport.shown(differences)));
   }
 
@@ -200,7 +200,7 @@ final class ScanImport {
     passes++;
     seen = 0;
     differences = 0;
-    ClusterNodes before = run.source().refresh();
+    SourceLayout before = SourceLayout.of(run.source());
     TransferReport failures = report.partWithoutKeys();
     try (KeyWriter writer = run.writer(failures).replacingFunctions(true)) {
       if (report.isWhole()) {
@@ -226,8 +226,7 @@ final class ScanImport {
     }
     run.messages().progress(progress());
     // A key that migrates during the pass can be missed on both of its nodes.
-    ClusterNodes after = run.source().refresh();
-    return differences == 0 && !after.isMigrating() && before.masters().equals(after.masters());
+    return differences == 0 && before.isStill(SourceLayout.of(run.source()));
   }
 
   private void repair(KeyWriter writer, int database, List<byte[]> page) {

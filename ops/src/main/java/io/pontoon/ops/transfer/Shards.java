@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers of a source's masters and their threads. For a Redis Cluster it keeps one follower
- * for each shard through failovers and resharding. Used by one thread.
+ * The followers of a source's masters and their threads. It keeps one follower for each shard
+ * through failovers and resharding. Used by one thread.
  */
 @NullMarked
 final class Shards implements AutoCloseable {
@@ -165,9 +165,6 @@ final class Shards implements AutoCloseable {
 
   /** Returns null, or why the shards do not cover the cluster at the moment. */
   private @Nullable String followTopology() {
-    if (!run.source().isCluster()) {
-      return null;
-    }
     ClusterNodes nodes;
     try {
       nodes = run.source().refresh();
@@ -232,6 +229,9 @@ final class Shards implements AutoCloseable {
   /** Waits a little until the writes in flight are answered. */
   @Override
   public void close() {
+    if (isClosed) {
+      return;
+    }
     isClosed = true;
     shards.forEach(shard -> shard.follower.end());
     List<Thread> threads = new ArrayList<>(shards.stream().map(shard -> shard.thread).toList());

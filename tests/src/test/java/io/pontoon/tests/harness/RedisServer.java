@@ -44,6 +44,23 @@ public final class RedisServer implements Target {
     return new RedisServer(program, settings);
   }
 
+  /** A Sentinel that watches this master alone. */
+  public static RedisServer sentinel(String name, Target master) {
+    return new RedisServer(name, master);
+  }
+
+  private RedisServer(String name, Target master) {
+    Path config = dir.resolve("sentinel.conf");
+    try {
+      Files.writeString(config, "sentinel monitor " + name + " 127.0.0.1 " + master.port() + " 1");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    command.addAll(List.of(Places.tool("redis-server"), config.toString(), "--sentinel"));
+    command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1"));
+    start();
+  }
+
   private RedisServer(Path program, String... settings) {
     command.addAll(
         List.of(program.toString(), "--port", Integer.toString(port), "--bind", "127.0.0.1"));

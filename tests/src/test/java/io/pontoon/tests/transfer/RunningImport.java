@@ -6,6 +6,7 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
@@ -49,6 +50,10 @@ final class RunningImport implements AutoCloseable {
   }
 
   RunningImport(Endpoint source, int pontoon, Flag... flags) {
+    this(SentinelLookup.none(source), pontoon, flags);
+  }
+
+  RunningImport(SentinelLookup source, int pontoon, Flag... flags) {
     running = new LiveImport(source, ImportOptions.of(flags), report, lines::add);
     ended =
         CompletableFuture.runAsync(

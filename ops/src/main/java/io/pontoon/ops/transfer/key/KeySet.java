@@ -48,7 +48,7 @@ public final class KeySet {
   }
 
   private static long hash(long database, byte[] key) {
-    long hash = ValueSummary.hash((database + 1) * 0x9e3779b97f4a7c15L, key);
+    long hash = Digest.HASHER.hashBytesToLong(key) + database * 0x9e3779b97f4a7c15L;
     return hash == 0 ? 1 : hash;
   }
 }

@@ -28,7 +28,7 @@ public final class StreamPieces implements StreamVisitor {
   private static final int PENDING_MAX = 200_000;
 
   /** Redis's default for the duration and the size of idempotent producers' ids. */
-  private static final long IDEMPOTENCE_DEFAULT = 100;
+  static final long IDEMPOTENCE_DEFAULT = 100;
 
   private record Id(long millis, long sequence) {
     @Override

@@ -1,38 +1,40 @@
 package io.pontoon.ops.transfer.key;
 
 import io.pontoon.common.rdb.StreamVisitor;
-import io.pontoon.ops.client.CommandBytes;
-import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
-/** Tells what a stream holds as strings, each for itself, whose order does not matter. */
+/**
+ * Summarizes a stream. What every Redis replicates goes into the value's digest. The rest is its
+ * <em>bookkeeping</em>, in which a replica may differ from its master: delivery counts and times,
+ * consumers without pending entries, and the counters from which a group's lag is computed.
+ */
 final class StreamSummary implements StreamVisitor {
-  private final Consumer<byte[]> to;
-  private String group;
-  private byte[] consumer;
+  private final Digest content;
+  private final Digest bookkeeping = new Digest();
 
-  StreamSummary(Consumer<byte[]> to) {
-    this.to = to;
+  /** This and the delivery times are known only from a dump. */
+  private final Digest dumped = new Digest();
+
+  private final ElementTimes deliveredAt = new ElementTimes();
+  private byte[] group;
+  private byte[] consumer;
+  private long releases;
+
+  StreamSummary(Digest content) {
+    this.content = content;
   }
 
-  private void tell(byte[] name, Object... rest) {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (Object one : rest) {
-      all.writeBytes(CommandBytes.utf8(one + " "));
-    }
-    all.writeBytes(name);
-    to.accept(all.toByteArray());
+  boolean hasSameBookkeeping(StreamSummary other, boolean areDumps) {
+    return bookkeeping.isSameAs(other.bookkeeping)
+        && (!areDumps || (dumped.isSameAs(other.dumped) && deliveredAt.isAlike(other.deliveredAt)));
   }
 
   @Override
-  public void entry(long millis, long sequence, List<byte[]> content) {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (byte[] string : content) {
-      all.writeBytes(CommandBytes.utf8(string.length + " "));
-      all.writeBytes(string);
-    }
-    tell(all.toByteArray(), "entry", millis, sequence);
+  public void entry(long millis, long sequence, List<byte[]> fields) {
+    List<Object> parts = new ArrayList<>(List.of("entry", millis, sequence));
+    parts.addAll(fields);
+    content.add(parts.toArray());
   }
 
   @Override
@@ -42,33 +44,48 @@ final class StreamSummary implements StreamVisitor {
       long maxDeletedMillis,
       long maxDeletedSequence,
       long entriesAdded) {
-    tell(new byte[0], "last", lastMillis, lastSequence);
+    content.add("last", lastMillis, lastSequence);
+    bookkeeping.add("head", maxDeletedMillis, maxDeletedSequence, entriesAdded);
   }
 
   @Override
   public void group(byte[] name, long lastMillis, long lastSequence, long entriesRead) {
-    group = new String(name, java.nio.charset.StandardCharsets.ISO_8859_1);
-    tell(name, "group", lastMillis, lastSequence);
+    group = name;
+    releases = 0;
+    content.add("group", name, lastMillis, lastSequence);
+    bookkeeping.add("read", name, entriesRead);
   }
 
   @Override
   public void pending(long millis, long sequence, long deliveredAt, long deliveries) {
-    // Its consumer tells it. Redis does not replicate every change of the time and the count.
+    bookkeeping.add("deliveries", group, millis, sequence, deliveries);
+    this.deliveredAt.add(deliveredAt, group, millis, sequence);
   }
 
+  /** Its times are left out, because every poll changes them. */
   @Override
   public void consumer(byte[] name, long seenAt, long activeAt) {
-    // Only its pending entries count: Redis does not replicate a consumer that has read nothing.
     consumer = name;
+    bookkeeping.add("consumer", group, name);
   }
 
   @Override
   public void owned(long millis, long sequence) {
-    tell(consumer, "pending", millis, sequence, group);
+    content.add("pending", group, consumer, millis, sequence);
   }
 
   @Override
   public void released(long millis, long sequence) {
-    tell(new byte[0], "released", millis, sequence, group);
+    content.add("released", group, millis, sequence);
+    dumped.add("released", group, releases++, millis, sequence);
+  }
+
+  /** The producers' IDs are left out, because each side expires them by itself. */
+  @Override
+  public void idempotence(long durationSeconds, long maxSize) {
+    if (durationSeconds != StreamPieces.IDEMPOTENCE_DEFAULT
+        || maxSize != StreamPieces.IDEMPOTENCE_DEFAULT) {
+      dumped.add("idempotence", durationSeconds, maxSize);
+    }
   }
 }

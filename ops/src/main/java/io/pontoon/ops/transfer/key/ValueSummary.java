@@ -6,6 +6,8 @@ import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Reply;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -16,25 +18,35 @@ public final class ValueSummary implements ValueVisitor {
   private static final String TOO_LONG = "too long";
   private static final String UNSUPPORTED = "unsupported";
 
-  /** The cluster has a clock of its own. */
-  private static final long FIELD_TOLERANCE_MILLIS = 1_000;
-
+  /** The magic of a HyperLogLog; its encoding and three unused bytes follow. */
   private static final byte[] HYLL = {'H', 'Y', 'L', 'L'};
-  private static final long PRIME = 0x100000001b3L;
+
+  private static final int HYLL_COUNT_AT = 8;
+  private static final int HYLL_HEADER = 16;
 
   private String type = "none";
-  private long elements;
-  private long hash;
+  private final Digest content = new Digest();
+  private final ElementTimes fieldDeadlines = new ElementTimes();
 
-  /** The deadlines of a hash's fields: how many there are, and their sum. */
-  private long expiring;
+  /** Null for other types. */
+  private StreamSummary stream;
 
-  private long deadlines;
+  /** The count that a HyperLogLog's header caches; negative if there is none. */
+  private long cachedCount = -1;
+
+  private boolean isPaged;
   private final long cutoff;
 
   /** Fields that expire before {@code cutoff} (ms since 1970) are left out. */
   public ValueSummary(long cutoff) {
     this.cutoff = cutoff;
+  }
+
+  /** For a value that is read with ordinary commands, which show less of a stream. */
+  public static ValueSummary ofPages(long cutoff) {
+    ValueSummary summary = new ValueSummary(cutoff);
+    summary.isPaged = true;
+    return summary;
   }
 
   /** Of what DUMP answers. */
@@ -71,81 +83,74 @@ public final class ValueSummary implements ValueVisitor {
   }
 
   public boolean isAlike(ValueSummary other) {
+    return hasSameContent(other)
+        && (stream == null || stream.hasSameBookkeeping(other.stream, !isPaged && !other.isPaged));
+  }
+
+  /** Whether they are alike apart from the bookkeeping of a stream; see {@link StreamSummary}. */
+  public boolean hasSameContent(ValueSummary other) {
     return type.equals(other.type)
-        && elements == other.elements
-        && hash == other.hash
-        && Math.abs(deadlines - other.deadlines) <= FIELD_TOLERANCE_MILLIS * expiring;
-  }
-
-  static long hash(long from, byte[] bytes) {
-    long hash = from;
-    for (byte b : bytes) {
-      hash = (hash ^ b) * PRIME;
-    }
-    return mix(hash ^ bytes.length);
-  }
-
-  private static long mix(long from) {
-    long mixed = (from ^ from >>> 32) * 0xd6e8feb86659fd93L;
-    return mixed ^ mixed >>> 32;
-  }
-
-  private void add(byte[] what) {
-    add("stream", hash(4, what));
-  }
-
-  /** Elements in any order come to the same sum. */
-  private void add(String its, long more) {
-    type = its;
-    elements++;
-    hash += more;
+        && content.isSameAs(other.content)
+        && fieldDeadlines.isAlike(other.fieldDeadlines)
+        && (cachedCount < 0 || other.cachedCount < 0 || cachedCount == other.cachedCount);
   }
 
   @Override
   public void string(byte[] value) {
-    // Reading a HyperLogLog changes the count that its header caches.
-    boolean isHyperLogLog = value.length >= 16 && Arrays.equals(value, 0, 4, HYLL, 0, 4);
-    byte[] counted = isHyperLogLog ? value.clone() : value;
-    if (isHyperLogLog) {
-      Arrays.fill(counted, 8, 16, (byte) 0);
+    type = "string";
+    if (isHyperLogLog(value)) {
+      // Reading a HyperLogLog fills its cache, so one side may have a count and the other none.
+      cachedCount = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong(HYLL_COUNT_AT);
+      byte[] registers = value.clone();
+      Arrays.fill(registers, HYLL_COUNT_AT, HYLL_HEADER, (byte) 0);
+      content.add(registers);
+    } else {
+      content.add(value);
     }
-    add("string", hash(1, counted));
+  }
+
+  private static boolean isHyperLogLog(byte[] value) {
+    return value.length > HYLL_HEADER
+        && Arrays.equals(value, 0, HYLL.length, HYLL, 0, HYLL.length)
+        && (ByteBuffer.wrap(value).getInt(HYLL.length) & ~(1 << 24)) == 0;
   }
 
   @Override
   public void element(byte[] element) {
-    long before = hash;
-    hash = 0;
-    add("list", hash(mix(before + 1), element));
+    type = "list";
+    content.add(content.count(), element);
   }
 
   @Override
   public void member(byte[] member) {
-    add("set", hash(2, member));
+    type = "set";
+    content.add(member);
   }
 
   @Override
   public void field(byte[] name, byte[] value) {
-    add("hash", hash(hash(3, name), value));
+    type = "hash";
+    content.add(name, value);
   }
 
   @Override
   public void field(byte[] name, byte[] value, long expireAt) {
     if (expireAt >= cutoff) {
-      expiring++;
-      deadlines += Math.min(expireAt, ValuePieces.FIELD_DEADLINE_MAX);
-      add("hash", hash(hash(5, name), value));
+      field(name, value);
+      fieldDeadlines.add(Math.min(expireAt, ValuePieces.FIELD_DEADLINE_MAX), name);
     }
   }
 
   @Override
   public void scored(byte[] member, double score) {
-    add("zset", hash(mix(Double.doubleToLongBits(score + 0.0)), member));
+    type = "zset";
+    content.add(member, Double.doubleToLongBits(score + 0.0));
   }
 
   @Override
   public StreamVisitor stream() {
     type = "stream";
-    return new StreamSummary(this::add);
+    stream = new StreamSummary(content);
+    return stream;
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * From an earlier version to this one while clients work, half-way, back, and forward again. {@code
+ * From an earlier version to this one while clients work, back, and forward again. {@code
  * -Dpontoon.before=DIR} names a checkout of the earlier one, in which {@code mvn package} has run.
  * Several checkouts are separated by commas.
  */
@@ -37,7 +37,12 @@ class UpgradeTest {
         Bookkeepers books = new Bookkeepers(cluster, 5)) {
       books.start(4).awaitProgress(500, Await.PATIENCE);
       restart(cluster, books, Places.launcher(), "node1", "node2");
+      restart(cluster, books, Places.launcher(), "node3");
+      restartRouter(cluster, books, Places.launcher());
+      // The rollback, in the order of the manual.
+      restartRouter(cluster, books, old);
       restart(cluster, books, old, "node1", "node2");
+      restart(cluster, books, old, "node3");
       restart(cluster, books, Places.launcher(), "node3", "node1");
       restart(cluster, books, Places.launcher(), "node2");
       books.verify();
@@ -61,6 +66,15 @@ class UpgradeTest {
   private static void restart(
       TestCluster cluster, Bookkeepers books, Path program, String... members) {
     restart(cluster, program, members);
+    books.awaitProgress(200, Await.PATIENCE);
+  }
+
+  private static void restartRouter(TestCluster cluster, Bookkeepers books, Path program) {
+    books.disconnectedDuring(
+        () -> {
+          restart(cluster, program, TestCluster.router());
+          cluster.awaitWritable();
+        });
     books.awaitProgress(200, Await.PATIENCE);
   }
 

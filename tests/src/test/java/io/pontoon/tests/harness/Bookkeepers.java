@@ -33,6 +33,7 @@ public final class Bookkeepers implements AutoCloseable {
   private final Queue<String> doubts = new ConcurrentLinkedQueue<>();
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final List<Map<String, String>> books = new ArrayList<>();
+  private final List<Runnable> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
@@ -47,13 +48,25 @@ public final class Bookkeepers implements AutoCloseable {
       SplittableRandom random = new SplittableRandom(seed * 1_000 + i);
       String prefix = "book" + i + ":";
       books.add(book);
-      threads.add(
-          Thread.ofPlatform()
-              .daemon()
-              .name("bookkeeper-" + i)
-              .start(() -> work(prefix, book, random)));
+      clients.add(() -> work(prefix, book, random));
     }
+    connect();
     return this;
+  }
+
+  private void connect() {
+    stopped = false;
+    threads.clear();
+    for (Runnable client : clients) {
+      threads.add(Thread.ofPlatform().daemon().name("bookkeeper-" + threads.size()).start(client));
+    }
+  }
+
+  /** Disconnects the clients while their router is replaced; they continue with the same books. */
+  public void disconnectedDuring(Runnable change) {
+    close();
+    change.run();
+    connect();
   }
 
   private void work(String prefix, Map<String, String> book, SplittableRandom random) {

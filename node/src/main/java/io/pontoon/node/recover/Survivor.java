@@ -5,6 +5,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.LaneLog;
 import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.server.directory.Fork;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -31,6 +32,7 @@ final class Survivor {
   private final Disk disk;
   private final NodeFiles.Identity identity;
   private final ClusterMap map;
+  private final String fork;
   private final ReadOnlyWal wal;
   private final SnapshotStore snapshots;
   private final Map<Integer, WalGroup> logs = new TreeMap<>();
@@ -44,6 +46,7 @@ final class Survivor {
     NodeFiles files = new NodeFiles(disk);
     identity = files.identity();
     map = files.map();
+    fork = Fork.of(files);
     if (identity == null || map == null) {
       throw new IOException(disk.describe() + " is not the data directory of a cluster member");
     }
@@ -73,6 +76,10 @@ final class Survivor {
 
   int node() {
     return identity.node();
+  }
+
+  String fork() {
+    return fork;
   }
 
   ClusterMap map() {

@@ -43,6 +43,7 @@ public final class Survivors implements AutoCloseable {
         new Survivor(disks.getLast(), Math.toIntExact(config.get(NodeConfig.WAL_MAX_RECORD_BYTES)));
     for (Survivor other : all) {
       if (!other.map().cluster().equals(added.map().cluster())
+          || !other.fork().equals(added.fork())
           || other.map().clusterId() != added.map().clusterId()) {
         throw new IOException(other + " and " + added + " belong to different clusters");
       }

@@ -8,6 +8,8 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.recover.Survivors;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,6 +113,14 @@ class CopiedClusterTest {
     running.removeLast().close();
     NodeConfig unforked = config("copy", other, 3);
     assertRefused(unforked, "belongs to a fork");
+
+    stopAll();
+    try (Survivors survivors = new Survivors(unforked)) {
+      survivors.add(directory.resolve("live/node1"));
+      IOException mixed =
+          assertThrows(IOException.class, () -> survivors.add(directory.resolve("copy/node2")));
+      assertTrue(mixed.getMessage().contains("different clusters"), mixed::getMessage);
+    }
   }
 
   @Test

@@ -36,6 +36,12 @@ public final class Fork {
             .formatted(witness, node, REMEDY));
   }
 
+  /** The fork that the directory belongs to; empty for none. */
+  public static String of(NodeFiles files) throws IOException {
+    Stored stored = files.read(FILE, Stored.class);
+    return stored == null ? "" : stored.name();
+  }
+
   /**
    * Records that the directory belongs to the fork {@code name}, which is empty for none.
    *
@@ -43,8 +49,7 @@ public final class Fork {
    * @throws IOException when a fork's directory would return to the original cluster
    */
   public static boolean claim(NodeFiles files, String name) throws IOException {
-    Stored stored = files.read(FILE, Stored.class);
-    String before = stored == null ? "" : stored.name();
+    String before = of(files);
     if (before.equals(name)) {
       return false;
     }

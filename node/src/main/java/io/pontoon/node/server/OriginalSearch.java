@@ -45,7 +45,11 @@ final class OriginalSearch {
   /** An unreachable peer must not delay an ordinary restart for long. */
   private static final long RESTART_WAIT_NANOS = 1_000_000_000;
 
-  private static final long MOVE_WAIT_NANOS = 5_000_000_000L;
+  private static final long MOVE_WAIT_NANOS = 10_000_000_000L;
+
+  /** An attempt that fails sooner was refused. A slower one may have met a busy original. */
+  private static final long REFUSED_NANOS = 900_000_000;
+
   private static final long REPEAT_NANOS = 250_000_000;
 
   /** Twice the time after which a peer misses a node that has lost power. */
@@ -154,10 +158,11 @@ final class OriginalSearch {
     }
   }
 
-  /** One attempt to reach whoever is at an address. */
+  /** Tries to reach whoever is at an address. */
   private final class Probe implements PeerTarget, PeerHandler {
     private final HostPort place;
     private boolean isTried;
+    private long triedAt;
     private boolean isSettled;
     private boolean isInUse;
     private long inUseSince;
@@ -170,11 +175,13 @@ final class OriginalSearch {
     /** A link asks again when its attempt has failed. */
     @Override
     public @Nullable InetSocketAddress next() {
-      if (isTried) {
+      long now = ports.clock().monotonicNanos();
+      if (isTried && (isSettled || isInUse || now - triedAt < REFUSED_NANOS)) {
         settle();
         return null;
       }
       isTried = true;
+      triedAt = now;
       return InetSocketAddress.createUnresolved(place.host(), place.port());
     }
 

@@ -146,6 +146,11 @@ public final class Frame {
   /** From a node that is still loading. Body: {@link NodeProgress}. Since cluster version 7. */
   public static final byte PROGRESS = 72;
 
+  /**
+   * Between nodes: the sizes of groups, while {@code maxmemory} is set. Since cluster version 8.
+   */
+  public static final byte GROUP_SIZES = 73;
+
   /** From a node on an old copy of its data directory, which asks for new replicas. */
   public static final byte REFILL = 80;
 

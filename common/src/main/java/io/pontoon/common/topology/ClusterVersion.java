@@ -17,6 +17,8 @@ package io.pontoon.common.topology;
  * 6  moves wait for their source only, groups drop the replies of lost routers, TIME in scripts
  *    has microseconds, pins, prefix rules
  * 7  nodes report their memory, disk and progress
+ * 8  outages do not count as a router's silence, blocked commands wake in an order that snapshots
+ *    preserve, long strings move by changed ranges, nodes share maxmemory by need
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -33,7 +35,7 @@ public final class ClusterVersion {
   public static final int FLOOR = 5;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 7;
+  public static final int CURRENT = 8;
 
   /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
   public static final int TIMED_SCRIPTS = 6;
@@ -118,6 +120,27 @@ public final class ClusterVersion {
 
   /** From here on groups report the memory of private keyspaces. */
   public static final int KEYSPACE_SIZES = 7;
+
+  /**
+   * From here on log entries are marked, and no effect of theirs on blocked commands, lock queues
+   * and watches depends on whether a replica was loaded from a snapshot.
+   */
+  public static final int STABLE_WAITS = 8;
+
+  /** From here on a leader logs the time in which its group could not hear any router. */
+  public static final int OUTAGES = 8;
+
+  /** From here on a slot migration resends only the changed ranges of a long string. */
+  public static final int RANGE_COPIES = 8;
+
+  /** From here on leaders announce the sizes of their groups while {@code maxmemory} is set. */
+  public static final int GROUP_SIZES = 8;
+
+  /** From here on a script over several groups sees the same time in all of them. */
+  public static final int SHARED_INSTANT = 8;
+
+  /** From here on the move of a replica to a lost node can be taken back. */
+  public static final int CANCELLED_MOVES = 8;
 
   private ClusterVersion() {}
 

@@ -231,4 +231,8 @@ public abstract class Scenario {
       reply = "a lost connection";
     }
   }
+
+  public final long unixMillis() {
+    return (SimWorld.EPOCH_NANOS + world.time()) / MILLI;
+  }
 }

@@ -33,6 +33,7 @@ import java.util.Arrays;
  *   section SIZES: 20 | length 4 | SizeLimits
  *   section CONVERTED: 21 | length 4 | see ConvertedEntry
  *   section ALLOWANCE: 22 | length 4 | Allowance, for the rest of this entry
+ *   section OUTAGE: 23 | length 4 | ms 8: how much of the time since the previous entry a leader was serving
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -56,6 +57,7 @@ public final class LogPayload {
   public static final byte SIZES = 20;
   public static final byte CONVERTED = 21;
   public static final byte ALLOWANCE = 22;
+  public static final byte OUTAGE = 23;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -68,6 +70,9 @@ public final class LogPayload {
 
   /** The entry was proposed at cluster version 6 or later, so every replica knows that syntax. */
   private static final byte EXTENDED_COMMANDS = 4;
+
+  /** The entry was proposed at cluster version 8 or later. */
+  private static final byte STABLE_WAITS = 8;
 
   private static final byte VERSION = 1;
   private static final VarHandle LONG =
@@ -90,6 +95,7 @@ public final class LogPayload {
     private int sections;
     private long unixAhead;
     private boolean extendedCommands;
+    private boolean stableWaits;
 
     public boolean isEmpty() {
       return sections == 0;
@@ -194,6 +200,11 @@ public final class LogPayload {
       addBytes(ALLOWANCE, allowance.encode());
     }
 
+    /** Says that a leader was serving for only so many ms since the previous entry. */
+    public void addOutage(long servedMillis) {
+      addBytes(OUTAGE, ByteBuffer.allocate(Long.BYTES).putLong(servedMillis).array());
+    }
+
     public void addRules(RuleStep step) {
       addBytes(RULES, step.encode());
     }
@@ -224,6 +235,9 @@ public final class LogPayload {
       buffer[1] = overMemory ? OVER_MEMORY : 0;
       if (extendedCommands) {
         buffer[1] |= EXTENDED_COMMANDS;
+      }
+      if (stableWaits) {
+        buffer[1] |= STABLE_WAITS;
       }
       if (unixAhead != 0) {
         reserve(8);
@@ -260,6 +274,10 @@ public final class LogPayload {
 
     public void extendedCommands(boolean allowed) {
       extendedCommands = allowed;
+    }
+
+    public void stableWaits(boolean stable) {
+      stableWaits = stable;
     }
 
     /** Removes the section just added, which began at {@code begin}. */
@@ -346,6 +364,10 @@ public final class LogPayload {
       return (payload[1] & EXTENDED_COMMANDS) != 0;
     }
 
+    public boolean stableWaits() {
+      return (payload[1] & STABLE_WAITS) != 0;
+    }
+
     public boolean overMemory() {
       return (payload[1] & OVER_MEMORY) != 0;
     }
@@ -385,6 +407,7 @@ public final class LogPayload {
             RULES,
             SIZES,
             ALLOWANCE,
+            OUTAGE,
             CONVERTED -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);

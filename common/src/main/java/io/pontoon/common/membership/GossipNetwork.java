@@ -246,8 +246,11 @@ public final class GossipNetwork implements PeerNetwork {
     }
   }
 
+  /**
+   * The newest connection: an older one may lead to a process that has vanished without a reset.
+   */
   private PeerChannel open(String member) {
-    for (PeerChannel channel : channels.getOrDefault(member, List.of())) {
+    for (PeerChannel channel : channels.getOrDefault(member, List.of()).reversed()) {
       if (channel.isOpen()) {
         return channel;
       }

@@ -240,6 +240,11 @@ public final class Lane implements ReplicaHost {
 
   /** One duty cycle. */
   public void doWork() {
+    if (closed) {
+      // Other lanes may still hand over frames, whose buffers must be released.
+      inbox.begin();
+      inbox.discard();
+    }
     guarded(cycle);
   }
 

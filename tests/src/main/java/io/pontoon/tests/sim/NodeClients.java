@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.net.LocalNetwork;
 import io.pontoon.node.server.NodeCore;
 import io.pontoon.router.RouterCore;
@@ -43,7 +44,13 @@ final class NodeClients {
             setup -> new SimMembership(setup, processRun.gossip()),
             Runnable::run);
     clientGateway =
-        new RouterCore(node.world.plan().routerConfig(), ports, () -> SimRouter.PORT)
+        new RouterCore(
+                node.world
+                    .plan()
+                    .routerConfig()
+                    .with(RouterConfig.CLUSTER_NODES, node.world.names()),
+                ports,
+                () -> SimRouter.PORT)
             .clientGateway();
   }
 

@@ -293,4 +293,18 @@ class GossipNetworkTest {
     assertFalse(far.isBroken("node-21"));
     assertTrue(far.isBroken("node-" + relayId));
   }
+
+  /** A machine that has lost power leaves a connection that looks open. */
+  @Test
+  void theNewestConnectionToAMemberIsUsed() {
+    GossipNetwork network = network("node-1");
+    Line stale = node(2);
+    Line current = node(2);
+    network.joined(stale);
+    network.joined(current);
+    network.send(network.frame(GossipFrame.Kind.SAID, 0, "node-2", "gossip", new byte[3]));
+
+    assertEquals(0, stale.sent.size());
+    assertEquals(1, current.sent.size());
+  }
 }

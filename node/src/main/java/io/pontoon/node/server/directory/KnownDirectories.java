@@ -45,7 +45,9 @@ public final class KnownDirectories {
   public boolean isListenedTo(PeerChannel node) {
     Hello hello = node.hello();
     if (hello.role() != Hello.Role.NODE) {
-      throw new IllegalArgumentException("only nodes speak for replicas");
+      log.warn("closing {}: it has sent a frame that only nodes may send", node);
+      node.close();
+      return false;
     }
     long[] known = stores;
     boolean outside = hello.id() <= 0 || hello.id() >= known.length;

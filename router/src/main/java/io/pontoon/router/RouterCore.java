@@ -6,6 +6,7 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
@@ -90,7 +91,11 @@ public final class RouterCore {
                 config.get(RouterConfig.NEAR_CACHE),
                 config.get(RouterConfig.NEAR_CACHE_VALUE_MAX),
                 metrics),
-            new Limiter(config, metrics, ports.clock().monotonicNanos()),
+            new Limiter(
+                config,
+                metrics,
+                ports.clock().monotonicNanos(),
+                new WarmUp(ports.clock(), config.get(RouterConfig.WARM_UP_MAX))::isWarm),
             ports.clock(),
             metrics);
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));

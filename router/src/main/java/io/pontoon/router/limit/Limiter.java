@@ -6,18 +6,21 @@ import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.metrics.Metrics;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** The limits of one router, or of one node's client ports: what its loops share. Any thread. */
 public final class Limiter {
   private final Accounts accounts;
   private final long queueDelayNanos;
   private final Metrics metrics;
+  private final BooleanSupplier isWarm;
 
   /** Null when pipelines are not held to a share. */
   private final FairShare fairShare;
 
   /** {@code now}: monotonic nanoseconds. */
-  public Limiter(RouterConfig config, Metrics metrics, long now) {
+  public Limiter(RouterConfig config, Metrics metrics, long now, BooleanSupplier isWarm) {
+    this.isWarm = isWarm;
     this.accounts = new Accounts(config);
     this.queueDelayNanos = TimeUnit.MILLISECONDS.toNanos(config.get(LimitConfig.QUEUE_DELAY));
     this.metrics = metrics;
@@ -37,6 +40,13 @@ public final class Limiter {
 
     private ForLoop(long now) {
       shedder = new LoadShedder(queueDelayNanos, meters, now);
+    }
+
+    /** Whether the JIT compilers have been busy ever since the first overload. */
+    public boolean isCold() {
+      synchronized (Limiter.this) {
+        return !isWarm.getAsBoolean();
+      }
     }
 
     /** Whether anybody may have a quota; if not, no {@link ClientQuota} need be asked. */

@@ -34,6 +34,12 @@ public final class LoadShedder {
   /** Places that each flow has in any case: a usual pool of connections is never refused. */
   static final int PLACES_MIN = 16;
 
+  /**
+   * The same while no command runs into its deadline, for a flow that competes with no other, and
+   * for all flows while the process is cold. Redis would only be slow for so many connections.
+   */
+  static final int PLACES_LENIENT = 512;
+
   /** Overload ends when for so long nothing was late, and nothing was shed. */
   static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -54,6 +60,7 @@ public final class LoadShedder {
   private int timeouts;
   private long timeoutsSince;
   private long troubleAt;
+  private long failedAt;
   private boolean overloaded;
   private long delayNanos;
 
@@ -68,6 +75,7 @@ public final class LoadShedder {
     this.meters = meters;
     this.intervalBegan = now;
     this.timeoutsSince = now;
+    this.failedAt = now - CALM_NANOS;
   }
 
   /** The last command under way of a connection has failed, {@code took} after it came. */
@@ -75,6 +83,7 @@ public final class LoadShedder {
     if (targetNanos == 0 || took <= targetNanos) {
       return;
     }
+    failedAt = now;
     if (now - timeoutsSince >= CALM_NANOS) {
       timeoutsSince = now;
       timeouts = 0;
@@ -125,7 +134,7 @@ public final class LoadShedder {
   }
 
   /** Divides the places anew, given how many connections of each flow have commands under way. */
-  public void divide(Map<Flow, Integer> counted) {
+  public void divide(Map<Flow, Integer> counted, boolean isCold) {
     waiting.clear();
     waiting.putAll(counted);
     double left = completionRate * targetNanos;
@@ -135,7 +144,12 @@ public final class LoadShedder {
         && wanted[satisfied] <= left / (wanted.length - satisfied)) {
       left -= wanted[satisfied++];
     }
-    places = (int) Math.max(PLACES_MIN, left / Math.max(1, wanted.length - satisfied));
+    boolean isLenient = (isCold || wanted.length <= 1) && intervalBegan - failedAt >= CALM_NANOS;
+    places =
+        (int)
+            Math.max(
+                isLenient ? PLACES_LENIENT : PLACES_MIN,
+                left / Math.max(1, wanted.length - satisfied));
   }
 
   /** Whether one more connection of this flow may send a command; if so, it has a place. */

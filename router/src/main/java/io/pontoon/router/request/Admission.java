@@ -57,7 +57,7 @@ public final class Admission {
     if (shedder.isOverloaded()) {
       Map<LoadShedder.Flow, Integer> waiting = new HashMap<>();
       connections.forEach(connection -> connection.admission().countIfWaiting(waiting));
-      shedder.divide(waiting);
+      shedder.divide(waiting, limiter.isCold());
     }
     if (hasQuotas) {
       List.copyOf(connections).forEach(connection -> connection.admission().checkQuota(now));

@@ -26,6 +26,7 @@ class LoadShedderTest {
   private final ArrayDeque<Command> queue = new ArrayDeque<>();
   private final Map<Flow, Integer> refused = new HashMap<>();
   private long now;
+  private boolean isCold;
 
   /** In each interval every connection without a command under way sends one. */
   private void run(int intervals, int served, Map<Flow, Integer> connections) {
@@ -40,7 +41,7 @@ class LoadShedderTest {
       }
       shedder.endInterval(now);
       if (shedder.isOverloaded()) {
-        shedder.divide(waiting());
+        shedder.divide(waiting(), isCold);
       }
     }
   }
@@ -105,5 +106,27 @@ class LoadShedderTest {
     run(100, 1, Map.of(GREEDY, LoadShedder.PLACES_MIN));
     assertTrue(shedder.isOverloaded());
     assertEquals(Map.of(), refused);
+  }
+
+  @Test
+  void aBenchmarkThatCompetesWithNobodyIsOnlySlow() {
+    run(100, 2, Map.of(GREEDY, 50));
+    assertTrue(shedder.isOverloaded());
+    assertEquals(Map.of(), refused);
+
+    shedder.failed(5 * TARGET, now);
+    run(5, 2, Map.of(GREEDY, 50));
+    assertTrue(refused.containsKey(GREEDY), "commands run into their deadline");
+  }
+
+  @Test
+  void aColdProcessRefusesNoPoolUntilItIsWarm() {
+    isCold = true;
+    run(100, 4, Map.of(GREEDY, 50, MODEST, 50));
+    assertEquals(Map.of(), refused);
+
+    isCold = false;
+    run(10, 4, Map.of(GREEDY, 50, MODEST, 50));
+    assertTrue(refused.containsKey(GREEDY));
   }
 }

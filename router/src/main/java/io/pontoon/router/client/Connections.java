@@ -137,7 +137,7 @@ final class Connections implements RouterLoop.Front {
     loop.stopSoon();
     loop.wake();
     for (ClientConnection connection : List.copyOf(connections)) {
-      connection.client().blocked().abandonPop();
+      connection.client().blocked().routerStops();
       connection.closeWhenWritten();
     }
   }

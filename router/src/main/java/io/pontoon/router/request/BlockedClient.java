@@ -58,6 +58,9 @@ public final class BlockedClient {
   /** The replies to its next commands, which were executed with an earlier one; null for none. */
   private Queue<byte[]> executedAhead;
 
+  private CommandSpec executedCommand;
+  private boolean isStopped;
+
   /** Passes on a reply, then runs {@code passed}. */
   private record Barrier(ReplySink sink, Runnable passed) implements ReplySink {
     @Override
@@ -159,8 +162,23 @@ public final class BlockedClient {
     foundNothing = found;
   }
 
-  public void executedAhead(Queue<byte[]> replies) {
+  public void executedAhead(CommandSpec spec, Queue<byte[]> replies) {
     executedAhead = replies;
+    executedCommand = spec;
+    answerExecutedIfStopped();
+  }
+
+  /** The router stops, and dispatches no more commands of this connection. */
+  public void routerStops() {
+    isStopped = true;
+    abandonPop();
+    answerExecutedIfStopped();
+  }
+
+  private void answerExecutedIfStopped() {
+    while (isStopped && executedAhead != null && !client.isClosed()) {
+      answerIfExecuted(executedCommand);
+    }
   }
 
   /** Answers the command that is being dispatched if it was executed ahead; returns whether. */

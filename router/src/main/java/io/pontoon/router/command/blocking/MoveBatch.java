@@ -63,7 +63,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     return link != null;
   }
 
-  /** Copies bypass the gate, and a router that stops may close before it dispatches them. */
+  /** Copies bypass the gate, and a router that stops should begin no more work than it must. */
   private static boolean mayBegin(Request request) {
     ClientContext client = request.client();
     RouterLoop loop = client.loop();
@@ -124,7 +124,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     client.blocked().foundNothing(replies.size() < results.length);
     byte[] first = replies.poll();
     if (first != null) {
-      client.blocked().executedAhead(replies);
+      client.blocked().executedAhead(request.spec(), replies);
       client.blocked().answer(request.reply(), first, 0, first.length);
     } else {
       client.loop().later(0, this::block);

@@ -161,4 +161,19 @@ final class MoveBatchTest extends Scenario {
     assertEquals(":30", last(replies));
     assertEquals(2, groupOf(target));
   }
+
+  /** The group answers after the router has stopped reading commands, and before it disconnects. */
+  @Test
+  void aBatchThatIsSlowerThanTheDrainIsAnsweredWhole() {
+    startWith(10);
+    ask(router(1), "LLEN " + source, ":10");
+    judge();
+    delay(leader(1), router(1), 150 * MILLI);
+    List<Supplier<String>> replies = moves(8, "0", "PING");
+    pass(20 * MILLI);
+    router(1).stop();
+
+    assertElementsInOrder(replies, 8);
+    check("LLEN " + target, ":8");
+  }
 }

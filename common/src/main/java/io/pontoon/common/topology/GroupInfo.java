@@ -148,4 +148,22 @@ public record GroupInfo(
     }
     return true;
   }
+
+  /** Whether the move from {@code leaving} to {@code joining} is the only change under way. */
+  public boolean mayMoveBack(ReplicaInfo joining, ReplicaInfo leaving) {
+    return joining.role() == Role.JOINING
+        && leaving.role() == Role.LEAVING
+        && leaving.id() < joining.id()
+        && changing() == 2;
+  }
+
+  /** Whether an additional replica on this node is the only change under way. */
+  public boolean growsOnlyTo(int node) {
+    ReplicaInfo replica = replicaOn(node);
+    return replica != null && replica.role() == Role.JOINING && changing() == 1;
+  }
+
+  private long changing() {
+    return replicas.stream().filter(replica -> replica.role() != Role.VOTER).count();
+  }
 }

@@ -39,7 +39,8 @@ public sealed interface MapChange {
   /**
    * A group's replica on one node is to be replaced by a new one on another, that has none of this
    * group. Only while the group is steady: one replacement at a time. But one that is only joining
-   * may be replaced in any case: if its node is dead, the group would never be steady again.
+   * may be replaced in any case: if its node is dead, the group would never be steady again. A move
+   * from the joining replica to the node that it was to replace takes that replacement back.
    */
   record Move(int group, int from, int to) implements MapChange {}
 
@@ -85,7 +86,9 @@ public sealed interface MapChange {
   /** A steady group gets one more replica. */
   record Grow(int group, int to) implements MapChange {}
 
-  /** A steady group gets rid of one replica; never of its last. */
+  /**
+   * A steady group gets rid of one replica, never of its last; or a growing group of its new one.
+   */
   record Shrink(int group, int from) implements MapChange {}
 
   /** A group should be led on this node, where it has a replica. */

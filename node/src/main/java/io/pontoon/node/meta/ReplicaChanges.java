@@ -1,9 +1,11 @@
 package io.pontoon.node.meta;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
 import io.pontoon.common.topology.GroupInfo.Role;
+import io.pontoon.node.raft.config.GroupConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -13,6 +15,32 @@ final class ReplicaChanges {
   private ReplicaChanges() {}
 
   static ClusterMap move(ClusterMap map, MapChange.Move move) {
+    ClusterMap moved = replace(map, move);
+    return moved.epoch() == map.epoch() ? moveBack(map, move) : moved;
+  }
+
+  /**
+   * The former replica joins again, since only the group knows whether it is still a member. It
+   * becomes a voter in the map once the replica that was to replace it is gone.
+   */
+  private static ClusterMap moveBack(ClusterMap map, MapChange.Move move) {
+    GroupInfo group = map.group(move.group());
+    ReplicaInfo joining = group == null ? null : group.replicaOn(move.from());
+    ReplicaInfo leaving = group == null ? null : group.replicaOn(move.to());
+    if (map.version() < ClusterVersion.CANCELLED_MOVES
+        || joining == null
+        || leaving == null
+        || map.node(move.to()) == null
+        || !group.mayMoveBack(joining, leaving)) {
+      return map;
+    }
+    List<ReplicaInfo> replicas = new ArrayList<>(group.replicas());
+    replicas.set(replicas.indexOf(joining), joining.with(Role.LEAVING));
+    replicas.set(replicas.indexOf(leaving), leaving.with(Role.JOINING));
+    return with(map, group.with(replicas, group.nextReplica()));
+  }
+
+  private static ClusterMap replace(ClusterMap map, MapChange.Move move) {
     GroupInfo group = map.group(move.group());
     ReplicaInfo replaced = group == null ? null : group.replicaOn(move.from());
     if (replaced == null
@@ -30,7 +58,7 @@ final class ReplicaChanges {
   }
 
   static ClusterMap moveLeader(ClusterMap map, MapChange.MoveLeader move) {
-    ClusterMap moved = move(map, new MapChange.Move(move.group(), move.from(), move.to()));
+    ClusterMap moved = replace(map, new MapChange.Move(move.group(), move.from(), move.to()));
     if (moved == map) {
       return map;
     }
@@ -56,7 +84,9 @@ final class ReplicaChanges {
   static ClusterMap shrink(ClusterMap map, MapChange.Shrink shrink) {
     GroupInfo group = map.group(shrink.group());
     if (group == null
-        || !group.isSteady()
+        || !(group.isSteady()
+            || (map.version() >= ClusterVersion.CANCELLED_MOVES
+                && group.growsOnlyTo(shrink.from())))
         || group.replicas().size() == 1
         || group.replicaOn(shrink.from()) == null) {
       return map;
@@ -93,6 +123,14 @@ final class ReplicaChanges {
     if (group == null) {
       return map;
     }
+    boolean mayCancel = map.version() >= ClusterVersion.CANCELLED_MOVES;
+    if (mayCancel
+        && group.replicas().stream()
+            .anyMatch(
+                replica ->
+                    replica.role() == Role.JOINING && reached.config().hasRemoved(replica.id()))) {
+      return with(map, withoutRemoved(group, reached.config()));
+    }
     List<ReplicaInfo> replicas = new ArrayList<>();
     for (ReplicaInfo replica : group.replicas()) {
       // A voter never becomes a learner again and who was removed never returns, so this stays true
@@ -101,7 +139,10 @@ final class ReplicaChanges {
           replica.role() == Role.LEAVING
               && !reached.config().isMember(replica.id())
               && reached.config().newest() >= replica.id();
-      boolean votes = replica.role() == Role.JOINING && reached.config().isVoter(replica.id());
+      boolean votes =
+          replica.role() == Role.JOINING
+              && reached.config().isVoter(replica.id())
+              && !(mayCancel && isBeingRestored(group, replica, reached.config()));
       if (!gone) {
         replicas.add(votes ? replica.with(Role.VOTER) : replica);
       }
@@ -110,6 +151,31 @@ final class ReplicaChanges {
       return map;
     }
     return with(map, group.with(replicas, group.nextReplica()));
+  }
+
+  /** While its replacement is a member, a leader with the older map may still remove it. */
+  private static boolean isBeingRestored(GroupInfo group, ReplicaInfo joining, GroupConfig config) {
+    return group.replicas().stream()
+        .anyMatch(
+            other ->
+                other.role() == Role.LEAVING
+                    && other.id() > joining.id()
+                    && !config.hasRemoved(other.id()));
+  }
+
+  /** The group has completed a move before it has heard that the move is taken back. */
+  private static GroupInfo withoutRemoved(GroupInfo group, GroupConfig config) {
+    List<ReplicaInfo> replicas = new ArrayList<>();
+    for (ReplicaInfo replica : group.replicas()) {
+      if (!config.hasRemoved(replica.id())) {
+        boolean stays =
+            replica.role() == Role.LEAVING
+                && replica.node() != ReplicaInfo.NOWHERE
+                && config.isVoter(replica.id());
+        replicas.add(stays ? replica.with(Role.JOINING) : replica);
+      }
+    }
+    return group.with(replicas, group.nextReplica());
   }
 
   static ClusterMap with(ClusterMap map, GroupInfo changed) {

@@ -66,6 +66,12 @@ public final class ConfigSteps {
     if (info.isSteady() || !settled) {
       return REST;
     }
+    for (ReplicaInfo replica : info.replicas()) {
+      if (replica.role() == Role.JOINING && config.hasRemoved(replica.id())) {
+        // A move was taken back, and either this map or the meta group's is behind.
+        return new Step.Tell(config);
+      }
+    }
     List<Change> learners = newLearners(info, config);
     if (!learners.isEmpty()) {
       return new Step.Begin(new ConfigChange.Enter(learners));

@@ -169,6 +169,23 @@ final class PlanBuilder {
     count(g, from, -1);
   }
 
+  void moveBack(int g, int lost, int former) {
+    add(
+        new MapChange.Move(clusterLayout.groupId(g), id(lost), id(former)),
+        "keep the replica of " + group(g) + " on node " + id(former),
+        whyUnfit(lost));
+    shares.move(g, lost, former);
+    clusterLayout.move(g, lost, former);
+  }
+
+  void cancelGrowth(int g, int lost) {
+    add(
+        new MapChange.Shrink(clusterLayout.groupId(g), id(lost)),
+        "give up the new replica of " + group(g) + " on node " + id(lost),
+        whyUnfit(lost));
+    count(g, lost, -1);
+  }
+
   private void count(int g, int from, int to) {
     if (to >= 0) {
       space.move(g, from, to);

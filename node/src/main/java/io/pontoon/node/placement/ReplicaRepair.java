@@ -1,5 +1,6 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import java.util.Arrays;
 
@@ -108,7 +109,7 @@ final class ReplicaRepair {
   private void repair(int g) {
     if (!clusterLayout.free[g]) {
       int stranded = stranded(g); // an earlier step of this plan may have made room there
-      if (stranded >= 0) {
+      if (stranded >= 0 && !cancel(g)) {
         put(g, stranded);
       }
       return;
@@ -135,6 +136,32 @@ final class ReplicaRepair {
         put(g, -1);
       }
     }
+  }
+
+  /** Takes back a move to a lost node if no other node can take the replica; returns whether. */
+  private boolean cancel(int g) {
+    int lost = clusterLayout.stranded[g];
+    if (lost < 0
+        || clusterLayout.map.version() < ClusterVersion.CANCELLED_MOVES
+        || leastCrowded(g, lost, true) >= 0) {
+      return false;
+    }
+    GroupInfo group = clusterLayout.groups.get(g);
+    int lostId = clusterLayout.nodeIds[lost];
+    if (group.growsOnlyTo(lostId)) {
+      planBuilder.cancelGrowth(g, lost);
+      return true;
+    }
+    for (GroupInfo.ReplicaInfo former : group.replicas()) {
+      int node = clusterLayout.node(former.node());
+      if (node >= 0
+          && clusterLayout.isAlive(node)
+          && group.mayMoveBack(group.replicaOn(lostId), former)) {
+        planBuilder.moveBack(g, lost, node);
+        return true;
+      }
+    }
+    return false;
   }
 
   private void giveLead(int g, int from, int to) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
 import io.pontoon.common.topology.GroupInfo.Role;
@@ -165,13 +166,23 @@ class ConfigStepsTest {
   @ValueSource(ints = {1, 2, 3, 5})
   void anyLossAtAnyMomentEndsInAWholeGroup(int size) {
     for (long seed = 0; seed < 400; seed++) {
-      new World(size, seed).run();
+      new World(size, seed, false).run();
+    }
+  }
+
+  /** The same with moves, which are taken back at any moment, in place of losses. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 5})
+  void aMoveThatIsTakenBackAtAnyMomentEndsInAWholeGroup(int size) {
+    for (long seed = 0; seed < 400; seed++) {
+      new World(size, seed, true).run();
     }
   }
 
   private static final class World {
     private final int size;
     private final long seed;
+    private final boolean moves;
     private final Random random;
     private final List<ClusterMap> maps = new ArrayList<>();
     private final List<GroupConfig> told = new ArrayList<>();
@@ -181,7 +192,8 @@ class ConfigStepsTest {
     private GroupConfig config;
     private long nextStore = 100;
 
-    World(int size, long seed) {
+    World(int size, long seed, boolean moves) {
+      this.moves = moves;
       this.size = size;
       this.seed = seed;
       this.random = new Random(seed);
@@ -194,6 +206,9 @@ class ConfigStepsTest {
         founders[id - 1] = id;
         stores.put(id, (long) id);
         caughtUp.add(id);
+      }
+      if (moves) {
+        nodes.add(new NodeInfo(size + 1, "spare", 7000, "").with(size + 1L));
       }
       config = GroupConfig.of(founders);
       GroupInfo group = new GroupInfo(1, replicas, 1);
@@ -210,6 +225,7 @@ class ConfigStepsTest {
               List.of(),
               1,
               2));
+      change(new MapChange.Upgraded(ClusterVersion.CURRENT));
     }
 
     private ClusterMap newest() {
@@ -240,7 +256,15 @@ class ConfigStepsTest {
     private void run() {
       for (int i = 0; i < 60; i++) {
         switch (random.nextInt(5)) {
-          case 0 -> lose();
+          case 0 -> {
+            if (moves) {
+              change(
+                  new MapChange.Move(
+                      1, 1 + random.nextInt(size + 1), 1 + random.nextInt(size + 1)));
+            } else {
+              lose();
+            }
+          }
           case 1 -> members().forEach(this::catchUp);
           case 2 -> hear(random.nextInt(maps.size()));
           default -> lead(maps.get(random.nextInt(maps.size())));

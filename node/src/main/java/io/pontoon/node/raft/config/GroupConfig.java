@@ -269,4 +269,9 @@ public final class GroupConfig {
     }
     return text.toString();
   }
+
+  /** Whether this replica was a member once; it never becomes one again. */
+  public boolean hasRemoved(int id) {
+    return id <= newest() && !isMember(id);
+  }
 }

@@ -194,8 +194,8 @@ public final class FollowerReads {
             .sink()
             .onError(
                 Failure.of(
-                    "CLUSTERDOWN The cluster is down: a slot did not finish migrating within the"
-                        + " deadline; not executed"));
+                    "CLUSTERDOWN The cluster is down: transactions held the keys, or their slot was"
+                        + " migrating, until the deadline; not executed"));
       } else if (nodeSender.epoch() > each.epoch || now - each.since >= PAUSE_NANOS) {
         nodeSender.reroute(each.command, now);
       } else {

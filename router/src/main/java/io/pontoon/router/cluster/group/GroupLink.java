@@ -43,6 +43,7 @@ public final class GroupLink {
   private final RequestErrors requestErrors;
   private final GroupSession groupSession;
   private final MovedCommands movedCommands;
+  private boolean isRemoved;
 
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
   private long lastHeard = Long.MIN_VALUE;
@@ -172,6 +173,11 @@ public final class GroupLink {
   /** A replica has applied the log up to this index. */
   public void heard(long index) {
     groupSession.heard(index);
+  }
+
+  /** The map no longer has this group, which can therefore return no command itself. */
+  void removed() {
+    isRemoved = true;
   }
 
   /** The map has changed. */
@@ -557,7 +563,13 @@ public final class GroupLink {
     requestErrors.expireReads(now);
     movedCommands.expire(now);
     groupSession.expire(now);
+    if (isRemoved) {
+      groupSession.forgotten();
+    }
     groupSession.renewIfForgotten();
+    if (isRemoved) {
+      movedCommands.resubmitAll(now);
+    }
     Batch oldest = groupQueue.oldestInFlight();
     if (oldest != null
         && oldest.inFlight

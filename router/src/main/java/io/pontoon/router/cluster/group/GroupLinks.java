@@ -98,6 +98,9 @@ public final class GroupLinks {
           reservedById[id] = null;
         }
         anyGone |= byId[id] != null;
+        Stream.of(byId[id], reservedById[id])
+            .filter(link -> link != null)
+            .forEach(GroupLink::removed);
       }
     }
     for (GroupInfo group : map.groups()) {

@@ -39,6 +39,7 @@ final class GroupReads {
   private final ReadErrors errors;
   private final List<ReadBatch> underWay = new ArrayList<>();
   private final OpenReads open;
+  private boolean isRemoved;
 
   GroupReads(
       int group,
@@ -63,6 +64,7 @@ final class GroupReads {
 
   void follow(ClusterMap map) {
     GroupInfo info = map.group(group);
+    isRemoved = info == null;
     if (info != null) {
       replicaSelector.follow(map, info);
       errors.follow(map);
@@ -359,6 +361,13 @@ final class GroupReads {
   /** Every few milliseconds while not idle: deadlines and silent replicas. */
   void onTimer(long now) {
     open.sealLate(now);
+    while (isRemoved && !underWay.isEmpty()) {
+      ReadBatch batch = underWay.removeFirst();
+      open.left(batch.commands.length());
+      meters.settled().add(batch.commands.count());
+      batch.commands.giveBack(command -> sendLater(batch, command, now));
+      open.recycle(batch);
+    }
     for (int i = 0; i < underWay.size(); ) {
       ReadBatch batch = underWay.get(i);
       if (now >= batch.commands.deadline) {

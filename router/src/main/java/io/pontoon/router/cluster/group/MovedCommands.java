@@ -78,9 +78,14 @@ final class MovedCommands {
    * time to.
    */
   void resubmitIfReady(long now) {
-    if (isEmpty()
-        || !groupQueue.nothingSent()
-        || groupQueue.epoch() <= epoch && now - since < PAUSE_NANOS) {
+    if (!isEmpty() && (groupQueue.epoch() > epoch || now - since >= PAUSE_NANOS)) {
+      resubmitAll(now);
+    }
+  }
+
+  /** Sends on all that waits for the group, unless an ordered batch is in flight. */
+  void resubmitAll(long now) {
+    if (!groupQueue.nothingSent()) {
       return;
     }
     returned.sort(Comparator.comparingLong(Returned::seq).thenComparingInt(Returned::place));

@@ -477,6 +477,10 @@ final class LeaderRole {
    * 6.4).
    */
   long readIndex() {
+    // A log that was committed to its end holds no entry of which the no-op could tell more.
+    if (log.commit() == firstIndex - 1) {
+      return log.commit();
+    }
     return Math.max(log.commit(), firstIndex);
   }
 

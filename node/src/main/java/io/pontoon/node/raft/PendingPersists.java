@@ -33,6 +33,10 @@ final class PendingPersists {
     return !hardStateChanged && hardStateNumber <= persisted;
   }
 
+  boolean isIdle() {
+    return persisted == begun;
+  }
+
   /** Begins a write that brings the log up to {@code last}; returns its number. */
   long begin(long last) {
     begun++;

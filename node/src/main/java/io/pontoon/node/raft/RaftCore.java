@@ -508,14 +508,24 @@ public final class RaftCore {
   }
 
   /**
-   * Writes a halted replica's uncommitted entries again, which frees their old place on disk. No
-   * other replica may do that: a crash during the write loses entries that it has acknowledged.
+   * Writes the uncommitted entries again, which frees their old place on disk. The host must
+   * replace them atomically, or a crash during the write loses entries that were acknowledged.
    */
   public void rewriteUncommitted() {
-    if (halted) {
+    if (pendingPersists.isIdle()) {
       log.rewriteUncommitted();
       outbox.markDirty();
     }
+  }
+
+  /** Whether the log in memory takes another proposal. */
+  public boolean hasRoom() {
+    return log.hasRoom();
+  }
+
+  /** The size of the uncommitted entries. */
+  public long uncommittedBytes() {
+    return log.cost(log.commit() + 1, log.last());
   }
 
   /** An index at which this replica and its leader have committed different entries; 0: none. */

@@ -4,6 +4,7 @@ import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.snapshot.SnapshotId;
+import io.pontoon.node.wal.WalBatch;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,6 +25,9 @@ public final class LogRetention {
   private static final long FOLLOWER_NANOS = 60_000_000_000L;
 
   private static final int PENDING_MAX = 16;
+
+  /** Well below what the WAL replaces atomically. */
+  private static final long REWRITTEN_BYTES_MAX = WalBatch.ATOMIC_BYTES_MAX / 2;
 
   /** A snapshot behind which the log is not truncated yet, and what the log before it costs. */
   private record Pending(SnapshotId id, double cost) {}
@@ -94,8 +98,8 @@ public final class LogRetention {
    * a snapshot if none covers them.
    */
   public void release(long index, Pressure pressure) {
-    if (raft.isHalted() && index > replica.appliedIndex()) {
-      raft.rewriteUncommitted(); // No snapshot will ever cover them.
+    if (index > replica.appliedIndex() && (raft.isHalted() || mayRewrite(pressure))) {
+      raft.rewriteUncommitted(); // No snapshot covers them while the group has no majority.
     }
     while (truncated < index && !pending.isEmpty()) {
       Holder holder = holder(pending.element().id().index());
@@ -108,6 +112,13 @@ public final class LogRetention {
     if (truncated < index) {
       replica.snapshots().wantCovering(index, pressure != Pressure.WORTHWHILE);
     }
+  }
+
+  private boolean mayRewrite(Pressure pressure) {
+    long bytes = raft.uncommittedBytes();
+    return pressure != Pressure.WORTHWHILE
+        && bytes <= REWRITTEN_BYTES_MAX
+        && host.logSpace().takesEntries(bytes);
   }
 
   private void truncate(Holder holder) {

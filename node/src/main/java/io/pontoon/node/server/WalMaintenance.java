@@ -145,7 +145,8 @@ final class WalMaintenance {
             wal.preparedBytes(),
             status.bytes(),
             status.holders().length > 0,
-            largestSnapshot());
+            largestSnapshot(),
+            wal.openBytes());
     long now = ports.clock().monotonicNanos();
     long available = Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes();
     room = LogRoom.measure(lanes, available);

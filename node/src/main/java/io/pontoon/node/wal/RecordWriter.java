@@ -68,6 +68,36 @@ final class RecordWriter {
     bytes += size;
   }
 
+  /**
+   * Writes entries so that a power cut leaves all of them or none. Recovery stops at the first
+   * record that is not intact, so the first entry is written when the others are durable.
+   */
+  void putAtomically(WalBatch batch, int from, int to) throws IOException {
+    flush();
+    long start = base;
+    base += Record.sizeOf(batch.payloads[from].length);
+    for (int i = from + 1; i < to; i++) {
+      putEntry(batch, i);
+    }
+    flush();
+    file.sync();
+    long end = base;
+    base = start;
+    putEntry(batch, from);
+    flush();
+    base = end;
+  }
+
+  private void putEntry(WalBatch batch, int i) throws IOException {
+    put(
+        Record.ENTRY,
+        batch.kinds[i],
+        batch.groups[i],
+        batch.first[i],
+        batch.second[i],
+        batch.payloads[i]);
+  }
+
   /** Writes what is in the buffer; durable only after the caller's sync. */
   void flush() throws IOException {
     if (buffer.position() == 0) {

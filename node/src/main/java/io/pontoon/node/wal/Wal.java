@@ -64,6 +64,7 @@ public final class Wal implements Closeable {
   private int nextRecord;
 
   private volatile boolean stalled;
+  private volatile long openBytes;
 
   private boolean unsynced;
   private long unsyncedSince;
@@ -92,6 +93,7 @@ public final class Wal implements Closeable {
     this.replay = replay;
     this.reader = reader;
     queue = new ArrayBlockingQueue<>(config.queueBatches());
+    openBytes = segments.current().size - segments.writer().end();
     status = segments.status();
   }
 
@@ -291,6 +293,11 @@ public final class Wal implements Closeable {
     return spareSegments.readyBytes();
   }
 
+  /** The bytes that are left in the segment that is being written. Any thread. */
+  public long openBytes() {
+    return openBytes;
+  }
+
   /** Sets how many bytes of the disk the log must leave to others. Any thread. */
   public void leaveFree(long bytes) {
     spareSegments.leaveFree(bytes);
@@ -356,6 +363,7 @@ public final class Wal implements Closeable {
     stalled = written < batches;
     writer.flush();
     segments.current().end = writer.end();
+    openBytes = segments.current().size - writer.end();
     if (writer.records() > 0) {
       listener.written(written, writer.records(), writer.bytes());
     }
@@ -375,14 +383,44 @@ public final class Wal implements Closeable {
   private int put(RecordWriter writer, int batches) throws IOException {
     for (int i = 0; i < batches; i++) {
       WalBatch batch = pending.get(i);
-      for (; nextRecord < batch.size; nextRecord++) {
-        if (!put(writer, batch, nextRecord)) {
+      while (nextRecord < batch.size) {
+        int end = endOfReplacement(batch, nextRecord);
+        if (!(end > nextRecord + 1
+            ? replace(writer, batch, nextRecord, end)
+            : put(writer, batch, nextRecord))) {
           return i;
         }
+        nextRecord = Math.max(end, nextRecord + 1);
       }
       nextRecord = 0;
     }
     return batches;
+  }
+
+  /** The end of the entries from this record on that take the place of entries in the log. */
+  private int endOfReplacement(WalBatch batch, int r) {
+    GroupState group = batch.types[r] == Record.ENTRY ? groups.find(batch.groups[r]) : null;
+    int end = group == null ? r : batch.endOfEntries(r, group.lastIndex);
+    return batch.bytes(r, end) <= WalBatch.ATOMIC_BYTES_MAX ? end : r;
+  }
+
+  /**
+   * The first entry supersedes all behind it. They may be the same entries, written again to free
+   * an old segment, and then a power cut must not lose the later ones.
+   */
+  private boolean replace(RecordWriter writer, WalBatch batch, int from, int to)
+      throws IOException {
+    if (!segments.makeRoom((int) batch.bytes(from, to))) {
+      return false;
+    }
+    GroupState group = groups.findOrAdd(batch.groups[from]);
+    for (int r = from; r < to; r++) {
+      refuse(group.refuseEntry(batch.first[r]));
+      group.entry(batch.first[r], segments.current());
+    }
+    released = true;
+    writer.putAtomically(batch, from, to);
+    return true;
   }
 
   /** Returns false, and does nothing, when the disk has no space for it. */

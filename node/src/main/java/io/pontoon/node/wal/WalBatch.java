@@ -25,6 +25,11 @@ public final class WalBatch {
     void done(WalBatch batch, Exception failure);
   }
 
+  /**
+   * Consecutive entries of up to this size supersede the earlier ones all together, or not at all.
+   */
+  public static final int ATOMIC_BYTES_MAX = 1 << 30;
+
   static final byte[] NOTHING = new byte[0];
 
   final Done done;
@@ -101,6 +106,28 @@ public final class WalBatch {
 
   public boolean isEmpty() {
     return size == 0;
+  }
+
+  /** The end of the run of one group's entries that begins at this record and ends at an index. */
+  int endOfEntries(int record, long lastIndex) {
+    int end = record;
+    while (end < size
+        && types[end] == Record.ENTRY
+        && groups[end] == groups[record]
+        && first[end] == first[record] + end - record
+        && first[end] <= lastIndex) {
+      end++;
+    }
+    return end;
+  }
+
+  /** The bytes that the records from {@code from} to before {@code to} take in the log. */
+  long bytes(int from, int to) {
+    long sum = 0;
+    for (int i = from; i < to; i++) {
+      sum += Record.sizeOf(payloads[i].length);
+    }
+    return sum;
   }
 
   /** Whether entries written before may no longer be needed after this. */

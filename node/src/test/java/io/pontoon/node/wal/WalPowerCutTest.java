@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.DiskFile;
+import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.node.wal.WalModel.HardState;
 import io.pontoon.node.wal.WalModel.Mark;
@@ -212,6 +213,31 @@ class WalPowerCutTest {
       disk.crash(SimDisk.Loss.EVERYTHING, rig.randomness());
       rig.reopen();
       assertEquals(next, rig.ops.size());
+    }
+  }
+
+  /** The entries were acknowledged, and are written again only to free an old segment. */
+  @Test
+  void entriesThatAreWrittenAgainSurviveAnyPowerCut() throws IOException {
+    for (int seed = 0; seed < 300; seed++) {
+      SimDisk disk = new SimDisk();
+      WalRig rig = new WalRig(disk, ONE_SEGMENT, seed);
+      WalModel.Op[] entries = {
+        rig.entry(1, 1, 1, 472), rig.entry(1, 2, 1, 900), rig.entry(1, 3, 1, 472)
+      };
+      rig.write(entries);
+      disk.cutPowerAfter(1 + seed % 5);
+      rig.submit(entries);
+      try {
+        rig.wal.doWork();
+      } catch (PowerCut expected) {
+        // The write ends here.
+      }
+      disk.crash(SimDisk.Loss.SOME_SECTORS, rig.randomness());
+      disk.heal();
+
+      Wal reopened = Wal.open(disk, ONE_SEGMENT, rig.clock, rig.randomness(), WalListener.NONE);
+      assertEquals(3, reopened.takeRecovered().getFirst().entries().size(), "seed " + seed);
     }
   }
 }

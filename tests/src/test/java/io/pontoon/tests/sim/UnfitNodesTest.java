@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that lack disk space, memory or speed neither lead groups nor receive replicas. */
 @Tag("integration")
@@ -205,5 +207,33 @@ final class UnfitNodesTest extends Scenario {
         "the rebuild",
         () -> used(node) > 480 * VALUE.length() && node.core().lanes().progress().isEmpty());
     assertFalse(call("NODES").contains("rebuilding:"));
+  }
+
+  /** Writes must not use up the room that the full node needs to vote and to confirm reads. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFullNodeThatLagsAndADeadNodeStillServeReads(boolean leaderDies) {
+    start(SEED, 3, config -> config.with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10));
+    SimNode full = leader(1);
+    fill(full);
+    pass(2 * SECOND);
+    String key = key(1);
+    for (int i = 0; i < 400; i++) {
+      check("SET " + key + " " + "v".repeat(2_000), "+OK"); // small enough for the full node
+    }
+    check("SET " + key + " last", "+OK");
+    pass(SECOND);
+    SimNode dead =
+        world.nodes().stream()
+            .filter(node -> !node.equals(full) && node.equals(leader(1)) == leaderDies)
+            .findFirst()
+            .orElseThrow();
+    dead.downFor(3_600 * SECOND);
+    dead.die(SimProcess.End.KILLED);
+    pass(3 * SECOND);
+
+    String reply = call("SET " + key + " " + VALUE);
+    assertTrue(reply.startsWith("-MISCONF"), reply);
+    check("GET " + key, "$last");
   }
 }

@@ -12,6 +12,8 @@ public final class DiskSpace {
   /** Entries up to this size most likely hold no client data. */
   private static final int SMALL_BYTES = 4 << 10;
 
+  private static final long VOTING_BYTES = 1 << 20;
+
   /** How long to wait for snapshots to free space before clients get an error. */
   private static final long SNAPSHOT_WAIT_NANOS = 2_000_000_000;
 
@@ -26,8 +28,10 @@ public final class DiskSpace {
    * @param log bytes of the WAL's segments
    * @param cuttable whether snapshots would free some of those
    * @param largest the most that the largest snapshot of a group may take
+   * @param open bytes left in the segment that is being written
    */
-  public record Found(long free, long prepared, long log, boolean cuttable, long largest) {}
+  public record Found(
+      long free, long prepared, long log, boolean cuttable, long largest, long open) {}
 
   /** Body of {@link Frame#DISK_SPACE}: the state of the sender's disk. */
   public record Told(int state) {}
@@ -39,6 +43,9 @@ public final class DiskSpace {
 
   /** The same for small entries. */
   private volatile long smallUpTo = UNBOUNDED;
+
+  /** The same for all but empty entries, so that the WAL keeps room for terms and votes. */
+  private volatile long votingUpTo = UNBOUNDED;
 
   private volatile long free = UNBOUNDED;
   private volatile boolean hopeless;
@@ -83,6 +90,10 @@ public final class DiskSpace {
         found.cuttable && available >= found.largest
             ? taken + available - found.largest - found.largest / 8
             : UNBOUNDED;
+    // A node whose WAL is stalled cannot vote. The last prepared segment is for the next start.
+    long writable =
+        found.open + Math.min(UNBOUNDED, found.free) + Math.max(0, found.prepared - segmentBytes);
+    votingUpTo = taken + writable - Math.min(VOTING_BYTES, segmentBytes / 8);
     free = found.free;
     // Hysteresis: once short, the disk counts as short until a whole segment more is free.
     isShort = spendable <= (wasShort ? segmentBytes : 0);
@@ -132,7 +143,8 @@ public final class DiskSpace {
    * without a new leader's first entry no reads could be served.
    */
   public boolean takesEntries(long bytes, long submitted) {
-    return submitted + bytes <= (bytes <= SMALL_BYTES ? smallUpTo : dataUpTo);
+    return submitted + bytes <= (bytes <= SMALL_BYTES ? smallUpTo : dataUpTo)
+        && (bytes == 0 || submitted + bytes <= votingUpTo);
   }
 
   /** Whether there is space for a snapshot of a state of so many bytes. */

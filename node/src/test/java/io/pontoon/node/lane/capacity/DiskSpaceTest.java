@@ -15,7 +15,7 @@ class DiskSpaceTest {
 
   @Test
   void aLargeDiskBoundsNothing() {
-    assertFalse(room.measured(new Found(Long.MAX_VALUE, 0, 0, false, 100 * MIB), 0, 0));
+    assertFalse(room.measured(new Found(Long.MAX_VALUE, 0, 0, false, 100 * MIB, 4 * MIB), 0, 0));
     assertEquals(1024 * MIB, room.logBound());
     assertTrue(room.takesCommands(64 * MIB, 1L << 50));
     assertTrue(room.takesSnapshot(1L << 40));
@@ -23,7 +23,7 @@ class DiskSpaceTest {
 
   @Test
   void aSmallDiskHasTheLogCutBeforeItIsFull() {
-    room.measured(new Found(100 * MIB, 8 * MIB, 40 * MIB, true, 8 * MIB), 0, 0);
+    room.measured(new Found(100 * MIB, 8 * MIB, 40 * MIB, true, 8 * MIB, 4 * MIB), 0, 0);
     assertTrue(room.logBound() < 70 * MIB, "log bound " + room.logBound());
     assertTrue(room.logBound() > 40 * MIB, "log bound " + room.logBound());
     assertTrue(room.takesCommands(MIB, 0));
@@ -31,7 +31,7 @@ class DiskSpaceTest {
 
   @Test
   void whatTheLargestSnapshotNeedsIsNotForCommands() {
-    room.measured(new Found(50 * MIB, 0, 60 * MIB, true, 32 * MIB), 10 * MIB, 0);
+    room.measured(new Found(50 * MIB, 0, 60 * MIB, true, 32 * MIB, 4 * MIB), 10 * MIB, 0);
     assertTrue(room.takesCommands(5 * MIB, 10 * MIB));
     assertFalse(room.takesCommands(5 * MIB, 15 * MIB), "measured long ago, and filled since");
     assertTrue(room.takesSnapshot(32 * MIB));
@@ -39,24 +39,27 @@ class DiskSpaceTest {
 
   @Test
   void withoutRoomOnlyConsensusGoesOn() {
-    assertTrue(room.measured(new Found(0, 4 * MIB, 60 * MIB, true, 32 * MIB), 0, 0));
+    assertTrue(room.measured(new Found(0, 4 * MIB, 60 * MIB, true, 32 * MIB, 4 * MIB), 0, 0));
     assertFalse(room.takesCommands(0, 0));
     assertFalse(room.takesEntries(MIB, 0));
     assertTrue(room.takesEntries(100, 0), "a new leader's first entry");
     assertFalse(room.takesSnapshot(MIB));
     assertFalse(room.isHopeless(), "a snapshot may free the log");
-    assertFalse(room.measured(new Found(0, 4 * MIB, 60 * MIB, true, 32 * MIB), 0, 3 * SECOND));
+    assertFalse(
+        room.measured(new Found(0, 4 * MIB, 60 * MIB, true, 32 * MIB, 4 * MIB), 0, 3 * SECOND));
     assertTrue(room.isHopeless());
-    assertTrue(room.measured(new Found(90 * MIB, 4 * MIB, 8 * MIB, true, 32 * MIB), 0, 4 * SECOND));
+    assertTrue(
+        room.measured(
+            new Found(90 * MIB, 4 * MIB, 8 * MIB, true, 32 * MIB, 4 * MIB), 0, 4 * SECOND));
     assertTrue(room.takesCommands(MIB, 0));
     assertFalse(room.isHopeless());
   }
 
   @Test
   void theRoomForASnapshotThatWouldHelpIsKeptFromSmallEntriesToo() {
-    room.measured(new Found(33 * MIB, 0, 60 * MIB, true, 32 * MIB), 0, 0);
+    room.measured(new Found(33 * MIB, 0, 60 * MIB, true, 32 * MIB, 4 * MIB), 0, 0);
     assertFalse(room.takesEntries(100, 0));
-    room.measured(new Found(33 * MIB, 0, 4 * MIB, false, 32 * MIB), 0, 0);
+    room.measured(new Found(33 * MIB, 0, 4 * MIB, false, 32 * MIB, 4 * MIB), 0, 0);
     assertTrue(room.takesEntries(100, 0), "there is nothing to cut");
   }
 

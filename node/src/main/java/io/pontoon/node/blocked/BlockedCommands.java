@@ -3,6 +3,7 @@ package io.pontoon.node.blocked;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -269,6 +270,9 @@ public final class BlockedCommands {
   private long allowed = Long.MAX_VALUE;
   private long arrivals;
 
+  /** Whether the current entry has the rules of {@link ClusterVersion#STABLE_WAITS}. */
+  private boolean stable;
+
   /** No time-out of {@link #expire} is before this time. */
   private long expireAt = Long.MAX_VALUE;
 
@@ -277,6 +281,9 @@ public final class BlockedCommands {
 
   /** Keys whose commands are tried again when a router loop has confirmed replies. */
   private final LinkedHashSet<ByteBuffer> deferred = new LinkedHashSet<>();
+
+  /** Held router loops from which the current entry has brought a new blocked command. */
+  private final LinkedHashSet<RouterLoop> unheard = new LinkedHashSet<>();
 
   /** What has got its reply since {@link #takeReplied}. */
   private List<Command> replied = new ArrayList<>();
@@ -296,6 +303,14 @@ public final class BlockedCommands {
   /** Lowers the bound on blocked commands to this many bytes, until the next call. */
   public void allow(long bytes) {
     allowed = bytes;
+  }
+
+  /** Selects the rules for the next entry. */
+  public void stable(boolean ofEntry) {
+    if (ofEntry && !stable) {
+      expireAt = Long.MIN_VALUE; // earlier entries may have left it too late
+    }
+    stable = ofEntry;
   }
 
   /** How long a late reply may be. */
@@ -354,6 +369,9 @@ public final class BlockedCommands {
     Command command = new Command(id, from, keys, encoded, revised);
     command.ticket = ticket;
     put(command);
+    if (stable && from.isHeld() && !command.waitsForLock()) {
+      unheard.add(from);
+    }
     return true;
   }
 
@@ -542,9 +560,16 @@ public final class BlockedCommands {
     return of == null ? 0 : of.turns();
   }
 
-  /** The keys for which commands wait. */
-  public Collection<ByteBuffer> awaited() {
-    return waiting.keySet();
+  public boolean awaitsAnyKey() {
+    return !waiting.isEmpty();
+  }
+
+  /**
+   * A copy of the keys for which commands wait. It is sorted, because a snapshot does not preserve
+   * the order of the keys, and the order decides which of two commands gets an element.
+   */
+  public List<ByteBuffer> awaited() {
+    return stable ? waiting.keySet().stream().sorted().toList() : List.copyOf(waiting.keySet());
   }
 
   /** See {@link WaitQueue#visitReaders}. */
@@ -593,8 +618,11 @@ public final class BlockedCommands {
   }
 
   /** A router loop is gone: forgets its waits for keys and its late replies. */
-  public void drop(long loop) {
+  public void drop(long loop, long now) {
     RouterLoop from = loops.get(loop);
+    if (stable && from != null && !from.isLost(now)) {
+      return; // the leader has counted an outage that an earlier section has taken back
+    }
     for (Command command :
         from == null ? List.<Command>of() : List.copyOf(from.commands.values())) {
       if (command.isDroppable()) {
@@ -605,7 +633,7 @@ public final class BlockedCommands {
 
   /** These keys leave the group: the router sends the commands blocked on them again. */
   public void keysLeft(Predicate<byte[]> leaving, long now) {
-    for (ByteBuffer key : List.copyOf(waiting.keySet())) {
+    for (ByteBuffer key : awaited()) {
       // Who has waited for this key may have left with an earlier one.
       if (leaving.test(Arrays.copyOf(key.array(), key.limit())) && waiting.containsKey(key)) {
         for (Command command : List.copyOf(waiting.get(key).all())) {
@@ -615,8 +643,30 @@ public final class BlockedCommands {
     }
   }
 
+  /** Delays every timeout by so many ms of log time. */
+  public void postpone(long millis) {
+    for (RouterLoop loop : loops.values()) {
+      loop.heldSince += loop.isHeld() ? millis : 0;
+    }
+    for (Command command : commands.values()) {
+      if (command.reply != null) {
+        command.from.count(command, -1);
+        command.repliedAt += millis;
+        command.from.count(command, 1);
+      }
+    }
+  }
+
   /** Forgets what has been held for too long, and replies that nobody has taken. */
   public void expire(long now) {
+    // A new command proves that its router is alive, so the router's time begins again.
+    while (!unheard.isEmpty()) {
+      RouterLoop from = unheard.removeFirst();
+      if (from.isHeld()) {
+        from.heldSince = now;
+        expireAt = Math.min(expireAt, now + HELD_MILLIS);
+      }
+    }
     if (isDeferralOver(now)) {
       resumeDeferred();
     }

@@ -10,7 +10,6 @@ import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -155,13 +154,20 @@ public final class KeyChanges {
     if (transactions.locks().isHeld(key, offset, length)) {
       return 0; // its transaction has seen it
     }
+    long entry = keyspace.find(key, offset, length, Long.MIN_VALUE);
+    if (entry == Keyspace.ABSENT) {
+      return 0;
+    }
+    long deadline = keyspace.expiry().expireAt(entry);
     if (sweep(keyspace, key, offset, length, x.now)) {
+      transactions.recentExpiries().add(key, offset, length, deadline);
       x.counts().expired();
       removed(EventClass.EXPIRED, "expired", key, offset, length);
       return 0;
     }
     int fields = sweepFields(keyspace, key, offset, length, x.now, fieldsMax);
     if (fields > 0) {
+      transactions.recentExpiries().add(key, offset, length, x.now - 1);
       announce(EventClass.HASH, "hexpired", key, offset, length);
       if (keyspace.find(key, offset, length, Long.MIN_VALUE) == Keyspace.ABSENT) {
         announce(EventClass.GENERIC, "del", key, offset, length);
@@ -237,8 +243,8 @@ public final class KeyChanges {
    */
   public void unlocked(LockRequest keys) {
     if (keys.isEverything()) {
-      List.copyOf(blocked.awaited()).forEach(key -> blocked.unlocked(key.array()));
-    } else if (!blocked.awaited().isEmpty()) {
+      blocked.awaited().forEach(key -> blocked.unlocked(key.array()));
+    } else if (blocked.awaitsAnyKey()) {
       for (ByteBuffer name : keys.names()) {
         for (int each = 0; each < Database.COUNT; each++) {
           blocked.unlocked(Database.named(each, name.array()));

@@ -33,6 +33,7 @@ public final class Watches {
   private final LinkedHashMap<ByteBuffer, List<Watch>> byKey = new LinkedHashMap<>();
   private int keys;
   private int bytes;
+  private boolean stable;
 
   /** The keys that one client watches. */
   private static final class Watch {
@@ -53,9 +54,19 @@ public final class Watches {
     return bytes;
   }
 
-  /** Begins a watch without keys. */
+  /** Selects the rules for the next entry; see {@code ClusterVersion.STABLE_WAITS}. */
+  public void stable(boolean ofEntry) {
+    stable = ofEntry;
+  }
+
+  /**
+   * Begins a watch without keys. It may exist already, when a slot move has sent a second part of
+   * it here. Before cluster version 8 that replaced it, and left keys behind that no snapshot held.
+   */
   public void begin(long id) {
-    watches.put(id, new Watch(id));
+    if (!stable || !watches.containsKey(id)) {
+      watches.put(id, new Watch(id));
+    }
   }
 
   /** Adds a key to a watch, unless that is not known any more. */

@@ -38,6 +38,9 @@ final class Proposals {
    */
   private static final long BEFORE_MILLIS = 100;
 
+  /** A slot migration delays an entry at most this long, which is well within routers' timeouts. */
+  private static final long THROTTLE_NANOS = 250_000_000;
+
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
   private final LogPayload.Builder builder = new LogPayload.Builder();
@@ -51,6 +54,10 @@ final class Proposals {
 
   private final List<BatchOrigin> readers = new ArrayList<>();
   private long after;
+  private long proposedAt;
+  private boolean hasSlotChange;
+
+  private final Outages outages = new Outages();
 
   /** When what must come before commands was last proposed, ms of the log's time. */
   private long before = LONG_AGO;
@@ -228,6 +235,7 @@ final class Proposals {
   /** Adds an encoded {@code SlotChange}. */
   void addSlot(byte[] change) {
     builder.addSlot(change);
+    hasSlotChange = true;
     remember(null, builder.sections() - 1);
   }
 
@@ -254,7 +262,22 @@ final class Proposals {
    * reads that must come first have been served.
    */
   boolean mayPropose() {
-    return underWay.size() < config.underWayMax() && readsBefore.settled(after);
+    return underWay.size() < config.underWayMax()
+        && readsBefore.settled(after)
+        && !isThrottled()
+        && !awaitsRoom();
+  }
+
+  /** A refused batch would lose its reservation, and later commands of its run would pass it. */
+  private boolean awaitsRoom() {
+    return !raft.hasRoom() && replica.runs().hasGathered();
+  }
+
+  /** An entry with a slot change never waits, because another migration may depend on it. */
+  private boolean isThrottled() {
+    return !hasSlotChange
+        && replica.now() - proposedAt < THROTTLE_NANOS
+        && replica.slots().throttlesWrites();
   }
 
   /** Takes the groups' part of a map's settings. */
@@ -282,6 +305,7 @@ final class Proposals {
 
   /** Proposes the gathered commands as one entry, or replies why not. */
   void propose() {
+    addOutage();
     if (replica.rules().isBehind()) {
       before = replica.stampNow();
       reads.addRules(RuleStep.Settle.of(replica.slots().map(), replica.group()));
@@ -313,6 +337,7 @@ final class Proposals {
     LogPayload.Builder all = reads.isEmpty() ? builder : reads.followedBy(builder);
     all.unixAhead(replica.unixAhead());
     all.extendedCommands(replica.clusterVersion() >= ClusterVersion.EXTENDED_COMMANDS);
+    all.stableWaits(replica.clusterVersion() >= ClusterVersion.STABLE_WAITS);
     byte[] payload = all.take(host.overMemory(), replica.stampNow(), seeds.getAsLong());
     long last = raft.lastIndex();
     raft.step(replica.now(), new Input.Propose(0, payload));
@@ -323,6 +348,21 @@ final class Proposals {
     } else {
       host.meters().refused().increment();
       replyAll(taken, Status.BUSY, replica.leaderNode());
+    }
+  }
+
+  /** The section precedes those that drop a silent router's replies. */
+  private void addOutage() {
+    if (replica.leads()
+        && replica.group() != GroupInfo.META
+        && replica.clusterVersion() >= ClusterVersion.OUTAGES
+        && outages.propose(
+            replica.softState().term(),
+            replica.machine().stamp(),
+            replica.stampNow(),
+            replica.now(),
+            reads)) {
+      readers.add(null);
     }
   }
 
@@ -355,6 +395,8 @@ final class Proposals {
     System.arraycopy(origins, 0, taken, first, known);
     Arrays.fill(origins, 0, known, null);
     after = 0;
+    hasSlotChange = false;
+    proposedAt = replica.now();
     return taken;
   }
 

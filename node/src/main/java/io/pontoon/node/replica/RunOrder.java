@@ -212,6 +212,12 @@ final class RunOrder {
     return machine != null && machine.runs().reservations().pins(slot);
   }
 
+  /** Whether a reservation that is not overdue has its batch in the next entry. */
+  boolean hasGathered() {
+    KeyspaceStateMachine machine = machine();
+    return machine != null && machine.runs().reservations().hasGathered(replica.now());
+  }
+
   /** The gathered batches were proposed or refused. */
   void proposed() {
     KeyspaceStateMachine machine = machine();

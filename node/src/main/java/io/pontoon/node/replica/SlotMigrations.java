@@ -14,6 +14,7 @@ import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.transaction.Transactions;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -52,6 +53,12 @@ public final class SlotMigrations implements KeyChangeListener {
   private final TreeMap<Integer, Proposed> sources = new TreeMap<>();
 
   private record Proposed(int source, long attempt, int number, long at) {}
+
+  /** Last pieces that wait for a transaction, by slot; see {@link #mustHold}. */
+  private final TreeMap<Integer, Held> held = new TreeMap<>();
+
+  /** {@code holders}: the transactions that it waits for; null while they are not known. */
+  private record Held(int source, SlotChange.Piece piece, List<Transactions.Id> holders) {}
 
   private Set<SlotMove> moves = Set.of();
   private ClusterMap map;
@@ -145,6 +152,19 @@ public final class SlotMigrations implements KeyChangeListener {
     return !giving.isEmpty() && giving.containsKey(slot);
   }
 
+  /** Whether writes must wait, because they change a slot faster than it is copied. */
+  boolean throttlesWrites() {
+    if (giving.isEmpty() || pausedUntil != NEVER) {
+      return false;
+    }
+    for (Giving each : giving.values()) {
+      if (each.copy.isOutrun(replica.now())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The slots that this leader is copying; for status reports. */
   public List<ReplicaStatus.Copy> copies() {
     if (!replica.leads()) {
@@ -159,8 +179,9 @@ public final class SlotMigrations implements KeyChangeListener {
   }
 
   /**
-   * Freezes no further slot for a short time, so that a backup can lock all keys. Copying goes on,
-   * and frozen slots are handed over. Returns whether this replica leads and nothing is frozen.
+   * Freezes no further slot for a short time, so that a backup or a transaction can lock its keys.
+   * Copying goes on, and frozen slots are handed over. Returns whether this replica leads and
+   * nothing is frozen.
    */
   public boolean pause(long now) {
     SlotStateMachine slots = slots();
@@ -186,6 +207,9 @@ public final class SlotMigrations implements KeyChangeListener {
       stop();
       return;
     }
+    if (!held.isEmpty()) {
+      List.copyOf(held.values()).forEach(this::retry);
+    }
     if (slots.takeRefusedAllKeys()) {
       pausedUntil = Math.max(pausedUntil, replica.now() + ALL_KEYS_PAUSE_NANOS);
     } else if (replica.now() > pausedUntil) {
@@ -210,6 +234,7 @@ public final class SlotMigrations implements KeyChangeListener {
       slots().watch(null);
     }
     sources.clear();
+    held.clear();
   }
 
   private void begin(SlotStateMachine slots) {
@@ -232,7 +257,10 @@ public final class SlotMigrations implements KeyChangeListener {
       boolean sameRules = slots.keyspace().rules().equals(map.rules().current());
       if (here && sameRules && !giving.containsKey(move.slot())) {
         long attempt = (replica.softState().term() << 20) + ++attempts;
-        giving.put(move.slot(), new Giving(new SlotCopy(move, slots, attempt)));
+        giving.put(
+            move.slot(),
+            new Giving(
+                new SlotCopy(move, slots, attempt, map.version() >= ClusterVersion.RANGE_COPIES)));
       }
     }
     slots.watch(giving.isEmpty() ? null : this);
@@ -248,6 +276,11 @@ public final class SlotMigrations implements KeyChangeListener {
     }
   }
 
+  private boolean areAllKeysTaken() {
+    return replica.machine() instanceof KeyspaceStateMachine machine
+        && machine.transactions().locks().isEverythingTaken();
+  }
+
   private void goOn(Giving each) {
     switch (each.copy.next(replica.now(), replica.machine().stamp())) {
       case SlotCopy.Step.Wait() -> {}
@@ -261,7 +294,10 @@ public final class SlotMigrations implements KeyChangeListener {
         }
       }
       case SlotCopy.Step.Freeze(SlotChange.Freeze freeze) -> {
-        if (pausedUntil == NEVER) {
+        if (areAllKeysTaken()) {
+          // The freeze would be refused, and close the slot to other transactions all the same.
+          each.copy.look();
+        } else if (pausedUntil == NEVER) {
           propose(freeze);
         }
       }
@@ -342,6 +378,9 @@ public final class SlotMigrations implements KeyChangeListener {
     } else if (!isProposed(piece)) {
       SlotStateMachine.check(
           piece, replica.rules().isBehind() ? map.rules().current() : slots.keyspace().rules());
+      if (piece.last() && mustHold(source, piece)) {
+        return;
+      }
       if (propose(piece)) {
         sources.put(
             piece.slot(), new Proposed(source, piece.attempt(), piece.number(), replica.now()));
@@ -352,6 +391,40 @@ public final class SlotMigrations implements KeyChangeListener {
       if (clear != null) {
         propose(clear);
       }
+    }
+  }
+
+  /**
+   * A slot must not arrive while a transaction holds all keys. Its source may have committed that
+   * transaction already, and the commit here would swap or flush the slot's keys a second time. The
+   * source commits only after this group has prepared, so a leader that has applied the entries of
+   * earlier terms sees every such transaction when the last piece first comes. Later ones cannot
+   * commit, because the source has frozen the slot, and waiting for them might never end.
+   */
+  private boolean mustHold(int source, SlotChange.Piece piece) {
+    Held before = held.remove(piece.slot());
+    List<Transactions.Id> holders = null;
+    if (replica.appliedTerm() == replica.softState().term()) {
+      holders = ((KeyspaceStateMachine) replica.machine()).transactions().holdersOfAllKeys();
+      if (before != null && before.holders != null && before.piece.move() == piece.move()) {
+        holders = holders.stream().filter(before.holders::contains).toList();
+      }
+    }
+    if (holders == null || !holders.isEmpty()) {
+      held.put(piece.slot(), new Held(source, piece, holders));
+    }
+    return held.containsKey(piece.slot());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A piece that is held again has a new entry.
+  private void retry(Held waiting) {
+    try {
+      onPiece(waiting.source, waiting.piece);
+    } catch (IllegalArgumentException outdated) {
+      // The prefix rules have changed since the piece was checked; its source starts again.
+    }
+    if (held.get(waiting.piece.slot()) == waiting) {
+      held.remove(waiting.piece.slot());
     }
   }
 
@@ -425,6 +498,14 @@ public final class SlotMigrations implements KeyChangeListener {
     Giving each = giving.get(slot);
     if (each != null) {
       each.copy.changed(slot, entry);
+    }
+  }
+
+  @Override
+  public void changed(int slot, long entry, int from, int count) {
+    Giving each = giving.get(slot);
+    if (each != null) {
+      each.copy.changed(slot, entry, from, count);
     }
   }
 

@@ -104,6 +104,10 @@ public final class Reservations {
     open--;
   }
 
+  public boolean hasGathered(long now) {
+    return all.stream().anyMatch(each -> each.index == GATHERED && now - each.since <= OPEN_NANOS);
+  }
+
   /** All batches gathered so far are in the log up to this index, or were refused. */
   public void proposed(long index) {
     for (int i = 0; i < all.size(); i++) {

@@ -120,6 +120,20 @@ public final class LockTable {
     locks.keySet().forEach(visitor);
   }
 
+  boolean isEverythingHeld() {
+    return everythingHeld;
+  }
+
+  /**
+   * Forgets the keys that were freed for waiters that have left. Snapshots do not hold them, and
+   * they would decide the order in which later waiters resume.
+   */
+  public void resetIfIdle() {
+    if (!freed.isEmpty() && isIdle()) {
+      freed.clear();
+    }
+  }
+
   /** Whether anybody has asked for all keys of the group. */
   public boolean isEverythingTaken() {
     return everythingHeld || !forEverything.isEmpty();

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.run.RecentChanges;
+import io.pontoon.node.run.RecentExpiries;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,6 +148,7 @@ public final class Transactions {
   private static final int COMMIT_ASKED = 3;
 
   private final RecentChanges recentChanges = new RecentChanges();
+  private final RecentExpiries recentExpiries = new RecentExpiries();
   private LockTable locks = new LockTable();
   private final LinkedHashMap<Id, Part> parts = new LinkedHashMap<>();
 
@@ -199,6 +201,10 @@ public final class Transactions {
   /** Which keys have changed lately at this replica; in no snapshot and no digest. */
   public RecentChanges recentChanges() {
     return recentChanges;
+  }
+
+  public RecentExpiries recentExpiries() {
+    return recentExpiries;
   }
 
   /** Fails the reads over several groups that have named an earlier log index and this key. */
@@ -531,6 +537,32 @@ public final class Transactions {
           .values()
           .removeIf(outcome -> outcome.settles() && !outcome.asked());
     }
+  }
+
+  /** Delays the expiry of every outcome by so many ms of log time. */
+  public void postpone(long millis) {
+    outcomes.replaceAll(
+        (id, old) ->
+            new Outcome(
+                old.committed(),
+                old.settles(),
+                old.stamp() + millis,
+                old.index(),
+                old.groups(),
+                old.asked(),
+                old.reply()));
+  }
+
+  /**
+   * The transactions that hold all keys, and so may flush or swap what arrives before they commit.
+   */
+  public List<Id> holdersOfAllKeys() {
+    return !locks.isEverythingHeld()
+        ? List.of()
+        : parts.entrySet().stream()
+            .filter(part -> part.getValue().keys().isEverything())
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /** Forgets old aborts, and what clients might have asked for, as of the log's time. */

@@ -119,7 +119,7 @@ class WaitQueueTest {
     blocked.hold(LOOP, true, store.now);
     assertFalse(loop.isLost(store.now + 9_999));
     assertTrue(loop.isLost(store.now + 10_000));
-    blocked.drop(LOOP);
+    blocked.drop(LOOP, 0);
     assertTrue(blocked.isEmpty());
     assertEquals(0, blocked.bytes());
   }

@@ -76,6 +76,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** Retries with the next cluster map. */
   protected final void moved(int group) {
     context.loop.clusterClient().mapIsStale();
+    context.migrationPauses.aborted(batch.aborts, first.deadline);
     retry(
         PrepareRound.PAUSE_NANOS, late("CLUSTERDOWN The cluster is down: a slot has left", group));
   }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class TransactionBatch<T extends QueuedTransaction<T>> {
+  final MigrationPauses.Aborts aborts = new MigrationPauses.Aborts();
   private final RetryDriver<T> driver;
   private final Runnable attempt;
   private List<T> members;

@@ -21,6 +21,7 @@ public final class TransactionContext {
   public final Randomness randomness;
   public final CompoundCommand compound;
   public final TransferRows rows;
+  final MigrationPauses migrationPauses;
 
   /** Valid until it is filled again. */
   public final Args args = new Args();
@@ -30,6 +31,7 @@ public final class TransactionContext {
 
   TransactionContext(CommandTable table, TransactionLoop loop, Randomness randomness) {
     this.loop = loop;
+    this.migrationPauses = new MigrationPauses(loop);
     this.compound = new CompoundCommand(table);
 
     this.rows = TransferRows.of(table, compound);

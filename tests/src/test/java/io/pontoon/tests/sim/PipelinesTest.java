@@ -305,4 +305,24 @@ final class PipelinesTest extends Scenario {
       assertEquals("$null", replies.get(replies.size() - 2).get());
     }
   }
+
+  /** A read that finds an expired key is executed in the log, where reservations count too. */
+  @Test
+  void aReadOfAnExpiredKeyDoesNotPassAReservation() {
+    String[] keys = keysAtDifferentLeaders();
+    SimNode slow = leader(groupOf(keys[0]));
+    String expiring = "{" + keys[0] + "}expiring";
+    long expiry = unixMillis() + 400;
+    check("SET " + expiring + " v PXAT " + expiry, "+OK");
+    delay(slow, router(1), 50 * MILLI);
+    ask(router(1), "SET " + keys[0] + " 1; SET " + keys[1] + " 1", "+OK");
+    pass(25 * MILLI);
+    delay(router(1), slow, 800 * MILLI);
+    await("the later write", () -> call("GET " + keys[1]).equals("$1"));
+    // The router resumes when the key has just expired, and sends both reads in one batch.
+    router(2).processRun().pauseUntil(world.time() + (expiry + 1 - unixMillis()) * MILLI);
+    ask(router(2), "GET " + expiring, "$null");
+    ask(router(2), "GET " + keys[0], "$1");
+    judge();
+  }
 }

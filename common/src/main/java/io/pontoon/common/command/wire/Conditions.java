@@ -45,6 +45,18 @@ public final class Conditions {
     bytes = ByteBuffer.allocate(length(commands)).putLong(time).putLong(unixAhead);
   }
 
+  /**
+   * Begins those for a group in which no trial has run, after one in another group. Since cluster
+   * version 8.
+   *
+   * @param unixMillis the time of that trial
+   * @param ageMax how far before the present the commands may run, ms; the groups' clocks may
+   *     differ
+   */
+  public static Conditions atInstant(long unixMillis, long ageMax, int commands) {
+    return new Conditions(-unixMillis, ageMax, commands);
+  }
+
   /** Reads those in argument 0. */
   public Conditions(Args args) {
     bytes = ByteBuffer.wrap(args.array(), args.offset(0), args.length(0)).slice();
@@ -64,12 +76,21 @@ public final class Conditions {
     return bytes.array();
   }
 
-  public long time() {
-    return bytes.getLong(0);
+  /** The log time at which the commands run, given the present and how far Unix time is ahead. */
+  public long time(long now, long unixAheadNow) {
+    long time = bytes.getLong(0);
+    if (time >= 0) {
+      return time == NOW ? now : time;
+    }
+    return Math.clamp(
+        -time - unixAheadNow,
+        now - Math.clamp(bytes.getLong(Long.BYTES), 0, Integer.MAX_VALUE),
+        now);
   }
 
-  public long unixAhead() {
-    return bytes.getLong(Long.BYTES);
+  /** How far Unix time is ahead of {@link #time}. */
+  public long unixAhead(long unixAheadNow) {
+    return bytes.getLong(0) > 0 ? bytes.getLong(Long.BYTES) : unixAheadNow;
   }
 
   public long seed(int command) {

@@ -11,6 +11,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.run.RecentExpiries;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
@@ -59,7 +60,7 @@ public final class PlannedCommands {
   }
 
   /**
-   * Replies with the present time, how far Unix time is ahead, the replies that are {@link
+   * Replies with the time of the commands, how far Unix time is ahead, the replies that are {@link
    * Conditions#RETURNED}, and the last command's.
    */
   private void trial(Execution x) {
@@ -76,13 +77,30 @@ public final class PlannedCommands {
         return;
       }
     }
+    long time = conditions(x).time(x.now, x.unixAhead());
+    if (wasRemovedSince(x, time)) {
+      x.reply.integer(Conditions.EXPIRED);
+      return;
+    }
     int begin = x.reply.length();
     x.reply.array(3);
-    x.reply.integer(x.now);
+    x.reply.integer(time);
     x.reply.integer(x.unixAhead());
     if (tryAll(x, begin)) {
       x.result.fits(0);
     }
+  }
+
+  /** Whether a key of a trial is gone, or lacks fields, that the commands should still see. */
+  private boolean wasRemovedSince(Execution x, long time) {
+    RecentExpiries expiries = x.transactions.recentExpiries();
+    Args args = x.args;
+    for (int i = compound.firstCommand(args) - 1; i >= 2 && expiries.hasAnySince(time); i--) {
+      if (expiries.mayHaveExpiredSince(args.array(), args.offset(i), args.length(i), time)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -113,7 +131,7 @@ public final class PlannedCommands {
 
   /** Whether the plan is stale because a key has expired; the reply then says so. */
   boolean isExpired(Execution x, LockRequest held) {
-    boolean isExpired = hasExpired(x, conditions(x).time(), held);
+    boolean isExpired = hasExpired(x, conditions(x).time(x.now, x.unixAhead()), held);
     if (isExpired) {
       x.reply.integer(Conditions.EXPIRED);
     }
@@ -131,7 +149,7 @@ public final class PlannedCommands {
 
   /** Whether others may have been told of another expiry than the commands will see. */
   private boolean hasExpired(Execution x, long time, LockRequest held) {
-    if (time == Conditions.NOW || time >= x.now) {
+    if (time >= x.now) {
       return time > x.now; // by the clock of an earlier leader
     }
     if (held != null && held.isEverything()) {
@@ -205,15 +223,15 @@ public final class PlannedCommands {
   private void run(Execution x, Conditions conditions, int argument, int index) {
     Execution each = x.nested();
     int flags = CommandCodec.flags(x.args.array(), x.args.offset(argument));
-    boolean isNow = conditions.time() == Conditions.NOW;
+
     read(x.args, argument, each.args);
     each.database(flags >>> CommandCodec.DATABASE_SHIFT);
     each.beginCall(
         x,
         compound.command(x.args, argument),
-        isNow ? x.now : conditions.time(),
+        conditions.time(x.now, x.unixAhead()),
         conditions.seed(index));
-    each.unixAhead(isNow ? x.unixAhead() : conditions.unixAhead());
+    each.unixAhead(conditions.unixAhead(x.unixAhead()));
     boolean resp3 = x.reply.resp3();
     x.reply.protocol((flags & CommandCodec.RESP3) != 0);
     commands.run(each);

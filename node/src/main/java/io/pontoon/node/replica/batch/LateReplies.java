@@ -105,7 +105,7 @@ public final class LateReplies {
       if (said == EXPECTED) {
         blocked.expect(loop, now);
       } else if (said == LOST) {
-        blocked.drop(loop);
+        blocked.drop(loop, now);
       } else {
         blocked.hold(loop, said != HERE, now);
       }

@@ -321,6 +321,15 @@ public final class Sessions {
     }
   }
 
+  /** Delays every expiry by so many ms of log time. */
+  public void postpone(long millis) {
+    sessions.values().forEach(session -> session.usedAt += millis);
+    for (int left = kept.size(); left > 0; left--) {
+      Kept first = kept.remove();
+      kept.add(new Kept(first.session, first.recorded, first.since + millis));
+    }
+  }
+
   /** Forgets sessions that have expired or exceed the bound, as of the log's time. */
   public void expire(long stamp) {
     release(stamp);

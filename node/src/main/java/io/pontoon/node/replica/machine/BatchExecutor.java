@@ -328,6 +328,10 @@ final class BatchExecutor {
     seq = reader.seq();
     awaited = batchOrigin != null;
     asLeader = awaited;
+    // A read that was moved into the log precedes the entry's writes, and so must not pass a
+    // reservation.
+    strong = !inSession && batchOrigin != null && batchOrigin.strong();
+    applied = entry - 1;
     if (inSession && sessions.isGivenUp(session, seq)) {
       refuse(reader.commands().count());
     } else {

@@ -9,6 +9,7 @@ import io.pontoon.node.command.Watches;
 import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
@@ -37,6 +38,9 @@ final class KeyspaceState {
   /** The log's time, in ms. */
   long stamp;
 
+  /** See {@link LogPayload.Reader#stableWaits}. */
+  private boolean stableWaits;
+
   private KeyspaceSnapshot.@Nullable Loader loader;
 
   KeyspaceState(Keyspace keyspace, Sessions sessions, boolean slotsAtFirst) {
@@ -47,6 +51,41 @@ final class KeyspaceState {
     this.slots = new SlotStateMachine(keyspace, slotsAtFirst);
     this.mailboxes = slots.mailboxes();
     keyspace.memory().sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
+  }
+
+  /**
+   * Takes over the time and the version flags of an entry; returns the ms since the previous one.
+   */
+  long beginEntry(LogPayload.Reader entry) {
+    long elapsed = Math.max(0, entry.stamp() - stamp);
+    stamp += elapsed;
+    stableWaits = entry.stableWaits();
+    settings.extendedCommands(entry.extendedCommands());
+    watches.stable(stableWaits);
+    blocked.stable(stableWaits);
+    if (stableWaits) {
+      transactions.locks().resetIfIdle();
+    }
+    return elapsed;
+  }
+
+  /**
+   * Advances to the time of a group from which keys have arrived. No router was silent meanwhile.
+   */
+  void leapTo(long later) {
+    if (later > stamp) {
+      postpone(stableWaits ? later - stamp : 0);
+      stamp = later;
+    }
+  }
+
+  /** Keeps what routers may still ask for longer, by log time in which they could not ask. */
+  void postpone(long millis) {
+    if (millis > 0) {
+      sessions.postpone(millis);
+      blocked.postpone(millis);
+      transactions.postpone(millis);
+    }
   }
 
   long usedBytes() {
@@ -85,8 +124,12 @@ final class KeyspaceState {
    * @param replies whether late replies are included that may differ between replicas
    */
   private List<byte[]> parts(boolean replies) {
+    return parts(slots.table().write(), replies);
+  }
+
+  private List<byte[]> parts(byte[] ownership, boolean replies) {
     return KeyspaceSnapshot.parts(
-        slots.table().write(),
+        ownership,
         watches.write(),
         blocked.write(replies),
         transactions.isEmpty() ? new byte[0] : transactions.write(),
@@ -99,10 +142,10 @@ final class KeyspaceState {
         keyspace.databases().write());
   }
 
-  /** A digest of everything but the keys. */
+  /** A digest of everything but the keys and slots. */
   Digest bookkeepingDigest() {
     DigestChain chain = new DigestChain();
-    parts(false).forEach(chain::add);
+    parts(new byte[0], false).forEach(chain::add);
     sessions.digest(chain);
     return chain.digest();
   }

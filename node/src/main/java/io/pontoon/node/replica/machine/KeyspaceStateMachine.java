@@ -29,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 
 /** A data group's state machine: applies each section of a log entry, and proposes upkeep. */
 public final class KeyspaceStateMachine implements StateMachine {
@@ -88,12 +87,12 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   /** A digest of the slots' state; for tests. */
   public int slotsDigest() {
-    CRC32C crc = new CRC32C();
-    crc.update(slots.table().write());
-    return (int) crc.getValue();
+    return slots.table().digest();
   }
 
-  /** A digest of all but the keys: sessions, locks, and who watches and waits; for tests. */
+  /**
+   * A digest of all but the keys and slots: sessions, locks, and who watches and waits; for tests.
+   */
   public Digest bookkeepingDigest() {
     return state.bookkeepingDigest();
   }
@@ -122,8 +121,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   public boolean apply(long index, byte[] payload, BatchOrigin[] origins) {
     reader.reset(payload);
     executor.beginEntry(index, payload.length);
-    state.stamp = Math.max(state.stamp, reader.stamp());
-    state.settings.extendedCommands(reader.extendedCommands());
+    long elapsed = state.beginEntry(reader);
     transactions.at(index);
     transactions.recentChanges().entry(index);
     boolean asksDigest = false;
@@ -150,6 +148,7 @@ public final class KeyspaceStateMachine implements StateMachine {
             state.settings.change(
                 MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
         case LogPayload.SIZES -> change(SizeLimits.read(reader.content()));
+        case LogPayload.OUTAGE -> state.postpone(elapsed - reader.content().getLong());
         case LogPayload.ALLOWANCE -> state.allow(Allowance.read(reader.content()));
         case LogPayload.TRANSACTION ->
             executor.endTransaction(reader.content(), mix(reader.seed() + section));
@@ -192,13 +191,13 @@ public final class KeyspaceStateMachine implements StateMachine {
       state.watches.keysLeft(inSlot);
       blocked.keysLeft(inSlot, state.stamp);
     }
-    state.stamp = Math.max(state.stamp, slots.apply(change, state.stamp));
+    state.leapTo(slots.apply(change, state.stamp));
     transactions.allKeysChanged();
     slotChanged.accept(change);
   }
 
   private void change(RuleStep step, long seed) {
-    state.stamp = slots.rules().apply(step, !transactions.locks().isIdle(), state.stamp, seed);
+    state.leapTo(slots.rules().apply(step, !transactions.locks().isIdle(), state.stamp, seed));
     if (step instanceof RuleStep.Freeze freeze && slots.rules().isFrozenFor(freeze.number())) {
       Predicate<byte[]> moves = key -> keyspace.rules().slot(key) != freeze.next().slot(key);
       state.watches.keysLeft(moves);
@@ -312,6 +311,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public long usedBytes() {
     return state.usedBytes();
+  }
+
+  @Override
+  public long transientBytes(long now) {
+    return keyspace.views().heldBytes() + slots.transitBytes(now);
   }
 
   @Override

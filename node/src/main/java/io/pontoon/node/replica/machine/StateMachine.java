@@ -67,6 +67,14 @@ public interface StateMachine {
   /** Memory that the state uses, as accounted. */
   long usedBytes();
 
+  /**
+   * The part of {@link #usedBytes} that duplicates data for a while: copies for a snapshot, and
+   * slots that another group may count too. {@code now} is the log's time.
+   */
+  default long transientBytes(long now) {
+    return 0;
+  }
+
   /** The heap that clients make the state take besides its keys; see {@link Allowance}. Cheap. */
   default long heapBytes() {
     return 0;

@@ -6,6 +6,8 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,6 +24,7 @@ final class KeptOutcomes {
   private final RouterLoop loop;
   private final LateCommands late;
   private final ArrayDeque<Cancelled> kept = new ArrayDeque<>();
+  private final Set<Long> cancelling = new HashSet<>();
 
   KeptOutcomes(RouterLoop loop, LateCommands late) {
     this.loop = loop;
@@ -30,7 +33,13 @@ final class KeptOutcomes {
 
   /** Cancels a wait, and retries until the group has applied that. */
   void cancel(int group, long id) {
+    cancelling.add(id);
     new Cancelled(group, id).send();
+  }
+
+  /** Whether the group has yet to confirm that this wait is cancelled. */
+  boolean isCancelling(long id) {
+    return cancelling.contains(id);
   }
 
   private final class Cancelled implements ReplySink, LateCommands.Receiver {
@@ -43,13 +52,16 @@ final class KeptOutcomes {
     }
 
     void send() {
-      if (!late.isRemoved(group) && !late.askOutcome(group, id, this)) {
+      if (late.isRemoved(group)) {
+        cancelling.remove(id);
+      } else if (!late.askOutcome(group, id, this)) {
         loop.later(RETRY_NANOS, this::send);
       }
     }
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
+      cancelling.remove(id);
       Outcome outcome = Outcome.of(from, offset, length);
       if (outcome == null || length > REPLY_BYTES_MAX) {
         late.mayForget(group, id);

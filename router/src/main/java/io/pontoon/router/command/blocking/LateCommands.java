@@ -33,6 +33,7 @@ import java.util.TreeSet;
  */
 public final class LateCommands implements LateReplies {
   private static final long ASK_NANOS = 20_000_000_000L;
+  private static final long ORPHAN_NANOS = 2_000_000_000L;
   private static final long RETRY_NANOS = 50_000_000;
   private static final int EXTRA_DEADLINES = 2;
 
@@ -60,6 +61,9 @@ public final class LateCommands implements LateReplies {
     private long askedBy;
 
     private long askedAt;
+
+    /** Whether it has sent a reply that no command expects, and may still keep it. */
+    private boolean mayKeepOrphan;
   }
 
   private final RouterLoop loop;
@@ -202,6 +206,8 @@ public final class LateCommands implements LateReplies {
     // One that is not expected may be so soon: the batch that says it waits was lost on its way.
     if (receiver != null && receiver.onLate(from, offset, length)) {
       mayForget(group, id);
+    } else if (receiver == null && !keptOutcomes.isCancelling(id)) {
+      of(group).mayKeepOrphan = true;
     }
   }
 
@@ -317,14 +323,20 @@ public final class LateCommands implements LateReplies {
     for (Map.Entry<Integer, Group> each : groups.entrySet()) {
       Group group = each.getValue();
       long connection = cluster.connectionToLeader(each.getKey());
-      if (connection != 0 && (connection != group.askedBy || now - group.askedAt > ASK_NANOS)) {
+      long interval = group.mayKeepOrphan ? ORPHAN_NANOS : ASK_NANOS;
+      group.mayKeepOrphan &= !isRemoved(each.getKey());
+      if (connection != 0 && (connection != group.askedBy || now - group.askedAt > interval)) {
         ask(each.getKey(), group, connection, now);
       }
     }
     groups
         .values()
         .removeIf(
-            group -> group.waiting.isEmpty() && group.ended.isEmpty() && group.asked.isEmpty());
+            group ->
+                !group.mayKeepOrphan
+                    && group.waiting.isEmpty()
+                    && group.ended.isEmpty()
+                    && group.asked.isEmpty());
   }
 
   /**
@@ -341,7 +353,7 @@ public final class LateCommands implements LateReplies {
 
   private void ask(int number, Group group, long connection, long now) {
     GroupLink link = loop.clusterClient().link(number);
-    if (link == null || group.waiting.isEmpty()) {
+    if (link == null || (group.waiting.isEmpty() && !group.mayKeepOrphan)) {
       return;
     }
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + group.waiting.size())).putLong(self);
@@ -352,6 +364,7 @@ public final class LateCommands implements LateReplies {
     if (add(link, late, false, args, new Told(number, group))) {
       group.askedBy = connection;
       group.askedAt = now;
+      group.mayKeepOrphan = false;
     }
   }
 
@@ -375,9 +388,10 @@ public final class LateCommands implements LateReplies {
         int size = (int) ReplyScan.number(from, at);
         int content = ReplyScan.afterLine(from, at);
         long id = ByteBuffer.wrap(from).getLong(content);
-        onLate(number, id, from, content + Long.BYTES, size - Long.BYTES);
-        if (isOrphan(id, from, content + Long.BYTES)) {
+        if (isOrphan(id)) {
           mayForget(number, id);
+        } else {
+          onLate(number, id, from, content + Long.BYTES, size - Long.BYTES);
         }
         at = content + size + 2;
       }
@@ -387,9 +401,12 @@ public final class LateCommands implements LateReplies {
      * Whether it is the reply of a blocking command that waited for a lock, and whose id was lost
      * with its session: no batch is left that could bring the id.
      */
-    private boolean isOrphan(long id, byte[] reply, int offset) {
+    private boolean isOrphan(long id) {
       GroupLink link = loop.clusterClient().link(number);
-      return Blocked.is(reply, offset) && !expected.containsKey(id) && link != null && link.idle();
+      return !expected.containsKey(id)
+          && !keptOutcomes.isCancelling(id)
+          && link != null
+          && link.idle();
     }
 
     @Override

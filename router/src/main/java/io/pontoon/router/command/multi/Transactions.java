@@ -10,6 +10,7 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -209,7 +210,9 @@ public final class Transactions {
         KeySplit.byGroup(watched.keys().subList(0, before), table);
     SortedMap<Integer, List<byte[]>> added =
         KeySplit.byGroup(watched.keys().subList(before, watched.keys().size()), table);
-    if (added.size() > 1 || !known.isEmpty() && !known.keySet().equals(added.keySet())) {
+    if (added.size() > 1
+        || !known.isEmpty() && !known.keySet().containsAll(added.keySet())
+        || known.size() > 1) {
       transaction.watchesSeveral();
     }
     PendingReply reply = request.reply();
@@ -226,7 +229,12 @@ public final class Transactions {
           writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
           routing.runInstead(request.part(watch, args, parts.nextPart()));
         });
-    parts.gather(replies -> reply.onReply(OK, 0, OK.length), reply::onError);
+    parts.gather(
+        replies -> reply.onReply(OK, 0, OK.length),
+        failure -> {
+          transaction.watchFailed(watched);
+          reply.onError(failure);
+        });
   }
 
   /** {@code before}: how many keys the watch has already; -1 to leave that out. */
@@ -318,6 +326,14 @@ public final class Transactions {
 
   private void start(Request request, long number) {
     Transaction transaction = request.client().transaction();
+    if (transaction.isWatchFailed()) {
+      // A group that applies the failed WATCH late would miss the changes before that.
+      end(request.client());
+      RespWriter nil = new RespWriter(8).protocol(request.session().resp3());
+      nil.nilArray();
+      request.answer(nil.toBytes());
+      return;
+    }
     boolean collects = collects(transaction);
     Request whole =
         collects ? request.part(request.spec(), request.args(), new Results(request)) : request;

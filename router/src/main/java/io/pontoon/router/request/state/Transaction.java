@@ -15,7 +15,9 @@ import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** One client's transaction: the keys that it watches, and the commands queued since MULTI. */
 public final class Transaction {
@@ -65,6 +67,12 @@ public final class Transaction {
   private Watch watch;
 
   private boolean watchOfSeveral;
+
+  /** The watched keys as a set; empty without a watch. */
+  private final Set<ByteBuffer> watchedKeys = new HashSet<>(0);
+
+  /** Whether a WATCH has failed since the watch began. */
+  private boolean watchFailed;
 
   /** Of its EXEC, when the client numbers its writes; else 0. */
   private long number;
@@ -267,13 +275,26 @@ public final class Transaction {
       watch = new Watch(id, new ArrayList<>());
     }
     for (int i = 0; i < args.count(); i++) {
-      watch.keys.add(args.bytes(i));
+      // A key that is watched again keeps its first watch, which may have seen a change.
+      byte[] key = args.bytes(i);
+      if (watchedKeys.add(ByteBuffer.wrap(key))) {
+        watch.keys.add(key);
+      }
     }
   }
 
   /** The watched keys are in several groups, or were. */
   public void watchesSeveral() {
     watchOfSeveral = true;
+  }
+
+  /** A WATCH of this watch has failed. Its keys may be watched only later, or never. */
+  public void watchFailed(Watch failed) {
+    watchFailed |= watch != null && watch.id == failed.id;
+  }
+
+  public boolean isWatchFailed() {
+    return watchFailed;
   }
 
   public boolean isWatchOfSeveral() {
@@ -312,6 +333,8 @@ public final class Transaction {
   /** Forgets the watched keys. */
   public void unwatch() {
     watchOfSeveral = false;
+    watchFailed = false;
+    watchedKeys.clear();
     watch = null;
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -131,6 +132,13 @@ final class Plan {
   }
 
   private final TreeMap<Integer, Group> groups = new TreeMap<>();
+
+  /** The Unix time of the first trial, ms. */
+  private long instant = Conditions.NOW;
+
+  /** Null while each group keeps its own time. */
+  private LongSupplier instantAgeMax;
+
   private final Map<ByteBuffer, Key> keys = new LinkedHashMap<>();
   private final EventOrder eventOrder = new EventOrder();
   private final Set<ByteBuffer> earlierKeys = new LinkedHashSet<>();
@@ -281,8 +289,14 @@ final class Plan {
     return all.size() > EARLIER_KEYS_MAX ? null : all;
   }
 
+  /** Makes the time of the first trial count in all groups; see {@link Conditions#atInstant}. */
+  void shareInstant(LongSupplier ageMax) {
+    instantAgeMax = ageMax;
+  }
+
   /** Notes the time of a trial. The first one in a group counts for all that follow. */
   void tried(int id, long time, long unixAhead) {
+    instant = instant == Conditions.NOW ? time + unixAhead : instant;
     Group group = group(id);
     if (group.time == Conditions.NOW) {
       group.time = time;
@@ -351,7 +365,10 @@ final class Plan {
    */
   CommandList encode(int id, List<Call> some, boolean checked, CompoundCommand compound) {
     Group group = group(id);
-    Conditions conditions = new Conditions(group.time, group.unixAhead, some.size());
+    Conditions conditions =
+        group.time == Conditions.NOW && instant != Conditions.NOW && instantAgeMax != null
+            ? Conditions.atInstant(instant, instantAgeMax.getAsLong(), some.size())
+            : new Conditions(group.time, group.unixAhead, some.size());
     for (Call call : some) {
       long unchecked = call.expected == Conditions.RETURNED ? call.expected : Conditions.ANY_REPLY;
       conditions.add(call.seed, checked ? call.expected : unchecked);

@@ -46,6 +46,14 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** A procedure may hold keys for so many times the deadline. */
   private static final int DEADLINES_LOCKED_MAX = 12;
 
+  /**
+   * By so much the groups' clocks and the delays of trials may differ and still show one instant.
+   */
+  private static final long CLOCK_SLACK_MILLIS = 50;
+
+  /** A long plan locks its declared keys ahead of their use, unless it has more than these. */
+  private static final int DECLARED_LOCKS_MAX = 1024;
+
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
 
   private final PlannedBatch history;
@@ -138,7 +146,24 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       Arrays.stream(groups()).forEach(round::enlist);
     }
     locks.keySet().forEach(round::enlist);
-    lock(Order.ASCENDING, this::firstLocks, () -> run(0));
+    lock(
+        Order.ASCENDING,
+        this::firstLocks,
+        () -> {
+          shareInstant();
+          run(0);
+        });
+  }
+
+  /**
+   * Commands must not run at a time before their keys were locked, when others could still read.
+   */
+  private void shareInstant() {
+    if (routes.map().version() >= ClusterVersion.SHARED_INSTANT) {
+      long lockedSince = context.loop.now();
+      long slack = round.holdsKeys() ? 0 : CLOCK_SLACK_MILLIS;
+      plan.shareInstant(() -> (context.loop.now() - lockedSince) / 1_000_000 + slack);
+    }
   }
 
   private void lock(Order order, IntFunction<PartRequest> parts, Runnable then) {
@@ -185,6 +210,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** Renews the locks, and has the groups execute the calls so far if they fill a chunk. */
   void sendChunk(Runnable then) {
     boolean isFull = plan.isChunkFull() && mayStream();
+    Map<Integer, List<byte[]>> declared = isFull && !hasChunks ? declaredKeys() : Map.of();
+    declared.keySet().forEach(round::enlist);
     if (isFull) {
       hasChunks = true;
       plan.groups().stream().filter(group -> !plan.calls(group).isEmpty()).forEach(round::enlist);
@@ -193,14 +220,28 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         Order.NO_WAIT,
         group ->
             isFull && !plan.calls(group).isEmpty()
-                ? part(group, IN_PLACE, planned(group), List.of())
-                : renewal(group),
+                ? part(group, IN_PLACE, planned(group), declared.getOrDefault(group, List.of()))
+                : part(
+                    group,
+                    PartHeader.HOLDS,
+                    new CommandList(),
+                    declared.getOrDefault(group, List.of())),
         () -> {
           if (isFull) {
             plan.chunkExecuted();
           }
           then.run();
         });
+  }
+
+  /** The first chunk locks them, so that none expires before the procedure comes to it. */
+  private Map<Integer, List<byte[]>> declaredKeys() {
+    if (history.locksAll()
+        || first.keys().size() > DECLARED_LOCKS_MAX
+        || routes.map().version() < ClusterVersion.SHARED_INSTANT) {
+      return Map.of();
+    }
+    return KeySplit.byGroup(first.keys().keySet().stream().map(ByteBuffer::array).toList(), routes);
   }
 
   private PartRequest renewal(int group) {

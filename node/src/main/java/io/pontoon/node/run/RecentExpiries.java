@@ -1,0 +1,51 @@
+package io.pontoon.node.run;
+
+import io.pontoon.common.command.KeyHashes;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The keys that this replica has lately removed, or removed fields of, because they had expired. A
+ * script over several groups runs at the time of its first call, and must begin again if a key that
+ * existed then is gone. It errs only towards "expired". Not replicated; owned by the group's lane.
+ */
+@NullMarked
+public final class RecentExpiries {
+  private static final int CAPACITY = 1024;
+
+  private final CRC32C crc = new CRC32C();
+  private int[] hashes = {};
+  private long[] deadlines = {};
+  private int next;
+  private long latest = Long.MIN_VALUE;
+
+  /** The latest deadline of those that no longer have room here. */
+  private long forgotten = Long.MIN_VALUE;
+
+  /** {@code deadline}: the last millisecond in which the key or field may have existed. */
+  public void add(byte[] key, int offset, int length, long deadline) {
+    if (hashes.length == 0) {
+      hashes = new int[CAPACITY];
+      deadlines = new long[CAPACITY];
+    }
+    forgotten = Math.max(forgotten, deadlines[next]);
+    hashes[next] = KeyHashes.access(crc, key, offset, length, false);
+    deadlines[next] = deadline;
+    latest = Math.max(latest, deadline);
+    next = (next + 1) % CAPACITY;
+  }
+
+  public boolean hasAnySince(long time) {
+    return latest >= time;
+  }
+
+  public boolean mayHaveExpiredSince(byte[] key, int offset, int length, long time) {
+    int hash = KeyHashes.access(crc, key, offset, length, false);
+    for (int i = 0; i < hashes.length; i++) {
+      if (hashes[i] == hash && deadlines[i] >= time) {
+        return true;
+      }
+    }
+    return forgotten >= time;
+  }
+}

@@ -1,0 +1,53 @@
+package io.pontoon.router.transaction;
+
+import io.pontoon.common.protocol.BackupRequest;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.ClusterClient;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Pauses slot migrations for a transaction that they keep aborting. One that needs many slots, or
+ * waits long for its locks, could otherwise meet a new move in every attempt. Owned by one loop.
+ */
+@NullMarked
+final class MigrationPauses {
+  /**
+   * A transaction asks when it has tried for this long; the leaders' pause lasts four times that.
+   */
+  private static final long PATIENCE_NANOS = 500_000_000;
+
+  /** What one batch of transactions has met. */
+  static final class Aborts {
+    private long firstEpoch = -1;
+  }
+
+  private final TransactionLoop loop;
+  private boolean hasAsked;
+  private long askedAt;
+
+  MigrationPauses(TransactionLoop loop) {
+    this.loop = loop;
+  }
+
+  /** A move has aborted an attempt. One slot that cannot arrive is no reason to stop the others. */
+  void aborted(Aborts aborts, long deadline) {
+    ClusterClient cluster = loop.clusterClient();
+    long now = loop.now();
+    long epoch = cluster.table().slotsEpoch();
+    aborts.firstEpoch = aborts.firstEpoch < 0 ? epoch : aborts.firstEpoch;
+    if (epoch == aborts.firstEpoch
+        || now - (deadline - cluster.deadline()) < PATIENCE_NANOS
+        || (hasAsked && now - askedAt < PATIENCE_NANOS)
+        || cluster.table().map().version() < ClusterVersion.BACKUP_PREPARATION) {
+      return;
+    }
+    hasAsked = true;
+    askedAt = now;
+    for (int group : cluster.table().groups()) {
+      int leader = cluster.link(group) == null ? 0 : cluster.leader(group);
+      cluster
+          .admin()
+          .askForBackup(leader, group, 0, 0, BackupRequest.Kind.PAUSE_MOVES, 0, reply -> {});
+    }
+  }
+}

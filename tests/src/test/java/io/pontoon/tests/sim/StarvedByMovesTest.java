@@ -1,0 +1,55 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Slot moves do not keep a transaction from its keys until its deadline. */
+@Tag("integration")
+final class StarvedByMovesTest extends Scenario {
+  /** Each attempt arrives after another of its slots has left. */
+  @Test
+  void aTransactionThatMovesKeepAbortingIsServed() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    List<String> keys = Stream.generate(() -> key(1)).limit(80).toList();
+    ask(router(1), "DEL " + key(1) + "; DEL " + key(2), ":0");
+    judge();
+    delay(router(1), leader(1), 300 * MILLI);
+    Supplier<String> reply =
+        ask(router(1), "MSET " + String.join(" v ", keys) + " v " + key(2) + " v", "+OK");
+    for (int i = 0; reply.get() == null; i++) {
+      move(keys.get(i));
+      pass(100 * MILLI);
+      if (i % 2 == 0) {
+        delay(router(1), leader(1), 300 * MILLI);
+      }
+    }
+    judge();
+  }
+
+  /** The lock of all keys stays in the source for as long as the other group is delayed. */
+  @Test
+  void aSlotThatWaitsForALockOfAllKeysIsNotClosedAfterwards() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    String key = key(1);
+    ask(router(1), "DEL " + key + "; DEL " + key(2), ":0");
+    judge();
+    delay(router(1), leader(2), SECOND);
+    ask(router(1), "SWAPDB 5 6", "+OK");
+    pass(SECOND / 10);
+    move(key);
+    pass(SECOND / 2);
+
+    KeyspaceStateMachine source =
+        (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
+    assertFalse(source.transactions().isAnySlotLeaving(), "transactions on the slot are refused");
+    judge();
+    await("the move", () -> groupOf(key) == 2);
+  }
+}

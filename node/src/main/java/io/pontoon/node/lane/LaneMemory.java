@@ -1,11 +1,15 @@
 package io.pontoon.node.lane;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.EvictionBoard;
 import io.pontoon.node.lane.capacity.EvictionDemand;
+import io.pontoon.node.lane.capacity.GroupSizes;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.KeyRanks;
@@ -15,8 +19,13 @@ import io.pontoon.node.replica.machine.KeyRanks;
  * {@link EvictionBoard} and evict their share, or writes that need memory are refused.
  */
 final class LaneMemory {
-  /** The part of the bound that copies for snapshots may take above it. */
-  private static final double HELD_MAX = 1 / 4.0;
+  /** With the copies for snapshots and migrations, data may take this multiple of its bound. */
+  private static final double WITH_COPIES_MAX = 1.25;
+
+  /**
+   * Below this multiple of {@code memory.max} the copies decide nothing, and are not looked for.
+   */
+  private static final double NEARLY_FULL = 0.8;
 
   /** In so many ticks all leaders have sampled their keys once. */
   private static final int SAMPLING_TICKS = 6;
@@ -32,11 +41,14 @@ final class LaneMemory {
   private final MemoryLimit limit;
   private final EvictionBoard board;
   private final LaneReplicas replicas;
-  private final LaneSnapshots snapshots;
+
   private ClusterMap placed;
   private long now;
   private long wallMillis;
   private int nextSampled;
+
+  /** What this lane has last told the limit that it uses. */
+  private long reported;
 
   /** The map that the bound was last taken from; null as long as nothing is set. */
   private ClusterMap followed;
@@ -44,14 +56,13 @@ final class LaneMemory {
   private Eviction eviction = Eviction.NONE;
   private boolean full;
 
-  /** Whether copies for snapshots take too much, which no eviction frees. */
+  /** Whether copies take too much, which no eviction frees. */
   private boolean hopeless;
 
-  LaneMemory(MemoryLimit limit, LaneReplicas replicas, LaneSnapshots snapshots) {
+  LaneMemory(MemoryLimit limit, LaneReplicas replicas) {
     this.limit = limit;
     this.board = limit.board();
     this.replicas = replicas;
-    this.snapshots = snapshots;
   }
 
   void mapChanged(ClusterMap map) {
@@ -62,7 +73,9 @@ final class LaneMemory {
     boolean same =
         followed == null
             ? map.settings().revision() == 0
-            : map.settings().equals(followed.settings()) && map.hasSamePlaces(followed);
+            : map.settings().equals(followed.settings())
+                && map.version() == followed.version()
+                && map.hasSamePlaces(followed);
     if (!same) {
       followed = map;
       limit.configure(map);
@@ -77,7 +90,7 @@ final class LaneMemory {
       sample();
     }
     measure();
-    board.plan((long) Math.ceil(eviction.part() * limit.usedBytes()), eviction.samples(), now);
+    board.plan((long) Math.ceil(eviction.part() * limit.settledBytes()), eviction.samples(), now);
   }
 
   private void sample() {
@@ -92,15 +105,39 @@ final class LaneMemory {
   }
 
   private void measure() {
-    limit.uses(replicas.usedBytes(), snapshots.heldBytes(), this);
+    long used = replicas.usedBytes();
+    boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);
+    limit.uses(isTight ? useWithoutCopies(used) : new MemoryLimit.Use(used, used, 0), this);
+    reported = used;
     boolean evicts = limit.policy().evicts();
     double excess = evicts ? limit.excess() : 0;
     eviction = excess > 0 ? limit.eviction(excess) : Eviction.NONE;
     // Reported below the bound too: another lane may be the first to see the node exceed it.
     limit.canEvict(evicts && limit.max() > 0 && canEvict(), this);
-    full = evicts ? excess > 0 && !limit.canEvict() : limit.isOver(0);
+    full = evicts ? excess > 0 && !limit.canEvict() : limit.excess() > 0;
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
-    hopeless = evicts && limit.isOver(HELD_MAX) && !eviction.isBehind();
+    hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !eviction.isBehind();
+  }
+
+  private MemoryLimit.Use useWithoutCopies(long used) {
+    long settled = 0;
+    long shared = 0;
+    for (int i = 0; i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      long bytes = replica.settledBytes();
+      settled += bytes;
+      shared +=
+          limit.isShared() ? limit.sizes().measured(replica.group(), bytes, replica.leads()) : 0;
+    }
+    return new MemoryLimit.Use(used, settled, shared);
+  }
+
+  /** Tells the neighbors the sizes of the groups that this node leads, on one of its lanes. */
+  void announce(PeerLinks links, ByteBufAllocator allocator) {
+    GroupSizes.Announcement sizes = limit.announcement(now);
+    if (sizes != null) {
+      links.sendAll(() -> Frame.of(allocator, Frame.GROUP_SIZES, sizes));
+    }
   }
 
   private boolean canEvict() {

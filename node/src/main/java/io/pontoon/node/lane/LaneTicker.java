@@ -75,7 +75,7 @@ final class LaneTicker {
     this.handover = new LeaderHandover(parts, replicas);
     this.catchUps = new CatchUps(replicas, snapshots::received);
     this.stalledNanos = stalledNanos;
-    this.memory = new LaneMemory(parts.memory(), replicas, snapshots);
+    this.memory = new LaneMemory(parts.memory(), replicas);
     this.runsHeartbeat = parts.heartbeat().usesLinks(parts.links());
   }
 
@@ -92,6 +92,9 @@ final class LaneTicker {
     parts.heartbeat().leases().laneTicked(this, now);
     checksums.tick(now);
     memory.tick(now, wallMillis);
+    if (runsHeartbeat) {
+      memory.announce(parts.links(), parts.allocator());
+    }
     snapshots.tick(now);
     pollPeers();
     measureFitness();

@@ -2,12 +2,13 @@ package io.pontoon.node.migration;
 
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * One slot on its way out, as the source's leader drives it: all keys are sent while the slot is in
@@ -18,17 +19,27 @@ import java.util.Set;
  */
 public final class SlotCopy implements KeyChangeListener {
   private static final int PIECE_BYTES = 128 << 10;
-  private static final int LONG_BYTES = 4 << 20;
-  private static final int LONG_VALUES_MAX = 1_000;
   private static final int NAMES = 256;
 
-  /** So few keys may be left to be sent while nobody can write. */
-  private static final int FEW = 32;
+  /** The slot is frozen when at most this much is left to be sent. */
+  private static final int FROZEN_BYTES_MAX = PIECE_BYTES;
 
   /**
-   * A slot that is written faster than it is copied is frozen after so many pieces all the same.
+   * What a record is taken to cost besides its name and value; it bounds the number of keys left.
    */
-  private static final int PIECES_BEHIND_MAX = 64;
+  private static final int RECORD_BYTES = 64;
+
+  /** Writes may get this far ahead of half the copy's pace before they are throttled. */
+  private static final int DEBT_MAX = 4 * PIECE_BYTES;
+
+  /**
+   * If throttling does not help, as when one command rewrites a large value, the slot is frozen
+   * after writes have caused this many more copies of it.
+   */
+  private static final int COPIES_MAX = 3;
+
+  /** Writes are not throttled for a destination that has been silent for this long. */
+  private static final long PROGRESS_NANOS = 500_000_000;
 
   private static final long AGAIN_NANOS = 300_000_000;
 
@@ -61,8 +72,13 @@ public final class SlotCopy implements KeyChangeListener {
   /** Names of entries that the destination does not have as they are. */
   private final LinkedHashSet<ByteBuffer> todo = new LinkedHashSet<>();
 
-  /** Names of long values that this attempt has begun to send. */
-  private final Set<ByteBuffer> begunLong = new LinkedHashSet<>();
+  /** Names that the first pass over the slot has found and not sent yet. */
+  private final ArrayDeque<ByteBuffer> scanned = new ArrayDeque<>();
+
+  /** The long values that this attempt has begun to send, by name. */
+  private final Map<ByteBuffer, LongValueCopy> longValues = new HashMap<>();
+
+  private final boolean sendsRanges;
 
   /**
    * The subscriptions that are still to be sent ahead of the last piece; null before the keys are.
@@ -74,9 +90,15 @@ public final class SlotCopy implements KeyChangeListener {
   private int number;
   private long cursor;
   private boolean allNamed;
-  private int behind;
-  private byte[] longKey;
-  private int longAt;
+
+  /** The bytes that writes have added to the backlog since the first pass. */
+  private long rewritten;
+
+  /** The same, less half of what was sent meanwhile. */
+  private long debt;
+
+  private long progressAt;
+
   private SlotChange.Piece pending;
   private boolean sent;
   private long actedAt;
@@ -86,8 +108,12 @@ public final class SlotCopy implements KeyChangeListener {
   private long bytes;
   private long entriesSent;
 
-  /** {@code attempt}: greater than any before it, of other leaders too. */
-  public SlotCopy(SlotMove move, SlotStateMachine slots, long attempt) {
+  /**
+   * @param attempt greater than any before it, of other leaders too
+   * @param sendsRanges whether the destination understands changed ranges of long values
+   */
+  public SlotCopy(SlotMove move, SlotStateMachine slots, long attempt, boolean sendsRanges) {
+    this.sendsRanges = sendsRanges;
     this.move = move;
     this.slots = slots;
     this.attempt = attempt;
@@ -113,6 +139,7 @@ public final class SlotCopy implements KeyChangeListener {
       return new Step.Arrived(move, bytes);
     }
     if (pending == null && mayGoOn()) {
+      progressAt = now;
       long before = bytes;
       pending = piece(stamp);
       patience = Math.min(bytes - before, PIECE_BYTES) * AGAIN_NANOS_PER_BYTE;
@@ -139,39 +166,48 @@ public final class SlotCopy implements KeyChangeListener {
   private boolean mayGoOn() {
     return number == 0
         || isFrozen()
-        || !allNamed
-        || longKey != null
-        || todo.size() > FEW && behind < PIECES_BEHIND_MAX
-        || hasUnsentLongValue();
+        || !isScanned()
+        || hasLargeBacklog() && rewritten < COPIES_MAX * (slotBytes() + DEBT_MAX);
   }
 
-  /** Such a value would keep the slot frozen for seconds. */
-  private boolean hasUnsentLongValue() {
-    if (begunLong.size() >= LONG_VALUES_MAX) {
-      return false; // new ones may come for ever
-    }
-    for (ByteBuffer key : todo) {
+  private boolean isScanned() {
+    return allNamed && scanned.isEmpty();
+  }
+
+  private long slotBytes() {
+    return slots.keyspace().memory().slotBytes(move.slot());
+  }
+
+  /** Whether sending the rest would keep the slot frozen for longer than a few round trips. */
+  private boolean hasLargeBacklog() {
+    long backlog = 0;
+    for (Iterator<ByteBuffer> each = todo.iterator();
+        each.hasNext() && backlog <= FROZEN_BYTES_MAX; ) {
+      ByteBuffer key = each.next();
       long entry = SlotKeyCodec.find(slots.keyspace(), key.array());
-      if (entry != Keyspace.ABSENT
-          && slots.keyspace().valueLength(entry) > LONG_BYTES
-          && !begunLong.contains(key)) {
-        return true;
-      }
+      int length = entry == Keyspace.ABSENT ? 0 : slots.keyspace().valueLength(entry);
+      LongValueCopy begun = longValues.get(key);
+      backlog += RECORD_BYTES + key.limit() + (begun == null ? length : begun.backlog(length));
     }
-    return false;
+    return backlog > FROZEN_BYTES_MAX;
+  }
+
+  /** Whether the copy makes progress, and would still never catch up unless writes slow down. */
+  public boolean isOutrun(long now) {
+    return debt > DEBT_MAX && pending != null && !isFrozen() && now - progressAt < PROGRESS_NANOS;
   }
 
   private SlotChange.Piece piece(long stamp) {
-    while (keys.length() < PIECE_BYTES && (longKey != null || name())) {
-      if (longKey != null) {
-        goOn();
-      } else {
-        next();
+    while (keys.length() < PIECE_BYTES) {
+      ByteBuffer key = nextName();
+      if (key == null) {
+        break;
       }
+      add(key);
     }
-    behind += allNamed && longKey == null ? 1 : 0;
+    debt = Math.max(0, debt - keys.length() / 2);
     bytes += keys.length();
-    boolean last = isFrozen() && allNamed && todo.isEmpty() && longKey == null && number > 0;
+    boolean last = isFrozen() && isScanned() && todo.isEmpty() && number > 0;
     byte[] mailboxes = new byte[0];
     if (last) {
       if (subscriptions == null) {
@@ -188,9 +224,9 @@ public final class SlotCopy implements KeyChangeListener {
         move.slot(), move.from(), move.id(), attempt, number, last, stamp, mailboxes, keys.take());
   }
 
-  /** Sees to it that there is a name to go on with; false when all have been sent. */
-  private boolean name() {
-    while (todo.isEmpty() && !allNamed) {
+  /** The first pass comes before all changed entries, so that it ends however fast they change. */
+  private ByteBuffer nextName() {
+    while (scanned.isEmpty() && !allNamed) {
       Keyspace keyspace = slots.keyspace();
       cursor =
           keyspace
@@ -199,54 +235,65 @@ public final class SlotCopy implements KeyChangeListener {
                   move.slot(),
                   cursor,
                   NAMES,
-                  entry -> todo.add(ByteBuffer.wrap(SlotKeyCodec.name(keyspace, entry))));
+                  entry -> scanned.add(ByteBuffer.wrap(SlotKeyCodec.name(keyspace, entry))));
       allNamed = cursor == 0;
     }
-    return !todo.isEmpty();
+    return !scanned.isEmpty() ? scanned.remove() : todo.isEmpty() ? null : todo.getFirst();
   }
 
-  private void next() {
-    Iterator<ByteBuffer> first = todo.iterator();
-    byte[] key = first.next().array();
-    first.remove();
-    entriesSent++;
+  /** Adds an entry to the piece, or the next part of a long one, which then goes to the back. */
+  private void add(ByteBuffer key) {
+    todo.remove(key);
     Keyspace keyspace = slots.keyspace();
-    long entry = SlotKeyCodec.find(keyspace, key);
+    long entry = SlotKeyCodec.find(keyspace, key.array());
+    LongValueCopy begun = longValues.get(key);
+    entriesSent += begun == null ? 1 : 0;
     if (entry == Keyspace.ABSENT) {
-      keys.gone(key);
-      return;
-    }
-    int count = keys.set(keyspace, entry, key, PIECE_BYTES);
-    if (count < keyspace.valueLength(entry)) {
-      longKey = key;
-      longAt = count;
-      begunLong.add(ByteBuffer.wrap(key));
-    }
-  }
-
-  private void goOn() {
-    Keyspace keyspace = slots.keyspace();
-    long entry = SlotKeyCodec.find(keyspace, longKey);
-    if (entry == Keyspace.ABSENT) {
-      keys.gone(longKey);
-      longKey = null;
-      return;
-    }
-    longAt += keys.more(keyspace, entry, longKey, longAt, PIECE_BYTES);
-    if (longAt == keyspace.valueLength(entry)) {
-      longKey = null;
+      keys.gone(key.array());
+    } else if (begun == null) {
+      int count = keys.set(keyspace, entry, key.array(), PIECE_BYTES);
+      if (count < keyspace.valueLength(entry)) {
+        longValues.put(key, new LongValueCopy(count));
+        todo.add(key);
+      }
+    } else if (!begun.addTo(keys, PIECE_BYTES, keyspace, entry, key.array())) {
+      todo.add(key);
     }
   }
 
   @Override
   public void changed(int slot, long entry) {
-    if (slot != move.slot()) {
-      return;
+    if (slot == move.slot()) {
+      ByteBuffer key = ByteBuffer.wrap(SlotKeyCodec.name(slots.keyspace(), entry));
+      boolean wasBegun = longValues.remove(key) != null;
+      if (todo.add(key) || wasBegun) {
+        addBacklog(RECORD_BYTES + key.limit() + (long) slots.keyspace().valueLength(entry));
+      }
     }
-    byte[] key = SlotKeyCodec.name(slots.keyspace(), entry);
-    todo.add(ByteBuffer.wrap(key));
-    if (longKey != null && Arrays.equals(longKey, key)) {
-      longKey = null; // it is sent again, from its beginning
+  }
+
+  @Override
+  public void changed(int slot, long entry, int from, int count) {
+    boolean mayBeBegun =
+        sendsRanges
+            && slot == move.slot()
+            && !longValues.isEmpty()
+            && slots.keyspace().type(entry) == ValueType.STRING;
+    ByteBuffer key =
+        mayBeBegun ? ByteBuffer.wrap(SlotKeyCodec.name(slots.keyspace(), entry)) : null;
+    LongValueCopy begun = mayBeBegun ? longValues.get(key) : null;
+    if (begun == null) {
+      changed(slot, entry);
+    } else {
+      todo.add(key);
+      addBacklog(begun.changed(from, count));
+    }
+  }
+
+  private void addBacklog(long more) {
+    if (isScanned()) {
+      rewritten += more;
+      debt += more;
     }
   }
 
@@ -267,14 +314,15 @@ public final class SlotCopy implements KeyChangeListener {
     number = 0;
     cursor = 0;
     allNamed = false;
-    behind = 0;
+    rewritten = 0;
+    debt = 0;
     entriesSent = 0;
-    longKey = null;
     pending = null;
     sent = false;
     subscriptions = null;
     todo.clear();
-    begunLong.clear();
+    scanned.clear();
+    longValues.clear();
     keys.take();
   }
 
@@ -307,7 +355,8 @@ public final class SlotCopy implements KeyChangeListener {
   /** The share of the slot's entries that this attempt has sent; 100 once the slot has arrived. */
   public int percent() {
     long entries = Math.max(1, slots.keyspace().walk().slotEntries(move.slot()));
-    return arrived ? 100 : (int) Math.min(99, 100 * entriesSent / entries);
+    long sentWhole = entriesSent - longValues.keySet().stream().filter(todo::contains).count();
+    return arrived ? 100 : Math.clamp(100 * sentWhole / entries, 0, 99);
   }
 
   /** How much was sent. */

@@ -14,6 +14,8 @@ import io.pontoon.node.store.index.ValueType;
  * SET    (1)  type 1, key, expiry + 1 (0: never), value: puts the entry, whatever it was
  * MORE   (2)  type 1, key, bytes: the next piece of the value that was put last
  * GONE   (3)  type 1, key: removes it
+ * RANGE  (4)  type 1, key, expiry + 1, length, offset, bytes: cuts the value to that length, and
+ *             overwrites a part of it. Since cluster version 8
  * </pre>
  *
  * Keys, values and numbers are varint lengths, bytes, varints. A type tells keys from pages; which
@@ -23,6 +25,7 @@ final class SlotKeyCodec {
   private static final byte SET = 1;
   private static final byte MORE = 2;
   private static final byte GONE = 3;
+  private static final byte RANGE = 4;
 
   private final ByteWriter bytes = new ByteWriter(1024);
 
@@ -78,6 +81,17 @@ final class SlotKeyCodec {
     return value(keyspace, entry, from, most);
   }
 
+  /**
+   * Adds a changed range of a long value, of which the receiver is to hold {@code length} bytes.
+   */
+  void range(Keyspace keyspace, long entry, byte[] name, int length, int from, int count) {
+    begin(RANGE, name[0], name);
+    bytes.putVarint(keyspace.expiry().dueAt(entry) + 1);
+    bytes.putVarint(length);
+    bytes.putVarint(from);
+    value(keyspace, entry, from, count);
+  }
+
   private int value(Keyspace keyspace, long entry, int from, int most) {
     int count = Math.min(keyspace.valueLength(entry) - from, most);
     bytes.putVarint(count);
@@ -98,8 +112,18 @@ final class SlotKeyCodec {
       ValueType type = ValueType.of(reader.nextByte());
       int keyLength = reader.nextLength();
       int key = reader.skip(keyLength);
-      if (kind < SET || kind > GONE || Keyspace.slotOf(rules, type, from, key, keyLength) != slot) {
+      if (kind < SET
+          || kind > RANGE
+          || Keyspace.slotOf(rules, type, from, key, keyLength) != slot) {
         throw new IllegalArgumentException("what came for slot " + slot + " is not of it");
+      }
+      if (kind == RANGE) {
+        readRange(
+            reader,
+            from,
+            into,
+            into == null ? Keyspace.ABSENT : into.findEntry(type, from, key, keyLength));
+        continue;
       }
       long expireAt = kind == SET ? reader.nextVarint() - 1 : 0;
       int count = kind == GONE ? 0 : reader.nextLength();
@@ -107,6 +131,23 @@ final class SlotKeyCodec {
       if (into != null) {
         apply(into, kind, type, from, key, keyLength, value, count, expireAt);
       }
+    }
+  }
+
+  private static void readRange(ByteReader reader, byte[] from, Keyspace into, long entry) {
+    long expireAt = reader.nextVarint() - 1;
+    long length = reader.nextVarint();
+    long offset = reader.nextVarint();
+    int count = reader.nextLength();
+    int value = reader.skip(count);
+    if (length < 0 || offset < 0 || offset > length - count) {
+      throw new IllegalArgumentException("a range outside its value");
+    }
+    if (entry != Keyspace.ABSENT && length <= into.valueLength(entry)) {
+      long changed =
+          into.writeValue(
+              into.shortenString(entry, (int) length), (int) offset, from, value, count);
+      into.expiry().setExpireAt(changed, expireAt);
     }
   }
 

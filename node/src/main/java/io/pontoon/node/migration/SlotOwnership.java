@@ -6,9 +6,11 @@ import io.pontoon.node.store.memory.SparseLongs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /**
  * Which slots a group answers for: part of its replicated state, changed only by what stands in its
@@ -50,6 +52,9 @@ public final class SlotOwnership implements OwnedSlots {
    * are turned away; and what is still on its way of an older move is not let in.
    */
   private SparseLongs since;
+
+  /** A weighted sum of {@link #since}, for {@link #digest}. */
+  private long sinceSum;
 
   private final TreeMap<Integer, Outgoing> outgoing = new TreeMap<>();
   private final TreeMap<Integer, Incoming> incoming = new TreeMap<>();
@@ -244,7 +249,12 @@ public final class SlotOwnership implements OwnedSlots {
     if (since == null) {
       since = new SparseLongs(Slots.COUNT, 0);
     }
-    since.set(slot, Math.max(since.get(slot), move));
+    setSince(slot, Math.max(since.get(slot), move));
+  }
+
+  private void setSince(int slot, long move) {
+    sinceSum += (move - since.get(slot)) * (slot + 1) * 0x9e3779b97f4a7c15L;
+    since.set(slot, move);
   }
 
   /** The source must begin again with this slot. */
@@ -264,6 +274,13 @@ public final class SlotOwnership implements OwnedSlots {
         && outgoing.isEmpty()
         && lastChange == 0
         && confirmed == null;
+  }
+
+  /** A hash of what {@link #write} writes, which is much cheaper than that; for tests. */
+  public int digest() {
+    CRC32C crc = new CRC32C();
+    crc.update(states);
+    return Objects.hash(crc.getValue(), sinceSum, lastChange, outgoing, incoming, confirmed);
   }
 
   /** All of it as bytes, for a snapshot and for the digest; empty when nothing has ever moved. */
@@ -313,6 +330,7 @@ public final class SlotOwnership implements OwnedSlots {
     incoming.clear();
     since = null;
     confirmed = null;
+    sinceSum = 0;
     ownsAll = null;
     lastChange = 0;
     Arrays.fill(states, atFirst);
@@ -328,7 +346,7 @@ public final class SlotOwnership implements OwnedSlots {
     if (in.get() != 0) {
       since = new SparseLongs(Slots.COUNT, 0);
       for (int slot = 0; slot < Slots.COUNT; slot++) {
-        since.set(slot, in.getLong());
+        setSince(slot, in.getLong());
       }
     }
     for (int left = in.getInt(); left > 0; left--) {

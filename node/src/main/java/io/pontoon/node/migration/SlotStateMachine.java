@@ -10,6 +10,8 @@ import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.EntryVisitor;
+import io.pontoon.node.store.index.HiddenSlots;
+import java.util.ArrayDeque;
 
 /**
  * The slots of one group and the keys in them: carries out what the log says of slots, and says
@@ -21,6 +23,16 @@ public final class SlotStateMachine {
 
   /** Pages of large values freed with one entry of the log: some 200 µs. */
   private static final int PAGES_AT_ONCE = 1024;
+
+  /** For this long after a slot has arrived, other nodes may still count it at its source. */
+  private static final long ARRIVAL_MILLIS = 2_000;
+
+  private record Arrival(long stamp, long bytes) {}
+
+  /** The slots that have just arrived, oldest first; not replicated. */
+  private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>(0);
+
+  private long arrivedBytes;
 
   private final Keyspace keyspace;
   private final SlotOwnership table;
@@ -86,9 +98,18 @@ public final class SlotStateMachine {
       keyspace.listen(watch == null ? survey : watch);
     } else {
       keyspace.listen(
-          (slot, entry) -> {
-            watch.changed(slot, entry);
-            survey.changed(slot, entry);
+          new EntryListener() {
+            @Override
+            public void changed(int slot, long entry) {
+              watch.changed(slot, entry);
+              survey.changed(slot, entry);
+            }
+
+            @Override
+            public void changed(int slot, long entry, int from, int count) {
+              watch.changed(slot, entry, from, count);
+              survey.changed(slot, entry);
+            }
           });
     }
   }
@@ -117,6 +138,31 @@ public final class SlotStateMachine {
       }
     }
     return -1;
+  }
+
+  /**
+   * The memory of slots that are arriving, have just arrived, or are left over. A memory limit
+   * leaves it out, or a migration would count its keys twice.
+   */
+  public long transitBytes(long now) {
+    forgetArrivals(now);
+    long bytes = arrivedBytes;
+    HiddenSlots hidden = keyspace.hidden();
+    for (int slot = hidden.isEmpty() ? -1 : hidden.next(0);
+        slot >= 0;
+        slot = hidden.next(slot + 1)) {
+      bytes += keyspace.memory().slotBytes(slot);
+    }
+    for (int slot : table.outgoing().keySet()) {
+      bytes += keyspace.memory().slotBytes(slot);
+    }
+    return bytes;
+  }
+
+  private void forgetArrivals(long now) {
+    while (!arrivals.isEmpty() && now - arrivals.element().stamp >= ARRIVAL_MILLIS) {
+      arrivedBytes -= arrivals.remove().bytes;
+    }
   }
 
   /** A command over all keys was sent back to its router, because slots are moving. */
@@ -210,6 +256,9 @@ public final class SlotStateMachine {
     if (piece.last()) {
       table.take(slot);
       mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
+      forgetArrivals(now);
+      arrivals.add(new Arrival(Math.max(now, piece.stamp()), keyspace.memory().slotBytes(slot)));
+      arrivedBytes += arrivals.getLast().bytes;
     } else {
       mailboxes.takeSubscriptions(slot, piece.mailboxes());
     }

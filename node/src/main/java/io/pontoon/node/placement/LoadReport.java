@@ -38,6 +38,9 @@ public record LoadReport(
 
   private static final int QUANTILES = 128;
 
+  /** The memory of one slot. */
+  public record SlotSize(int slot, long bytes) {}
+
   /**
    * The node's replica of a group. Quantiles are slots in ascending order, each of which ends an
    * equal part of the whole; only the node's busiest and largest groups have them.
@@ -45,6 +48,7 @@ public record LoadReport(
    * @param bytes the memory that it uses
    * @param work what it has served as the leader in the last seconds, in plain commands a second
    * @param busyMillis the processor time that it takes of its lane in a second
+   * @param largeSlots the slots that take a notable part of the node's memory; only at the leader
    */
   public record Group(
       int id,
@@ -52,10 +56,23 @@ public record LoadReport(
       long work,
       int busyMillis,
       List<Integer> workQuantiles,
-      List<Integer> sizeQuantiles) {
+      List<Integer> sizeQuantiles,
+      List<SlotSize> largeSlots) {
     public Group {
       workQuantiles = checked(workQuantiles);
       sizeQuantiles = checked(sizeQuantiles);
+      largeSlots = List.copyOf(largeSlots);
+    }
+
+    /** A replica without large slots. */
+    public Group(
+        int id,
+        long bytes,
+        long work,
+        int busyMillis,
+        List<Integer> workQuantiles,
+        List<Integer> sizeQuantiles) {
+      this(id, bytes, work, busyMillis, workQuantiles, sizeQuantiles, List.of());
     }
 
     /** An idle replica. */

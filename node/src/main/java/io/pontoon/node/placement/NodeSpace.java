@@ -32,6 +32,12 @@ final class NodeSpace {
   /** A tenth of a disk stays free for the WAL, but no more than this. */
   private static final long DISK_RESERVE_MAX = 1L << 30;
 
+  /** A node that evicts keys counts as full from this share on. */
+  private static final double FULL = 0.97;
+
+  /** The share that a node may reach while it has a migrating slot in two groups. */
+  private static final double COPY_FILL_MAX = 1.2;
+
   private static final long UNKNOWN = -1;
 
   private final ClusterLayout layout;
@@ -51,6 +57,11 @@ final class NodeSpace {
   private final Map<Long, Long> held = new TreeMap<>();
 
   private final Map<Integer, List<Integer>> sizeQuantiles = new TreeMap<>();
+
+  /** The sizes that leaders have reported, by slot, and their sum by group. */
+  private final Map<Integer, Long> largeSlots = new TreeMap<>();
+
+  private final Map<Integer, Long> inLargeSlots = new TreeMap<>();
 
   NodeSpace(ClusterLayout layout, Load load) {
     this.layout = layout;
@@ -79,6 +90,9 @@ final class NodeSpace {
       int g = layout.group(group.id());
       if (g >= 0) {
         held.put(key(g, node), group.bytes());
+        group.largeSlots().forEach(slot -> largeSlots.merge(slot.slot(), slot.bytes(), Math::max));
+        inLargeSlots.merge(
+            g, group.largeSlots().stream().mapToLong(LoadReport.SlotSize::bytes).sum(), Math::max);
         if (!group.sizeQuantiles().isEmpty()) {
           sizeQuantiles.put(g, group.sizeQuantiles());
         }
@@ -113,6 +127,20 @@ final class NodeSpace {
     return Math.max(0, sizes[g]);
   }
 
+  boolean isLarge(int slot) {
+    return largeSlots.containsKey(slot);
+  }
+
+  /**
+   * The size of one of a group's {@code owned} slots: as reported, or the average of the others.
+   */
+  long slotBytes(int g, int slot, int owned) {
+    Long large = largeSlots.get(slot);
+    return large != null
+        ? large
+        : Math.max(0, size(g) - inLargeSlots.getOrDefault(g, 0L)) / Math.max(1, owned);
+  }
+
   /** Where in its slots a large group's data lies; empty if that was not reported. */
   List<Integer> sizeQuantiles(int g) {
     return sizeQuantiles.getOrDefault(g, List.of());
@@ -138,13 +166,19 @@ final class NodeSpace {
    * with a copy is as full already; otherwise a full node could not be replaced by an equal one.
    */
   boolean fitsReplica(int g, int node) {
+    return sizes[g] != UNKNOWN
+        && fitsGroup(g, node, Math.clamp(leastFill(g), usual(node), most(node)));
+  }
+
+  /** The share of its memory that the emptiest node with a replica of the group uses. */
+  private double leastFill(int g) {
     double emptiest = Double.MAX_VALUE;
     for (int holder : layout.holders[g]) {
       if (reports[holder] != null) {
         emptiest = Math.min(emptiest, fill(holder, 0));
       }
     }
-    return sizes[g] != UNKNOWN && fitsGroup(g, node, Math.clamp(emptiest, usual(node), most(node)));
+    return emptiest;
   }
 
   /** Whether a replica that only moves to even out the counts fits on a node. */
@@ -157,9 +191,24 @@ final class NodeSpace {
     return fits(node, sizes[g], layout.groupId(g) == GroupInfo.META ? Double.MAX_VALUE : limit);
   }
 
-  /** Whether a node has room for more keys; one that evicts makes room while they arrive. */
+  /**
+   * Whether a node has room for keys of a group. It evicts keys to make room only if the group's
+   * nodes are full too, so that the data does not fit where it is either.
+   */
+  boolean fitsKeys(int g, int node, long bytes) {
+    return fits(
+        node, bytes, evicts(node) && leastFill(g) >= FULL ? EVICTING_FILL_MAX : usual(node));
+  }
+
+  /** Whether a node has room for its part of the keys that new groups take from all others. */
   boolean fitsKeys(int node, long bytes) {
-    return fits(node, bytes, evicts(node) ? EVICTING_FILL_MAX : FILL_MAX);
+    return fits(
+        node, bytes, evicts(node) && fill(node, 0) >= FULL ? EVICTING_FILL_MAX : usual(node));
+  }
+
+  /** Whether a node has room for a second copy of a slot, while that moves between its groups. */
+  boolean fitsCopy(int node, long bytes) {
+    return fits(node, bytes, COPY_FILL_MAX);
   }
 
   private boolean fits(int node, long bytes, double limit) {

@@ -68,18 +68,18 @@ final class SlotRebalancer {
         receiving[to]++;
       }
       if (from >= 0 && to >= 0) {
-        reserve(from, to);
+        reserve(move.slot(), from, to);
       }
       // One that waits for a group that cannot go on costs nothing: it must not hold up the others.
       if (from >= 0 && to >= 0 && clusterLayout.decides[from] && clusterLayout.decides[to]) {
-        count(from, to);
+        count(move.slot(), from, to);
       }
     }
   }
 
-  private void count(int from, int to) {
+  private void count(int slot, int from, int to) {
     moving++;
-    int weight = Math.clamp(slotBytes(from) / BYTES_OF_WEIGHT, 1, WEIGHT_MAX);
+    int weight = Math.clamp(slotBytes(slot, from) / BYTES_OF_WEIGHT, 1, WEIGHT_MAX);
     nodeSending[leader(from)] += weight;
     nodeReceiving[leader(to)] += weight;
   }
@@ -115,46 +115,54 @@ final class SlotRebalancer {
         for (; next[g] < ends[g] && sending[g] < most && hasRoom(nodeSending, g); next[g]++) {
           int slot = slots[next[g]];
           int to = clusterLayout.group(desired[slot]);
-          if (admit(g, to)) {
+          if (admit(slot, g, to)) {
             planBuilder.depart(slot, clusterLayout.groupId(g), desired[slot]);
             sending[g]++;
             receiving[to]++;
-            count(g, to);
+            count(slot, g, to);
           }
         }
       }
     }
   }
 
-  /** Nodes report no sizes of slots, so each counts as the average of its group. */
-  private long slotBytes(int g) {
-    return planBuilder.space.size(g) / Math.max(1, owned[g]);
+  private long slotBytes(int slot, int g) {
+    return planBuilder.space.slotBytes(g, slot, owned[g]);
   }
 
-  /** Reserves room for a slot on the nodes that gain its keys, if they all have it. */
-  private boolean admit(int from, int to) {
+  /** Reserves room for a slot on the nodes that need some, if they all have it. */
+  private boolean admit(int slot, int from, int to) {
     if (!hasRoom(nodeReceiving, to)) {
       return false;
     }
+    NodeSpace space = planBuilder.space;
+    long bytes = slotBytes(slot, from);
     for (int node : clusterLayout.holders[to]) {
-      if (clusterLayout.isAlive(node) && !clusterLayout.holds(from, node)) {
-        if (planBuilder.space.isAwaited(node)) {
+      if (clusterLayout.isAlive(node) && needsRoom(slot, from, node)) {
+        if (space.isAwaited(node)) {
           return false;
         }
-        if (!planBuilder.space.fitsKeys(node, slotBytes(from))) {
-          planBuilder.blockSlot(to, node, slotBytes(from));
+        if (!(clusterLayout.holds(from, node)
+            ? space.fitsCopy(node, bytes)
+            : space.fitsKeys(from, node, bytes))) {
+          planBuilder.blockSlot(to, node, bytes);
           return false;
         }
       }
     }
-    reserve(from, to);
+    reserve(slot, from, to);
     return true;
   }
 
-  private void reserve(int from, int to) {
+  /** A node of both groups gains no keys, but has them twice until the slot has arrived. */
+  private boolean needsRoom(int slot, int from, int node) {
+    return !clusterLayout.holds(from, node) || planBuilder.space.isLarge(slot);
+  }
+
+  private void reserve(int slot, int from, int to) {
     for (int node : clusterLayout.holders[to]) {
-      if (!clusterLayout.holds(from, node)) {
-        planBuilder.space.add(node, slotBytes(from));
+      if (needsRoom(slot, from, node)) {
+        planBuilder.space.add(node, slotBytes(slot, from));
       }
     }
   }

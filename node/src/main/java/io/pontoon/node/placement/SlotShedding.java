@@ -102,7 +102,9 @@ final class SlotShedding {
         !layout.groups.get(g).isLeaving() && isWorthwhile(node, layout.holders[g][0], piece);
     for (int holder : layout.holders[g]) {
       accepts =
-          accepts && (layout.holds(piece.g, holder) || plan.space.fitsKeys(holder, bytes(piece)));
+          accepts
+              && (layout.holds(piece.g, holder)
+                  || plan.space.fitsKeys(piece.g, holder, bytes(piece)));
     }
     return accepts;
   }

@@ -252,6 +252,12 @@ public final class Replica {
     return machine;
   }
 
+  /** The state's memory without what only a snapshot or a slot migration needs. */
+  public long settledBytes() {
+    return Math.max(
+        0, machine.usedBytes() - machine.transientBytes(now == 0 ? machine.stamp() : stampNow()));
+  }
+
   /**
    * Sets the time of this duty cycle, before any other call in it; {@code wallMillis}: the
    * cluster's.

@@ -26,6 +26,9 @@ final class LaneLoad {
   /** The number of the busiest groups, and of the largest, whose slots are described. */
   private static final int DESCRIBED = 4;
 
+  /** A slot is reported by itself if no more than this many of its size fit the node. */
+  private static final int LARGE_SLOTS_MAX = 256;
+
   private record Measured(Replica replica, SlotStateMachine slots) {
     long work() {
       return slots.traffic().servedPerSecond();
@@ -34,6 +37,7 @@ final class LaneLoad {
 
   private final Lane lane;
   private final long largeBytes;
+  private final long largeSlotBytes;
   private final AtomicBoolean asked = new AtomicBoolean();
   private volatile Map<Integer, LoadReport.Group> latest = Map.of();
   private volatile long executed;
@@ -41,8 +45,13 @@ final class LaneLoad {
   private long measuredAt;
   private long threadNanos;
 
-  /** {@code largeBytes}: the size from which a group may be split. */
-  LaneLoad(Lane lane, long largeBytes) {
+  /**
+   * @param largeBytes the size from which a group may be split
+   * @param memoryMax the node's limit; 0 for none
+   */
+  LaneLoad(Lane lane, long largeBytes, long memoryMax) {
+    this.largeSlotBytes =
+        memoryMax == 0 ? Long.MAX_VALUE : Math.ceilDiv(memoryMax, LARGE_SLOTS_MAX);
     this.lane = lane;
     this.largeBytes = largeBytes;
   }
@@ -90,7 +99,7 @@ final class LaneLoad {
 
   private Map<Integer, LoadReport.Group> describe(List<Measured> all, double busy, Pins pins) {
     executed = all.stream().mapToLong(each -> each.slots.traffic().executedPerSecond()).sum();
-    all.removeIf(each -> each.work() == 0 && !isLarge(each));
+    all.removeIf(each -> each.work() == 0 && !isLarge(each) && !mayHaveLargeSlots(each));
     all.sort(Comparator.comparingLong(Measured::work).reversed());
     Map<Integer, LoadReport.Group> groups = new TreeMap<>();
     int large = 0;
@@ -103,7 +112,8 @@ final class LaneLoad {
               each.work(),
               (int) Math.round(1000 * busy * share),
               groups.size() < DESCRIBED ? workQuantiles(each.slots.traffic(), pins) : List.of(),
-              isLarge(each) && large++ < DESCRIBED ? sizeQuantiles(each.slots, pins) : List.of());
+              isLarge(each) && large++ < DESCRIBED ? sizeQuantiles(each.slots, pins) : List.of(),
+              mayHaveLargeSlots(each) ? largeSlots(each.slots) : List.of());
       groups.put(group.id(), group);
     }
     return groups;
@@ -114,6 +124,25 @@ final class LaneLoad {
     return each.replica.leads()
         && each.replica.machine().usedBytes() > largeBytes
         && each.slots.isAtRest();
+  }
+
+  private boolean mayHaveLargeSlots(Measured each) {
+    return each.replica.leads() && each.replica.machine().usedBytes() >= largeSlotBytes;
+  }
+
+  private List<LoadReport.SlotSize> largeSlots(SlotStateMachine slots) {
+    List<LoadReport.SlotSize> large = new ArrayList<>();
+    slots
+        .keyspace()
+        .memory()
+        .forEachLargeSlot(
+            largeSlotBytes,
+            slot -> {
+              if (slots.table().holds(slot)) {
+                large.add(new LoadReport.SlotSize(slot, slots.keyspace().memory().slotBytes(slot)));
+              }
+            });
+    return large;
   }
 
   private static List<Integer> workQuantiles(SlotTraffic traffic, Pins pins) {

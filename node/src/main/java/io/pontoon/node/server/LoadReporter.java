@@ -42,7 +42,7 @@ final class LoadReporter implements Supplier<LoadReport> {
     long fit = memoryMax == 0 ? byHeap : Math.min(byHeap, memoryMax / MEMORY_OF_REPLICA);
     replicasMax = Math.clamp(fit, REPLICAS_MIN, REPLICAS_MAX);
     long largeBytes = config.get(PlacementConfig.GROUP_BYTES_MAX);
-    loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes)).toList();
+    loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes, memoryMax)).toList();
   }
 
   /** Exports the lanes' measurements, which the controller's polls refresh. */

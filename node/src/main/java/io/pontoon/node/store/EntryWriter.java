@@ -11,6 +11,7 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.SizeClasses;
+import io.pontoon.node.store.memory.SparseLongs;
 import java.util.function.Supplier;
 
 /**
@@ -55,6 +56,9 @@ public final class EntryWriter {
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic = new Traffic();
+
+  /** The capacity of each slot's cells, those of pages included. */
+  private final SparseLongs slotBytes = new SparseLongs(Slots.COUNT, 0);
 
   EntryWriter(CellArena arena, KeyIndex index, KeyUse use, Supplier<PrefixRules> rules) {
     this.rules = rules;
@@ -148,7 +152,7 @@ public final class EntryWriter {
     int used = use.first();
     if (before == Keyspace.ABSENT) {
       traffic.grow(valueLength);
-      entry = arena.allocate(size);
+      entry = allocate(slot, size);
     } else {
       traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
@@ -158,7 +162,7 @@ public final class EntryWriter {
       if (arena.capacity(before) != CellArena.capacityFor(size)
           || arena.hasOffer()
           || needed(before, slot, hash)) {
-        entry = arena.allocate(size);
+        entry = allocate(slot, size);
         index.replace(slot, hash, before, entry);
         dispose(before, slot, hash);
       }
@@ -216,7 +220,9 @@ public final class EntryWriter {
               size > SizeClasses.MAX ? size + size / 8 : size,
               Cell.expireAt(cell));
     } else if (size > arena.capacity(entry)) {
+      count(slot, -arena.capacity(entry));
       arena.stretch(entry, size + size / 8);
+      count(slot, arena.capacity(entry));
     }
     cell = arena.address(grown);
     Cell.valueLength(cell, newLength);
@@ -242,7 +248,7 @@ public final class EntryWriter {
     locate(entry);
     int slot = placedSlot;
     long hash = placedHash;
-    leaving(entry, slot, hash);
+    leaving(entry, slot, hash, newLength, length - newLength);
     if (needed(entry, slot, hash)) {
       long size = Cell.size(keyLength, newLength, Cell.expiring(cell));
       return copy(entry, slot, hash, newLength, size, Cell.expireAt(cell));
@@ -281,7 +287,7 @@ public final class EntryWriter {
     if (Cell.wide(cell) != Cell.needsWide(keyLength, length)
         || arena.capacity(entry) != CellArena.capacityFor(size)
         || needed(entry, slot, hash)) {
-      spliced = arena.allocate(size);
+      spliced = allocate(slot, size);
       to = arena.address(spliced);
       int access = Cell.access(cell);
       Cell.begin(to, Cell.type(cell), keyLength, length, Cell.expireAt(cell), access, epoch);
@@ -395,7 +401,11 @@ public final class EntryWriter {
     } else if (journal != null) {
       journal.changing(arena.address(entry), hash, from, count);
     }
-    tell(slot, entry);
+    if (count == ALL) {
+      tell(slot, entry);
+    } else if (listener != null) {
+      listener.changed(slot % Slots.COUNT, entry, from, count);
+    }
   }
 
   private void tell(int slot, long entry) {
@@ -421,7 +431,22 @@ public final class EntryWriter {
     return snapshot != null && snapshot.needs(entry, slot, hash);
   }
 
+  SparseLongs slotBytes() {
+    return slotBytes;
+  }
+
+  private void count(int slot, long bytes) {
+    slotBytes.add(slot % Slots.COUNT, bytes);
+  }
+
+  private long allocate(int slot, long size) {
+    long entry = arena.allocate(size);
+    count(slot, arena.capacity(entry));
+    return entry;
+  }
+
   private void dispose(long entry, int slot, long hash) {
+    count(slot, -arena.capacity(entry));
     if (keyEntry == entry) {
       keyEntry = Keyspace.ABSENT;
     }
@@ -466,7 +491,7 @@ public final class EntryWriter {
    * left undefined.
    */
   private long copy(long entry, int slot, long hash, int valueLength, long size, long expireAt) {
-    long made = arena.allocate(size);
+    long made = allocate(slot, size);
     long from = arena.address(entry);
     long to = arena.address(made);
     Cell.begin(

@@ -500,6 +500,12 @@ public final class Keyspace implements AutoCloseable {
     return writer.growString(entry, newLength);
   }
 
+  /** Shortens a string; returns its handle, which may be a new one. */
+  public long shortenString(long entry, int newLength) {
+    checkWithin(cell(entry), 0, newLength);
+    return writer.shortenString(entry, newLength);
+  }
+
   /**
    * Overwrites bytes of a string value within its length; returns the entry's handle, which may be
    * a new one.

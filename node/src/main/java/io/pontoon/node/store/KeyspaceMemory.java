@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.NullMarked;
 /** Measures the memory of a keyspace, and frees what it no longer needs. */
 @NullMarked
 public final class KeyspaceMemory {
+  /** About what an entry takes in its bucket table. */
+  private static final int INDEX_BYTES = 12;
+
   private final Keyspace keyspace;
   private LongPredicate spared = id -> false;
 
@@ -37,6 +41,19 @@ public final class KeyspaceMemory {
             ? keyspace.writer().pages().bytes(keyspace, entry, samples)
             : 0;
     return Cell.leastCapacity(keyspace.cell(entry)) + pages;
+  }
+
+  /**
+   * The bytes of a slot's keys and values, with an estimate for their share of the index. Cheap.
+   */
+  public long slotBytes(int slot) {
+    return keyspace.writer().slotBytes().get(slot)
+        + (long) INDEX_BYTES * keyspace.walk().slotEntries(slot);
+  }
+
+  /** Visits the slots whose keys and values take at least so many bytes. */
+  public void forEachLargeSlot(long bytes, IntConsumer visitor) {
+    keyspace.writer().slotBytes().forEachAtLeast(bytes, visitor);
   }
 
   /** A rough size of a value with all its pages, found without looking at them. */

@@ -96,6 +96,11 @@ public final class Views {
     }
   }
 
+  /** The memory of the keyspace that only the snapshot under way needs. */
+  public long heldBytes() {
+    return snapshot == null ? 0 : snapshot.heldBytes();
+  }
+
   /** Whether neither a snapshot nor a digest is under way. */
   boolean isIdle() {
     return snapshot == null && digestWalk == null;

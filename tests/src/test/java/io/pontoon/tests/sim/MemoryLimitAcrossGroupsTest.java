@@ -1,10 +1,14 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.meta.MapChange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** At {@code maxmemory}, commands over several groups are refused exactly if Redis refuses them. */
 @Tag("integration")
@@ -42,5 +46,29 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     refused("LMOVE " + here[3] + " " + there[3] + " LEFT LEFT");
     refused("MULTI; RENAME " + here[0] + " " + there[0] + "; SET " + here[2] + " v; EXEC");
     check("GET " + here[0], "$v");
+  }
+
+  /** One slot holds all data, which takes four fifths of the limit. */
+  @ParameterizedTest
+  @ValueSource(strings = {"allkeys-lru", "noeviction"})
+  void aLargeSlotMovesAndANodeJoinsWithoutEvictionOrRefusal(String policy) {
+    start(1, 4, config -> config);
+    String tag = "{" + key(1) + "}";
+    for (int i = 0; i < 200; i++) {
+      check("SET " + tag + i + " " + "x".repeat(8_000), "+OK");
+    }
+    long used = world.watch().replicasOf(1).getFirst().machine().usedBytes();
+    check("CONFIG SET maxmemory " + 3 * used * 5 / 4 + " maxmemory-policy " + policy, "+OK");
+    SimNode added = world.joins();
+    await("a fourth member", () -> added.core() != null && added.core().isMember());
+    world.nemesis().request(new MapChange.Move(2, leader(1).id(), added.id()));
+    move(tag);
+    for (int i = 0; i < 40; i++) {
+      check("SET " + tag + "small " + i, "+OK");
+      pass(100 * MILLI);
+    }
+
+    assertEquals(2, groupOf(tag));
+    check("DBSIZE", ":201");
   }
 }

@@ -16,8 +16,8 @@ final class SlotVariants {
           Variant.of(
                   "the last piece of a slot leaves before it is frozen",
                   NODE + "migration/SlotCopy.java",
-                  "boolean last = isFrozen() && allNamed",
-                  "boolean last = allNamed",
+                  "boolean last = isFrozen() && isScanned()",
+                  "boolean last = isScanned()",
                   20,
                   SEEN)
               .and("        || isFrozen()\n", "        || allNamed\n")
@@ -25,8 +25,8 @@ final class SlotVariants {
           Variant.of(
                   "what is written while a slot is copied is not sent again",
                   NODE + "migration/SlotCopy.java",
-                  "    todo.add(ByteBuffer.wrap(key));\n    if (longKey",
-                  "    if (longKey",
+                  "if (todo.add(key) || wasBegun) {",
+                  "if (wasBegun) {",
                   40,
                   SEEN)
               .under("slots", 8),

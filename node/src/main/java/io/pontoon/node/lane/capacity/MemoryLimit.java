@@ -8,34 +8,48 @@ import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.replica.machine.Eviction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The memory that the data of all of the node's lanes uses, against its bound. Thread-safe: each
- * lane reports its own at every tick.
+ * The memory that the data of all of the node's lanes uses, against two bounds: the node's {@code
+ * memory.max} and its share of the cluster's {@code maxmemory}. Thread-safe: each lane reports its
+ * own at every tick.
  */
 public final class MemoryLimit {
   private static final int SAMPLES_MAX = 64;
 
-  private record Terms(long max, EvictionPolicy policy, int samples) {}
+  /** {@code whole}: the cluster's {@code maxmemory}; 0 for none. */
+  private record Terms(long whole, EvictionPolicy policy, int samples) {}
+
+  /**
+   * The memory of a lane's data, in bytes.
+   *
+   * @param settled without the copies for snapshots and migrations, which eviction does not free
+   * @param shared what counts against {@code maxmemory}
+   */
+  public record Use(long all, long settled, long shared) {}
 
   /** What the node was started with. */
   private final Terms own;
 
   private final int node;
+  private final long ownMax;
+  private final GroupSizes sizes;
   private final SizeLimits sizeLimits;
   private volatile Terms terms;
   private long configuredEpoch;
   private long hostedEpoch;
   private final EvictionBoard board = new EvictionBoard();
-  private final Map<Object, Long> used = new ConcurrentHashMap<>();
-  private final Map<Object, Long> held = new ConcurrentHashMap<>();
+  private final Map<Object, Use> uses = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
   public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
     this.node = node;
-    this.own = new Terms(max, policy, samples);
+    this.ownMax = max;
+    this.sizes = new GroupSizes(node);
+    this.own = new Terms(0, policy, samples);
     this.terms = own;
     this.sizeLimits = SizeLimits.of(Runtime.getRuntime().maxMemory(), max);
   }
@@ -55,29 +69,35 @@ public final class MemoryLimit {
     }
     configuredEpoch = map.epoch();
     ClusterSettings settings = map.settings();
-    long max = share(settings.number("maxmemory"), map);
+    sizes.follow(map);
     terms =
         new Terms(
-            max == 0 || own.max > 0 && own.max < max ? own.max : max,
+            settings.number("maxmemory"),
             settings.find("maxmemory-policy").map(EvictionPolicy::of).orElse(own.policy),
             Math.min(
                 SAMPLES_MAX,
                 settings.find("maxmemory-samples").map(Integer::valueOf).orElse(own.samples)));
   }
 
-  /**
-   * {@code maxmemory} bounds all nodes together, as {@code used_memory} counts them; each has the
-   * part that it has of the replicas. Those that are only joining make no other part smaller.
-   */
-  private long share(long whole, ClusterMap map) {
-    int here = 0;
-    long all = 0;
-    for (GroupInfo group : map.groups().subList(1, map.groups().size())) {
-      here += group.replicaOn(node) == null ? 0 : 1;
-      all +=
-          group.replicas().stream().filter(each -> each.role() != GroupInfo.Role.JOINING).count();
-    }
-    return (long) Math.ceil((double) whole * here / all);
+  /** This node's share of {@code maxmemory}; 0 for none. */
+  private long share() {
+    Terms now = terms;
+    return now.whole == 0 ? 0 : sizes.share(now.whole, sum(Use::shared), now.policy.evicts());
+  }
+
+  public GroupSizes sizes() {
+    return sizes;
+  }
+
+  /** Whether {@code maxmemory} is set. */
+  public boolean isShared() {
+    return terms.whole > 0;
+  }
+
+  /** The sizes to send to the node's neighbors now; null if none are due. */
+  public GroupSizes.Announcement announcement(long now) {
+    long whole = terms.whole;
+    return whole == 0 ? null : sizes.next(whole, now);
   }
 
   /** Tells the board which groups this node hosts. */
@@ -98,7 +118,8 @@ public final class MemoryLimit {
 
   /** In bytes; 0 for none. */
   public long max() {
-    return terms.max;
+    long share = share();
+    return share == 0 || ownMax > 0 && ownMax < share ? ownMax : share;
   }
 
   /** Bytes of data above which writes are refused; 0: never, since all keys may be evicted. */
@@ -116,28 +137,25 @@ public final class MemoryLimit {
     return new Eviction(terms.policy, part, terms.samples);
   }
 
+  /** What a lane's data takes. */
+  public void uses(Use use, Object lane) {
+    uses.put(lane, use);
+  }
+
   /**
-   * What a lane's data takes.
-   *
-   * @param heldBytes of these, copies that go with the snapshot under way and not before
+   * Whether all data and copies, and so many more bytes, exceed a multiple of {@code memory.max}.
    */
-  public void uses(long laneBytes, long heldBytes, Object lane) {
-    used.put(lane, laneBytes);
-    held.put(lane, heldBytes);
+  public boolean exceeds(double multiple, long more) {
+    return ownMax > 0 && usedBytes() + more > multiple * ownMax;
   }
 
-  /** Whether the data takes more than the bound and this part of it. */
-  public boolean isOver(double part) {
-    long max = max();
-    return max > 0 && usedBytes() - max > (long) (part * max);
-  }
-
-  /** Which part of the data is too much, without copies for snapshots; 0: none. */
+  /** Which part of the data is too much for one of the bounds; 0: none. */
   public double excess() {
-    long max = max();
-    long bytes = usedBytes();
-    long tooMuch = bytes - sum(held) - max;
-    return max > 0 && tooMuch > 0 ? (double) tooMuch / bytes : 0;
+    return Math.max(excess(settledBytes(), ownMax), excess(sum(Use::shared), share()));
+  }
+
+  private static double excess(long bytes, long max) {
+    return max > 0 && bytes > max ? (double) (bytes - max) / bytes : 0;
   }
 
   /** A lane has something to evict, or not. */
@@ -151,13 +169,18 @@ public final class MemoryLimit {
   }
 
   public long usedBytes() {
-    return sum(used);
+    return sum(Use::all);
   }
 
-  private static long sum(Map<Object, Long> lanes) {
+  /** See {@link Use}. */
+  public long settledBytes() {
+    return sum(Use::settled);
+  }
+
+  private long sum(ToLongFunction<Use> part) {
     long bytes = 0;
-    for (long lane : lanes.values()) {
-      bytes += lane;
+    for (Use lane : uses.values()) {
+      bytes += part.applyAsLong(lane);
     }
     return bytes;
   }

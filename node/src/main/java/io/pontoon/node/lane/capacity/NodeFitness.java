@@ -90,7 +90,7 @@ public final class NodeFitness {
     if (max == 0 || memory.policy().evicts()) {
       return 0;
     }
-    long used = memory.usedBytes();
+    long used = memory.settledBytes();
     if (memoryMax > 0 && used > memoryMax) {
       memoryFull.set(true);
     } else if (used < RECOVERED * memoryMax) {

@@ -15,6 +15,7 @@ import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.LaneMessage;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.capacity.GroupSizes;
 import io.pontoon.node.lane.wire.CommitNotices;
 import io.pontoon.node.lane.wire.LeaderBroadcast;
 import io.pontoon.node.lane.wire.NodeMessageHandler;
@@ -113,6 +114,11 @@ final class LaneConnection implements PeerHandler {
         if (nodeMessageHandler.isListenedTo(from)) {
           int state = Frame.message(DiskSpace.Told.class, body).state();
           own.logSpace().told(Math.toIntExact(from.hello().id()), (byte) state);
+        }
+      }
+      case Frame.GROUP_SIZES -> {
+        if (nodeMessageHandler.isListenedTo(from)) {
+          own.parts().memory().sizes().told(Frame.message(GroupSizes.Announcement.class, body));
         }
       }
       case Frame.PROGRESS -> onProgress(from, body);

@@ -9,4 +9,12 @@ public interface EntryListener {
    * @param slot of its key, for a page too
    */
   void changed(int slot, long entry);
+
+  /**
+   * Like {@link #changed(int, long)}, when at most these bytes of the value, its length and its
+   * expiry time change. Bytes that a longer value gains are not included.
+   */
+  default void changed(int slot, long entry, int from, int count) {
+    changed(slot, entry);
+  }
 }

@@ -19,8 +19,9 @@ public final class ExpiryIndex {
     return least == null ? Long.MAX_VALUE : least.get(1);
   }
 
-  long heapBytes() {
-    return least == null ? 0 : least.length() * 8L;
+  /** The heap for each slot that has keys, about. */
+  long slotBytes() {
+    return least == null ? 0 : 2L * Long.BYTES;
   }
 
   void lower(int slot, long time) {

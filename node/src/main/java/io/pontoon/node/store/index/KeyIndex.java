@@ -54,6 +54,7 @@ public final class KeyIndex {
 
   private final ArrayList<long[]> directories = new ArrayList<>();
   private long directoryBytes;
+  private int usedSlots;
   private long size;
   private long expiring;
 
@@ -76,6 +77,14 @@ public final class KeyIndex {
     return slot < counts.length() ? (int) counts.get(slot) : 0;
   }
 
+  /** The first slot from this one on, pages included, that may have entries. */
+  int skipEmpty(int slot) {
+    if (slot >= counts.length()) {
+      return 2 * Slots.COUNT;
+    }
+    return counts.skipUnwritten(slot);
+  }
+
   /** All entries in their order. */
   public SlotWalk walk() {
     return walk;
@@ -85,12 +94,13 @@ public final class KeyIndex {
     return expiry;
   }
 
-  /** Bytes on the heap, about, if every slot has keys. */
+  /**
+   * Bytes on the heap, about. The estimate follows the slots that have entries, so that it stays
+   * the same when slots are spread over more groups.
+   */
   public long heapBytes() {
-    return single.length() * 8L
-        + counts.length() * 4L
+    return usedSlots * (2L * Long.BYTES + expiry.slotBytes())
         + groupCounts.length * 8L
-        + expiry.heapBytes()
         + directoryBytes;
   }
 
@@ -157,7 +167,7 @@ public final class KeyIndex {
     long at = arena.address(BucketTable.cell(table));
     BucketTable.insert(
         at, BucketTable.capacity(table), BucketTable.tag(hash, BucketTable.depth(table)), entry);
-    counts.add(slot, 1);
+    usedSlots += counts.add(slot, 1) == 1 ? 1 : 0;
     keys(slot, 1);
     expiryChanged(slot, at, Cell.NO_EXPIRY, expireAt);
   }
@@ -192,6 +202,7 @@ public final class KeyIndex {
     expiryChanged(slot, at, expireAt, Cell.NO_EXPIRY);
     keys(slot, -1);
     if (counts.add(slot, -1) == 0) {
+      usedSlots--;
       dropTables(slot);
     } else if (BucketTable.count(at) < capacity / 5 && capacity > 8) {
       setTable(slot, hash, table, BucketTable.resize(arena, table, BucketTable.count(at) * 2));
@@ -325,7 +336,6 @@ public final class KeyIndex {
   private long[] directoryFor(int slot, int depth) {
     while (slot >= directoryAt.length()) {
       directoryAt.grow(directoryAt.length() + Slots.COUNT);
-      directoryBytes += Slots.COUNT * 4L;
     }
     if (directoryAt.get(slot) < 0) {
       directoryAt.set(slot, directories.size());

@@ -30,7 +30,7 @@ public final class SlotWalk {
     while (position < end) {
       int slot = (int) (position >>> KeyIndex.HASH_BITS);
       if (index.slotSize(slot) == 0) {
-        position = (long) (slot + 1) << KeyIndex.HASH_BITS;
+        position = Math.min(end, (long) index.skipEmpty(slot + 1) << KeyIndex.HASH_BITS);
         continue;
       }
       long table = index.table(slot, position << 64 - KeyIndex.HASH_BITS);

@@ -1,6 +1,7 @@
 package io.pontoon.node.store.memory;
 
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -56,5 +57,27 @@ public final class SparseLongs {
     long sum = get(index) + more;
     set(index, sum);
     return sum;
+  }
+
+  /** Visits the indexes of the elements that were set to at least this value. */
+  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
+  public void forEachAtLeast(long value, IntConsumer visitor) {
+    for (int page = 0; page < pages.length; page++) {
+      for (int i = 0; pages[page] != blank && i <= PAGE_MASK; i++) {
+        if (pages[page][i] >= value) {
+          visitor.accept((page << PAGE_SHIFT) | i);
+        }
+      }
+    }
+  }
+
+  /** The first index from this one on whose element may have been written, or the length. */
+  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
+  public int skipUnwritten(int index) {
+    int page = index >>> PAGE_SHIFT;
+    while (page < pages.length && pages[page] == blank) {
+      page++;
+    }
+    return Math.max(index, page << PAGE_SHIFT);
   }
 }

@@ -37,11 +37,14 @@ final class AutoShards {
 
   /** The option is set again and again, because a request is lost while there is no controller. */
   static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
-    if (!settings.faults().contains(FaultKind.AUTO_SHARDS)) {
-      return drawn;
-    }
     List<Fault> faults = new ArrayList<>(drawn);
-    for (long at = SECOND; at < safetyNanos; at *= 2) {
+    if (settings.faults().contains(FaultKind.MAXMEMORY)) {
+      faults.removeIf(fault -> fault.kind() == FaultKind.MAXMEMORY);
+      faults.add(new Fault(FaultKind.MAXMEMORY, SECOND, safetyNanos - SECOND, 0));
+    }
+    for (long at = SECOND;
+        settings.faults().contains(FaultKind.AUTO_SHARDS) && at < safetyNanos;
+        at *= 2) {
       faults.add(new Fault(FaultKind.AUTO_SHARDS, at, 0, at));
     }
     faults.sort(Comparator.comparingLong(Fault::at));

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.check.ExpiringKey;
 import io.pontoon.tests.sim.base.Fault;
@@ -138,6 +139,7 @@ public final class Nemesis {
       case HAND_OVER -> handOver(chance);
       case MOVE -> move(chance);
       case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS -> members.strike(fault, chance);
+      case MAXMEMORY -> {} // it lasts for the whole world, see TightMemory
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> {
         SimNode node = target(chance);
@@ -380,6 +382,19 @@ public final class Nemesis {
   /** All slots to come where they are to be would take long: they stay where they are. */
   public void calm() {
     request(new MapChange.Rebalance(false));
+    removeRetired();
+  }
+
+  /**
+   * A request to join can be executed after its node was removed and stopped: it is removed again.
+   */
+  private void removeRetired() {
+    for (SimNode node : world.machines()) {
+      if (node.isRetired() && world.watch().map().node(node.id()) != null) {
+        request(new MapChange.Intended(node.id(), NodeInfo.State.LEAVING));
+        request(new MapChange.Removed(node.id()));
+      }
+    }
   }
 
   private void zoneLoss(Fault fault, SimRandom chance) {

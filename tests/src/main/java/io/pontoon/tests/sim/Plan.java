@@ -105,7 +105,25 @@ public record Plan(
     RouterConfig router = RouterConfig.defaults().with(RouterConfig.CLUSTER_NODES, nodes);
     int deadline = (int) chance.magnitude(200, 5_000);
     boolean faultless = settings.faults().isEmpty() && settings.pipelines() != ConnectionOrder.NONE;
-    return faultless ? router : router.with(RouterConfig.DEADLINE, deadline);
+    return faultless || isPlacementOnly(settings.faults())
+        ? router
+        : router.with(RouterConfig.DEADLINE, deadline);
+  }
+
+  private static boolean isPlacementOnly(Set<FaultKind> kinds) {
+    return kinds.contains(FaultKind.MAXMEMORY) && FaultKind.placement().containsAll(kinds);
+  }
+
+  public boolean has(FaultKind kind) {
+    return faults.stream().anyMatch(fault -> fault.kind() == kind);
+  }
+
+  /** Whether nothing happens but placement near {@code maxmemory}, which no client may notice. */
+  public boolean isPlacementOnly() {
+    return has(FaultKind.MAXMEMORY)
+        && faults.stream().allMatch(fault -> FaultKind.placement().contains(fault.kind()))
+        && routerConfig.get(RouterConfig.DEADLINE)
+            >= RouterConfig.defaults().get(RouterConfig.DEADLINE);
   }
 
   /** Whether no command may fail: there are no faults, and routers have the default deadline. */

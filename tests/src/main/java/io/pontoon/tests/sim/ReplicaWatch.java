@@ -112,6 +112,7 @@ final class ReplicaWatch {
       Entry entry = replica.entry(index);
       history = GroupTruth.extend(history, entry);
       truth.stands(node, entry, history);
+      world.watch().appended(replica, entry);
       add(entry, history);
     }
   }

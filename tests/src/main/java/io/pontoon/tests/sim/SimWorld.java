@@ -189,7 +189,7 @@ public final class SimWorld {
   }
 
   /** It is being put away: what ends is not started again. */
-  boolean isOver() {
+  public boolean isOver() {
     return over;
   }
 

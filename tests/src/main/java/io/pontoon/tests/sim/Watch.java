@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.raft.Entry;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.check.Operation;
@@ -26,8 +27,25 @@ public final class Watch {
   /** When a replica worked that had been removed from its group, and had not heard of it. */
   private final TreeSet<Long> removedWorked = new TreeSet<>();
 
+  /** Sees the batches of commands in the logs of the data groups. */
+  public interface CommandsListener {
+    void appended(int group, byte[] payload);
+  }
+
+  private CommandsListener commandsListener = (group, payload) -> {};
+
   Watch(SimWorld world) {
     this.world = world;
+  }
+
+  public void onCommands(CommandsListener listener) {
+    commandsListener = listener;
+  }
+
+  void appended(Replica replica, Entry entry) {
+    if (entry.kind() == Entry.Kind.COMMANDS && replica.machine() instanceof KeyspaceStateMachine) {
+      commandsListener.appended(replica.group(), entry.payload());
+    }
   }
 
   void removedWorked() {

@@ -40,7 +40,7 @@ public enum Spread {
         "keys are not in '" + word + "'; there are none, one-slot, all-groups, scripts");
   }
 
-  private String word() {
+  public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

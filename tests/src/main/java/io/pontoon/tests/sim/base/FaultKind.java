@@ -100,15 +100,34 @@ public enum FaultKind {
    * The controller adds, splits and merges groups and balances load by itself, at thresholds that a
    * small world reaches. It moves thousands of slots, so it is asked for by name.
    */
-  AUTO_SHARDS;
+  AUTO_SHARDS,
+  /** A few slots hold most of the data, and {@code maxmemory} is only a quarter above it. */
+  MAXMEMORY;
+
+  /** What placement and operators do to a healthy cluster. */
+  public static Set<FaultKind> placement() {
+    return EnumSet.of(
+        SNAPSHOT, HAND_OVER, MOVE, SLOTS, GROUPS, JOIN, LEAVE, AUTO_SHARDS, MAXMEMORY);
+  }
 
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    return EnumSet.complementOf(EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS));
+    return EnumSet.complementOf(EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY));
   }
 
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the text that {@link #parse} turns into these kinds. */
+  public static String words(Set<FaultKind> kinds) {
+    boolean all = kinds.containsAll(borne());
+    Stream<String> named =
+        kinds.stream().filter(kind -> !all || !borne().contains(kind)).map(FaultKind::word);
+    return kinds.isEmpty()
+        ? "none"
+        : Stream.concat(all ? Stream.of("all") : Stream.empty(), named)
+            .collect(Collectors.joining(","));
   }
 
   /**

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -28,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,7 +42,8 @@ import picocli.CommandLine.ParameterException;
     name = "simulate",
     description =
         "Run simulated clusters, each in one thread, with random faults from a seed, and check"
-            + " Pontoon's guarantees.",
+            + " Pontoon's guarantees. Each seed draws its own faults, cluster and clients, unless"
+            + " an option for one of these is given; then the others have their defaults.",
     mixinStandardHelpOptions = true)
 public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SHRINKING_RUNS = 300;
@@ -47,6 +51,21 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SCALE_NODES_MIN = 6;
   private static final int SCALE_NODES_MAX = 1_000;
   private static final long PROGRESS_MILLIS = 2_000;
+
+  /** The options that describe a world. Without any of them each seed draws its own. */
+  private static final List<String> WORLD_OPTIONS =
+      List.of(
+          "--faults",
+          "--nodes",
+          "--routers",
+          "--clients",
+          "--groups",
+          "--levels",
+          "--clients-of-nodes",
+          "--several-keys",
+          "--workers",
+          "--pipelines",
+          "--pipeline-order");
 
   @Option(
       names = "--seeds",
@@ -128,7 +147,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
 
   @Option(
       names = "--keep-going",
-      description = "run all seeds and print every failure; do not shrink, and write no trace")
+      description =
+          "run all seeds, print every failure and count each kind; do not shrink, and write no"
+              + " trace")
   private boolean keepGoing;
 
   @Option(names = "--no-shrink", description = "write a failed run's trace with all its faults")
@@ -167,7 +188,8 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private long commands;
   private long struck;
   private long undecided;
-  private long failures;
+  private final Map<String, Integer> failuresByKind = new TreeMap<>();
+  private LongFunction<Settings> settingsOf;
 
   @Override
   public Integer call() throws Exception {
@@ -175,21 +197,26 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     if (scale != null) {
       return runScale();
     }
-    Settings settings = settings();
+    Settings given = settings();
+    boolean mixed =
+        WORLD_OPTIONS.stream().noneMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    settingsOf = each -> mixed ? MixedSettings.draw(each, given.safetyNanos()) : given;
     quiet();
     long first = seed != null ? seed : clock.wallMillis() * 1_000;
     out.printf(
-        "%d worlds from seed %d: %d nodes, %d routers, %d clients, %d groups%n",
-        seeds, first, nodes, routers, clients, groups);
+        "%d worlds from seed %d: %s%n",
+        seeds, first, mixed ? "each with its own options" : MixedSettings.arguments(given));
     long began = clock.monotonicNanos();
-    Simulation.Outcome failed = runAll(first, settings, began);
+    Simulation.Outcome failed = runAll(first, began);
     progress(began);
     if (failed == null) {
+      int failures = failuresByKind.values().stream().mapToInt(count -> count).sum();
       out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
+      failuresByKind.forEach((kind, count) -> out.printf("%6d %s%n", count, kind));
       out.flush();
       return failures == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
-    tell(failed, settings);
+    tell(failed, settingsOf.apply(failed.seed()));
     return CommandLine.ExitCode.SOFTWARE;
   }
 
@@ -265,7 +292,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   }
 
   /** Returns the first world that failed; null when none did. */
-  private Simulation.Outcome runAll(long first, Settings settings, long began)
+  private Simulation.Outcome runAll(long first, long began)
       throws InterruptedException, ExecutionException {
     int parallel = threads > 0 ? threads : Runtime.getRuntime().availableProcessors();
     ExecutorService pool = Executors.newFixedThreadPool(parallel);
@@ -274,7 +301,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       long next = first;
       long last = first + seeds;
       for (int i = 0; i < parallel && next < last; i++) {
-        submit(worlds, next++, settings);
+        submit(worlds, next++);
       }
       long told = began;
       while (done < seeds) {
@@ -289,7 +316,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
             }
           }
           if (next < last) {
-            submit(worlds, next++, settings);
+            submit(worlds, next++);
           }
         }
         if (clock.monotonicNanos() - told > PROGRESS_MILLIS * 1_000_000) {
@@ -303,9 +330,8 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     }
   }
 
-  private static void submit(
-      CompletionService<Simulation.Outcome> worlds, long seed, Settings settings) {
-    worlds.submit(() -> Simulation.run(seed, settings));
+  private void submit(CompletionService<Simulation.Outcome> worlds, long each) {
+    worlds.submit(() -> Simulation.run(each, settingsOf.apply(each)));
   }
 
   private void count(Simulation.Outcome outcome) {
@@ -332,7 +358,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   }
 
   private void report(Simulation.Outcome failed) {
-    failures++;
+    failuresByKind.merge(failed.cause().kind(), 1, Integer::sum);
     out.println("seed " + failed.seed() + " failed: " + failed.cause().getMessage());
     if (failed.cause().kind().equals("broken")) {
       Arrays.stream(failed.cause().getCause().getStackTrace())
@@ -365,20 +391,10 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private String again(long failed) {
     return String.format(
         Locale.ROOT,
-        "pontoon simulate --seeds 1 --seed %d --minutes %s --faults %s --nodes %d --routers %d"
-            + " --clients %d --groups %d --workers %d --several-keys %s%s",
+        "pontoon simulate --seeds 1 --seed %d --minutes %s %s",
         failed,
         minutes,
-        faults,
-        nodes,
-        routers,
-        clients,
-        groups,
-        workers,
-        severalKeys,
-        (levels ? " --levels" : "")
-            + (clientsOfNodes ? " --clients-of-nodes" : "")
-            + (order() == ConnectionOrder.NONE ? "" : " --pipeline-order " + order().word()));
+        MixedSettings.arguments(settingsOf.apply(failed)));
   }
 
   private Path write(Simulation.Outcome failed, List<Fault> minimal, Simulation.Outcome shown)

@@ -139,7 +139,8 @@ final class PipelineWork {
         transaction -> world.disruptions().overlap(transaction.invoked(), transaction.returned());
     Set<FaultKind> kinds =
         world.plan().faults().stream().map(Fault::kind).collect(Collectors.toSet());
-    boolean groupsStay = !kinds.contains(FaultKind.GROUPS);
+    boolean groupsStay =
+        !kinds.contains(FaultKind.GROUPS) && !kinds.contains(FaultKind.AUTO_SHARDS);
     UnaryOperator<String> partitionOf;
     if (groupsStay && world.plan().groups() == 2) {
       partitionOf = key -> "the only group";

@@ -5,6 +5,7 @@ import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.together.Pipelines;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,9 @@ public final class WorldClients {
 
   /** Null in worlds without clients that send pipelines. */
   private final @Nullable PipelineWork pipelines;
+
+  /** Null in worlds without {@code maxmemory}. */
+  private final @Nullable TightMemory memory;
 
   /** Null in most worlds. */
   private @Nullable MessageWork messages;
@@ -57,6 +61,7 @@ public final class WorldClients {
     clients.addAll(severalKeys.clients());
     this.queues = new QueueClients(world, plan.workers());
     this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(world);
+    this.memory = plan.has(FaultKind.MAXMEMORY) ? new TightMemory(world, workload) : null;
     world.aimFaultsAt(journal::keys, this::keysUsedTogether);
   }
 
@@ -78,11 +83,17 @@ public final class WorldClients {
       world.after(500 * MILLI, pipelines::start);
       world.at(plan.safetyNanos(), pipelines::stop);
     }
+    if (memory != null) {
+      world.after(500 * MILLI, memory::start);
+    }
     world.nemesis().begin(plan.faults());
     world.until(plan.safetyNanos());
     world.nemesis().heal();
     everyClient().forEach(SimClient::rest);
     check();
+    if (memory != null) {
+      memory.client().hangUp();
+    }
     world.end(everyClient());
   }
 
@@ -132,6 +143,9 @@ public final class WorldClients {
     }
     if (pipelines != null) {
       keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
+    }
+    if (memory != null) {
+      keys = Stream.concat(keys.stream(), TightMemory.KEYS.stream()).toList();
     }
     return plan.workers() == 0
         ? keys

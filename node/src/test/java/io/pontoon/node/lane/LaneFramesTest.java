@@ -1,5 +1,7 @@
 package io.pontoon.node.lane;
 
+import io.netty.buffer.ByteBufAllocator;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBuf;
@@ -91,5 +93,16 @@ class LaneFramesTest {
     lane.close();
     assertEquals(0, own.refCnt());
     assertEquals(0, arrived.refCnt());
+  }
+
+/** Lanes close one after the other, and one that still runs may hand a frame over. */
+  @Test
+  void aClosedLaneReleasesTheFramesThatItIsGiven() {
+    node.lane(ODD).close();
+    ByteBuf body = ByteBufAllocator.DEFAULT.heapBuffer().writeLong(1);
+    node.lane(ODD).tell(new LaneMessage.FromSelf(Frame.RAFT, body));
+    node.settle();
+
+    assertEquals(0, body.refCnt());
   }
 }

@@ -95,7 +95,7 @@ public final class RouterCore {
                 config,
                 metrics,
                 ports.clock().monotonicNanos(),
-                new WarmUp(ports.clock(), config.get(RouterConfig.WARM_UP_MAX))::isWarm),
+                () -> new WarmUp(ports.clock(), config.get(RouterConfig.WARM_UP_MAX))::isWarm),
             ports.clock(),
             metrics);
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));

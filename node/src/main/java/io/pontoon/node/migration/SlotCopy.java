@@ -5,8 +5,8 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 
@@ -76,7 +76,7 @@ public final class SlotCopy implements KeyChangeListener {
   private final ArrayDeque<ByteBuffer> scanned = new ArrayDeque<>();
 
   /** The long values that this attempt has begun to send, by name. */
-  private final Map<ByteBuffer, LongValueCopy> longValues = new HashMap<>();
+  private final Map<ByteBuffer, LongValueCopy> longValues = new LinkedHashMap<>();
 
   private final boolean sendsRanges;
 
@@ -355,7 +355,8 @@ public final class SlotCopy implements KeyChangeListener {
   /** The share of the slot's entries that this attempt has sent; 100 once the slot has arrived. */
   public int percent() {
     long entries = Math.max(1, slots.keyspace().walk().slotEntries(move.slot()));
-    long sentWhole = entriesSent - longValues.keySet().stream().filter(todo::contains).count();
+    long sentWhole =
+        entriesSent - longValues.keySet().stream().filter(key -> todo.contains(key)).count();
     return arrived ? 100 : Math.clamp(100 * sentWhole / entries, 0, 99);
   }
 

@@ -4,7 +4,6 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.run.RecentChanges;
-import io.pontoon.node.run.RecentExpiries;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

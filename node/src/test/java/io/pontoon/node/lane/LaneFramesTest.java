@@ -1,10 +1,9 @@
 package io.pontoon.node.lane;
 
-import io.netty.buffer.ByteBufAllocator;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
@@ -95,7 +94,7 @@ class LaneFramesTest {
     assertEquals(0, arrived.refCnt());
   }
 
-/** Lanes close one after the other, and one that still runs may hand a frame over. */
+  /** Lanes close one after the other, and one that still runs may hand a frame over. */
   @Test
   void aClosedLaneReleasesTheFramesThatItIsGiven() {
     node.lane(ODD).close();

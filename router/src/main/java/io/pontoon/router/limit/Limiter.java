@@ -7,20 +7,26 @@ import io.pontoon.common.metrics.Metrics;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The limits of one router, or of one node's client ports: what its loops share. Any thread. */
 public final class Limiter {
   private final Accounts accounts;
   private final long queueDelayNanos;
   private final Metrics metrics;
-  private final BooleanSupplier isWarm;
+  private final Supplier<BooleanSupplier> warmth;
 
   /** Null when pipelines are not held to a share. */
   private final FairShare fairShare;
 
   /** {@code now}: monotonic nanoseconds. */
-  public Limiter(RouterConfig config, Metrics metrics, long now, BooleanSupplier isWarm) {
-    this.isWarm = isWarm;
+  public Limiter(RouterConfig config, Metrics metrics, long now) {
+    this(config, metrics, now, () -> () -> true);
+  }
+
+  /** {@code warmth} gives each loop its own test of whether the process is warm. */
+  public Limiter(RouterConfig config, Metrics metrics, long now, Supplier<BooleanSupplier> warmth) {
+    this.warmth = warmth;
     this.accounts = new Accounts(config);
     this.queueDelayNanos = TimeUnit.MILLISECONDS.toNanos(config.get(LimitConfig.QUEUE_DELAY));
     this.metrics = metrics;
@@ -37,6 +43,7 @@ public final class Limiter {
   public final class ForLoop {
     private final LimitMeters meters = new LimitMeters(metrics);
     private final LoadShedder shedder;
+    private final BooleanSupplier isWarm = warmth.get();
 
     private ForLoop(long now) {
       shedder = new LoadShedder(queueDelayNanos, meters, now);
@@ -44,9 +51,7 @@ public final class Limiter {
 
     /** Whether the JIT compilers have been busy ever since the first overload. */
     public boolean isCold() {
-      synchronized (Limiter.this) {
-        return !isWarm.getAsBoolean();
-      }
+      return !isWarm.getAsBoolean();
     }
 
     /** Whether anybody may have a quota; if not, no {@link ClientQuota} need be asked. */

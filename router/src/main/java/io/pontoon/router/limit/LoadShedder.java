@@ -35,8 +35,8 @@ public final class LoadShedder {
   static final int PLACES_MIN = 16;
 
   /**
-   * The same while no command runs into its deadline, for a flow that competes with no other, and
-   * for all flows while the process is cold. Redis would only be slow for so many connections.
+   * The same while the process is cold and no command runs into its deadline. That delay passes by
+   * itself, and Redis would only be slow for so many connections.
    */
   static final int PLACES_LENIENT = 512;
 
@@ -144,7 +144,7 @@ public final class LoadShedder {
         && wanted[satisfied] <= left / (wanted.length - satisfied)) {
       left -= wanted[satisfied++];
     }
-    boolean isLenient = (isCold || wanted.length <= 1) && intervalBegan - failedAt >= CALM_NANOS;
+    boolean isLenient = isCold && intervalBegan - failedAt >= CALM_NANOS;
     places =
         (int)
             Math.max(

@@ -22,7 +22,7 @@ class ClientQuotaTest {
   private Limiter limiter;
 
   private void limit(Map<String, String> settings) throws StartupException {
-    limiter = new Limiter(RouterConfig.read(null, Map.of(), settings), metrics, 0, () -> true);
+    limiter = new Limiter(RouterConfig.read(null, Map.of(), settings), metrics, 0);
   }
 
   private ClientQuota from(String address) {

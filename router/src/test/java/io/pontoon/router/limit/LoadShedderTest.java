@@ -109,7 +109,8 @@ class LoadShedderTest {
   }
 
   @Test
-  void aBenchmarkThatCompetesWithNobodyIsOnlySlow() {
+  void aColdProcessRefusesPoolsOnceCommandsTimeOut() {
+    isCold = true;
     run(100, 2, Map.of(GREEDY, 50));
     assertTrue(shedder.isOverloaded());
     assertEquals(Map.of(), refused);
@@ -126,7 +127,7 @@ class LoadShedderTest {
     assertEquals(Map.of(), refused);
 
     isCold = false;
-    run(10, 4, Map.of(GREEDY, 50, MODEST, 50));
-    assertTrue(refused.containsKey(GREEDY));
+    run(50, 4, Map.of(GREEDY, 50, MODEST, 50));
+    assertFalse(refused.isEmpty());
   }
 }

@@ -141,11 +141,7 @@ public final class Nemesis {
       case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS -> members.strike(fault, chance);
       case MAXMEMORY -> {} // it lasts for the whole world, see TightMemory
       case ZONE_LOSS -> zoneLoss(fault, chance);
-      case ADDRESS -> {
-        SimNode node = target(chance);
-        node.moves();
-        kill(node, fault, SimProcess.End.KILLED);
-      }
+      case ADDRESS -> changeAddress(fault, chance);
     }
   }
 
@@ -431,5 +427,11 @@ public final class Nemesis {
         node.die(SimProcess.End.KILLED);
       }
     }
+  }
+
+  private void changeAddress(Fault fault, SimRandom chance) {
+    SimNode node = target(chance);
+    node.moves();
+    kill(node, fault, SimProcess.End.KILLED);
   }
 }

@@ -11,9 +11,9 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.run.RecentExpiries;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
+import io.pontoon.node.transaction.RecentExpiries;
 import io.pontoon.node.transaction.Transactions;
 
 /**

@@ -1,7 +1,5 @@
-package io.pontoon.node.run;
+package io.pontoon.node.transaction;
 
-import io.pontoon.common.command.KeyHashes;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,7 +11,6 @@ import org.jspecify.annotations.NullMarked;
 public final class RecentExpiries {
   private static final int CAPACITY = 1024;
 
-  private final CRC32C crc = new CRC32C();
   private int[] hashes = {};
   private long[] deadlines = {};
   private int next;
@@ -29,7 +26,7 @@ public final class RecentExpiries {
       deadlines = new long[CAPACITY];
     }
     forgotten = Math.max(forgotten, deadlines[next]);
-    hashes[next] = KeyHashes.access(crc, key, offset, length, false);
+    hashes[next] = LockRequest.name(key, offset, length).hashCode();
     deadlines[next] = deadline;
     latest = Math.max(latest, deadline);
     next = (next + 1) % CAPACITY;
@@ -40,7 +37,7 @@ public final class RecentExpiries {
   }
 
   public boolean mayHaveExpiredSince(byte[] key, int offset, int length, long time) {
-    int hash = KeyHashes.access(crc, key, offset, length, false);
+    int hash = LockRequest.name(key, offset, length).hashCode();
     for (int i = 0; i < hashes.length; i++) {
       if (hashes[i] == hash && deadlines[i] >= time) {
         return true;

@@ -146,7 +146,7 @@ public final class SlotStateMachine {
    */
   public long transitBytes(long now) {
     forgetArrivals(now);
-    long bytes = arrivedBytes;
+    long bytes = arrivedBytes + rules.bytes();
     HiddenSlots hidden = keyspace.hidden();
     for (int slot = hidden.isEmpty() ? -1 : hidden.next(0);
         slot >= 0;
@@ -157,6 +157,15 @@ public final class SlotStateMachine {
       bytes += keyspace.memory().slotBytes(slot);
     }
     return bytes;
+  }
+
+  /** Keys of so many bytes have come from another group, at this log time. */
+  public void arrived(long bytes, long now) {
+    forgetArrivals(now);
+    if (bytes > 0) {
+      arrivals.add(new Arrival(now, bytes));
+      arrivedBytes += bytes;
+    }
   }
 
   private void forgetArrivals(long now) {
@@ -256,9 +265,7 @@ public final class SlotStateMachine {
     if (piece.last()) {
       table.take(slot);
       mailboxes.takeOver(slot, piece.from(), piece.mailboxes(), now);
-      forgetArrivals(now);
-      arrivals.add(new Arrival(Math.max(now, piece.stamp()), keyspace.memory().slotBytes(slot)));
-      arrivedBytes += arrivals.getLast().bytes;
+      arrived(keyspace.memory().slotBytes(slot), Math.max(now, piece.stamp()));
     } else {
       mailboxes.takeSubscriptions(slot, piece.mailboxes());
     }

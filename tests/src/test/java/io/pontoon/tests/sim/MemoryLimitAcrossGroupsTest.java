@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.meta.MapChange;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,5 +71,25 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
 
     assertEquals(2, groupOf(tag));
     check("DBSIZE", ":201");
+  }
+
+  /** The group holds the keys twice until it switches to the new rule. */
+  @Test
+  void aNewPrefixRuleEvictsNothing() {
+    start(1);
+    for (int i = 0; i < 200; i++) {
+      check("SET job:" + i + " " + "x".repeat(8_000), "+OK");
+    }
+    long used =
+        IntStream.of(1, 2)
+            .mapToLong(group -> world.watch().replicasOf(group).getFirst().machine().usedBytes())
+            .sum();
+    check("CONFIG SET maxmemory " + 3 * used * 5 / 4 + " maxmemory-policy allkeys-lru", "+OK");
+    pass(SECOND);
+    check("LOCALITY ADD job:", "+OK");
+    await("the rule", () -> call("LOCALITY RULES").contains("job:"));
+    pass(3 * SECOND);
+
+    check("DBSIZE", ":200");
   }
 }

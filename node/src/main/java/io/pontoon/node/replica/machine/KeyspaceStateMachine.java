@@ -197,7 +197,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   private void change(RuleStep step, long seed) {
+    long before = keyspace.memory().usedBytes();
     state.leapTo(slots.rules().apply(step, !transactions.locks().isIdle(), state.stamp, seed));
+    slots.arrived(keyspace.memory().usedBytes() - before, state.stamp);
     if (step instanceof RuleStep.Freeze freeze && slots.rules().isFrozenFor(freeze.number())) {
       Predicate<byte[]> moves = key -> keyspace.rules().slot(key) != freeze.next().slot(key);
       state.watches.keysLeft(moves);

@@ -200,7 +200,9 @@ public final class Selector {
 
   /** As {@code ACL GETUSER} tells them. */
   public List<String> keyRules() {
-    return allKeys ? List.of("~*") : keys.stream().map(Selector::keyRule).toList();
+    List<String> rules = keys.stream().map(Selector::keyRule).toList();
+    // %R~* and %W~* add up to ~*, which replaces all other patterns when the rules are loaded.
+    return allKeys || rules.contains("~*") ? List.of("~*") : rules;
   }
 
   private static String keyRule(Pattern pattern) {

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -119,5 +120,10 @@ class UsersTest {
     Users other = Users.NONE.with(UserChange.setting(Users.NONE, user("other")));
     assertFalse(one.isOver(other));
     assertTrue(removing(Users.NONE, "other").isOver(other));
+  }
+
+  @Example
+  void patternsBesideReadAndWriteOfAllKeysSurviveStorage() {
+    storedRulesMakeTheSameUser(List.of("~a", "%R~*", "%W~*", "~b"));
   }
 }

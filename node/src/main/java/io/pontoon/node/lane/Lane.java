@@ -240,11 +240,7 @@ public final class Lane implements ReplicaHost {
 
   /** One duty cycle. */
   public void doWork() {
-    if (closed) {
-      // Other lanes may still hand over frames, whose buffers must be released.
-      inbox.begin();
-      inbox.discard();
-    }
+
     guarded(cycle);
   }
 
@@ -652,6 +648,6 @@ public final class Lane implements ReplicaHost {
     peers.releaseEffects();
     peers.flush();
     parts.links().close();
-    inbox.discard();
+    inbox.close();
   }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Messages from other threads to a lane, and whether its loop has been asked to run it. All methods
- * but {@link #begin}, {@link #poll} and {@link #discard}: any thread.
+ * but {@link #begin} and {@link #poll}: any thread.
  */
 final class LaneInbox {
   private final LinkedBlockingQueue<LaneMessage> messages = new LinkedBlockingQueue<>();
@@ -14,6 +14,7 @@ final class LaneInbox {
   private final Scheduler loop;
   private final Runnable cycle;
   private final int framesMax;
+  private volatile boolean closed;
 
   /**
    * @param framesMax a frame is refused when so many messages wait
@@ -27,7 +28,11 @@ final class LaneInbox {
   /** Adds a message that must not be lost. */
   void tell(LaneMessage message) {
     messages.add(message);
-    wake();
+    if (closed) {
+      discard();
+    } else {
+      wake();
+    }
   }
 
   /** Adds a frame; false when too many messages wait, and the caller still owns the frame. */
@@ -57,7 +62,7 @@ final class LaneInbox {
   }
 
   /** Releases the messages that will never be read. On the lane's thread. */
-  void discard() {
+  private void discard() {
     for (LaneMessage left = poll(); left != null; left = poll()) {
       switch (left) {
         case LaneMessage.FrameArrived frame -> frame.body().release();
@@ -69,5 +74,11 @@ final class LaneInbox {
 
   int size() {
     return messages.size();
+  }
+
+  /** Releases what is waiting, and all that other lanes still hand over. */
+  void close() {
+    closed = true;
+    discard();
   }
 }

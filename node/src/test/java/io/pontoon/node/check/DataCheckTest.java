@@ -65,17 +65,33 @@ class DataCheckTest {
           cluster.command("SET", "needle", NEEDLE + i);
         }
       }
-      for (int i = 0; i < 30; i++) {
-        cluster.command("SET", "key" + i, filler + i);
-        if (i == 15) {
-          cluster.command("SET", "needle", NEEDLE + "last");
-        }
-      }
       byte[] key = "needle".getBytes(StandardCharsets.US_ASCII);
       needleGroup = cluster.map().slots().of(Slots.plain(key, 0, key.length));
-      killed = copy(cluster.directory(1), shared.resolve("killed"));
+      // The tests damage the last needle, and older files, so the copy must come before a snapshot
+      // releases them.
+      int round = 0;
+      long before;
+      do {
+        assertTrue(round < 20, "a snapshot follows every needle");
+        for (int i = 0; i < 20_000 && files(wal, ".wal").size() < 4; i++) {
+          cluster.command("SET", "key" + i % 50, filler + i);
+        }
+        before = lastIndex(copy(cluster.directory(1), shared.resolve("before" + round)));
+        for (int i = 0; i < 30; i++) {
+          cluster.command("SET", "key" + i, filler + i);
+          if (i == 15) {
+            cluster.command("SET", "needle", NEEDLE + "last");
+          }
+        }
+        killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
+      } while (group(DataCheck.run(killed), needleGroup).snapshotId().index() > before
+          || files(killed.resolve("wal"), ".wal").size() < 3);
     }
     closed = config.get(NodeConfig.DATA_DIR);
+  }
+
+  private static long lastIndex(Path data) throws IOException {
+    return group(DataCheck.run(data), needleGroup).log().lastIndex();
   }
 
   private static Path copy(Path from, Path to) throws IOException {

@@ -29,6 +29,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.MapPatch;
 import io.pontoon.node.command.ScriptEffects;
+import io.pontoon.node.lane.capacity.GroupSizes;
 import io.pontoon.node.lane.replicas.ConfigReached;
 import io.pontoon.node.lane.wire.RaftWire;
 import io.pontoon.node.meta.MapChange;
@@ -106,6 +107,7 @@ final class FrameBodies {
     all.put(Frame.LOAD_REQUEST, body -> {});
     all.put(Frame.LOAD_REPORT, message(LoadReport.class));
     all.put(Frame.PROGRESS, message(NodeProgress.class));
+    all.put(Frame.GROUP_SIZES, message(GroupSizes.Announcement.class));
     return all;
   }
 

@@ -1,6 +1,5 @@
 package io.pontoon.tests.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,16 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * left who would not understand the others.
  */
 @ParameterizedClass
-@ValueSource(
-    ints = {
-      MixedVersionsTest.SCRIPTS_SINCE - 1,
-      MixedVersionsTest.SCRIPTS_SINCE,
-      ClusterVersion.CURRENT - 1
-    })
+@ValueSource(ints = {ClusterVersion.FLOOR, ClusterVersion.FLOOR + 1, ClusterVersion.CURRENT - 1})
 @Tag("integration")
 final class MixedVersionsTest {
   private static final long SECOND = 1_000_000_000;
-  static final int SCRIPTS_SINCE = 5;
+
   private static final long ENDS = 7 * SECOND;
 
   private static final EnumSet<FaultKind> FAULTS =
@@ -91,7 +85,7 @@ final class MixedVersionsTest {
         refusals.stream().anyMatch(text -> text.contains("runs an older version")),
         refusals::toString);
     assertTrue(tried, "no script saw TIME advance after the upgrade");
-    assertEquals(before >= SCRIPTS_SINCE, executedBefore, "scripts ran during the upgrade");
+    assertTrue(executedBefore, "scripts ran during the upgrade");
   }
 
   private static void upgrade(SimProcess process) {
@@ -134,8 +128,7 @@ final class MixedVersionsTest {
 
   private void tried(Reply reply) {
     boolean refused = reply.isError() && reply.text().contains("UPGRADE FINISH");
-    assertTrue(refused || finished || before >= SCRIPTS_SINCE, () -> "executed: " + reply);
-    assertFalse(refused && before >= SCRIPTS_SINCE, () -> "rejected: " + reply);
+    assertFalse(refused, () -> "rejected: " + reply);
     if (reply.isError()) {
       return;
     }
@@ -150,8 +143,8 @@ final class MixedVersionsTest {
   }
 
   /**
-   * Rejected below {@link #SCRIPTS_SINCE}; from there on it must work throughout an upgrade.
-   * Returns whether two calls of TIME are equal, as they are below version 6.
+   * It must work throughout an upgrade. Returns whether two calls of TIME are equal, as they are
+   * below version 6.
    */
   private static String[] newCommand() {
     return new String[] {

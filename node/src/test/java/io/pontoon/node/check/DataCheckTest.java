@@ -48,6 +48,7 @@ class DataCheckTest {
   private static Path killed;
   private static NodeConfig config;
   private static int needleGroup;
+  private static String lastNeedle;
 
   @BeforeAll
   static void fill() throws Exception {
@@ -76,11 +77,12 @@ class DataCheckTest {
         for (int i = 0; i < 20_000 && files(wal, ".wal").size() < 4; i++) {
           cluster.command("SET", "key" + i % 50, filler + i);
         }
+        lastNeedle = NEEDLE + "last" + (char) ('a' + round);
         before = lastIndex(copy(cluster.directory(1), shared.resolve("before" + round)));
         for (int i = 0; i < 30; i++) {
           cluster.command("SET", "key" + i, filler + i);
           if (i == 15) {
-            cluster.command("SET", "needle", NEEDLE + "last");
+            cluster.command("SET", "needle", lastNeedle);
           }
         }
         killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
@@ -144,7 +146,7 @@ class DataCheckTest {
   private static Place newestNeedle(Path data) throws IOException {
     for (Path file : files(data.resolve("wal"), ".wal").reversed()) {
       byte[] bytes = Files.readAllBytes(file);
-      int at = find(bytes, NEEDLE);
+      int at = find(bytes, lastNeedle);
       if (at >= 0) {
         return new Place(file, at);
       }

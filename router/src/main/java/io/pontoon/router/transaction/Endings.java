@@ -189,7 +189,10 @@ public final class Endings {
 
     private void send(int group) {
       GroupLink link = context.link(group);
-      if (link == null) {
+      if (link == null || context.routes().map().group(group) == null) {
+        if (listener != null) {
+          listener.isSilent(group); // it was deleted after it had granted its part
+        }
         heard(group);
         return;
       }

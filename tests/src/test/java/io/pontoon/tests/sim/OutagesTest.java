@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
@@ -12,6 +13,7 @@ import io.pontoon.tests.sim.work.KeptWaits;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,15 +155,7 @@ final class OutagesTest extends Scenario {
   @ParameterizedTest
   @ValueSource(strings = {"", "CONSISTENCY ANY; "})
   void aRouterWithAnOldMapServesTheKeysOfAMergedGroup(String level) {
-    start(
-        1,
-        config ->
-            config
-                .with(PlacementConfig.GROUP_LINGERS, 0)
-                .with(PlacementConfig.SLOT_MOVES, 0)
-                .with(PlacementConfig.SLOT_MOVES_PER_NODE, 4_096)
-                .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 4_096)
-                .with(PlacementConfig.SLOTS_PER_SECOND, 100_000));
+    start(1, config -> fastMerges(config).with(PlacementConfig.GROUP_LINGERS, 0));
     String key = key(2);
     ask(router(1), "SET " + key + " v", "+OK");
     judge();
@@ -175,5 +169,37 @@ final class OutagesTest extends Scenario {
     pass(10 * MILLI);
     world.network().heal();
     judge();
+  }
+
+  /** The empty group has granted its part, and is deleted before it gets the commit. */
+  @Test
+  void aTransactionOnAllKeysIsAnsweredWhenOneOfItsGroupsIsDeleted() {
+    start(
+        1,
+        config ->
+            fastMerges(config)
+                .with(NodeConfig.CLUSTER_REPLICAS, 1)
+                .with(PlacementConfig.GROUP_LINGERS, 2_000));
+    check("REBALANCE START; SHARDS REMOVE 2", "+OK");
+    await(
+        "an empty group",
+        () ->
+            IntStream.range(0, Slots.COUNT)
+                .allMatch(slot -> world.watch().map().slots().of(slot) == 1));
+    pass(SECOND / 2);
+    delay(leader(1), router(1), 3 * SECOND);
+    Supplier<String> reply = ask(router(1), "MULTI; DBSIZE; SET k v; EXEC", null);
+    await("the deletion", () -> world.watch().map().group(2) == null);
+
+    await("a reply", () -> reply.get() != null);
+    assertTrue(reply.get().matches("-INDETERMINATE .*|\\[:0, \\+OK]"), reply);
+  }
+
+  private static NodeConfig fastMerges(NodeConfig config) {
+    return config
+        .with(PlacementConfig.SLOT_MOVES, 0)
+        .with(PlacementConfig.SLOT_MOVES_PER_NODE, 4_096)
+        .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 4_096)
+        .with(PlacementConfig.SLOTS_PER_SECOND, 100_000);
   }
 }

@@ -86,10 +86,14 @@ class DataCheckTest {
           }
         }
         killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
-      } while (group(DataCheck.run(killed), needleGroup).snapshotId().index() > before
-          || files(killed.resolve("wal"), ".wal").size() < 3);
+      } while (coveredIndex(killed) > before || files(killed.resolve("wal"), ".wal").size() < 3);
     }
     closed = config.get(NodeConfig.DATA_DIR);
+  }
+
+  private static long coveredIndex(Path data) throws IOException {
+    GroupState group = group(DataCheck.run(data), needleGroup);
+    return Math.max(group.snapshotId().index(), group.log().markIndex());
   }
 
   private static long lastIndex(Path data) throws IOException {
@@ -146,7 +150,8 @@ class DataCheckTest {
   private static Place newestNeedle(Path data) throws IOException {
     for (Path file : files(data.resolve("wal"), ".wal").reversed()) {
       byte[] bytes = Files.readAllBytes(file);
-      int at = find(bytes, lastNeedle);
+      // After an election the log may hold a superseded copy before the valid one.
+      int at = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf(lastNeedle);
       if (at >= 0) {
         return new Place(file, at);
       }
@@ -280,7 +285,7 @@ class DataCheckTest {
     assertTrue(damage.from() <= needle.at && needle.at < damage.to(), damage::toString);
     assertTrue(damage.to() - damage.from() < 512, "one record, and no more: " + damage);
     List<WalReport.Range> missing = group(report, needleGroup).log().missing();
-    assertEquals(1, missing.size());
+    assertEquals(1, missing.size(), () -> damage + " in " + group(report, needleGroup));
     long index = missing.getFirst().first();
     assertEquals(index, missing.getFirst().last());
     assertSays(damage.held(), "entry " + index + " of group " + needleGroup);

@@ -157,7 +157,11 @@ final class ReplicaRepair {
       if (node >= 0
           && clusterLayout.isAlive(node)
           && group.mayMoveBack(group.replicaOn(lostId), former)) {
-        planBuilder.moveBack(g, lost, node);
+        if (planBuilder.hasRoomForReplicas() && !planBuilder.isFull(node)) {
+          planBuilder.moveBack(g, lost, node);
+        } else {
+          done = false;
+        }
         return true;
       }
     }

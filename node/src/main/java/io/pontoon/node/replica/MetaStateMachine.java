@@ -156,7 +156,7 @@ public final class MetaStateMachine implements StateMachine {
 
   @Override
   public void housekeeping(long now, LogPayload.Builder next) {
-    if (!next.isEmpty() || proposed && ++proposedTicks < PROPOSED_TICKS) {
+    if (!next.isEmpty() || proposed && proposedTicks < PROPOSED_TICKS) {
       return;
     }
     ClusterMap map = store.map();
@@ -178,7 +178,8 @@ public final class MetaStateMachine implements StateMachine {
 
   @Override
   public void tidy() {
-    // nothing to do
+    // Ticks are counted here, because housekeeping also runs for each request.
+    proposedTicks += proposed ? 1 : 0;
   }
 
   @Override

@@ -81,8 +81,27 @@ class MetaStateMachineTest {
     machine.housekeeping(NOW, next);
     next.clear();
     for (int turn = 0; turn < 100 && next.isEmpty(); turn++) {
+      machine.tidy();
       machine.housekeeping(NOW, next);
     }
     assertFalse(next.isEmpty());
+  }
+
+  /** A second map on the same base would be rejected at apply, and its requests lost. */
+  @Test
+  void aBurstOfRequestsWaitsForTheMapUnderWay() {
+    machine.apply(1, proposed(machine), null);
+    machine.request(new MapChange.Rebalance(false));
+    byte[] underWay = proposed(machine);
+
+    for (int slot = 0; slot < 100; slot++) {
+      machine.request(
+          new MapChange.Depart(slot, first.slots().of(slot), 3 - first.slots().of(slot)));
+      machine.housekeeping(NOW, next);
+      assertTrue(next.isEmpty(), "request " + slot);
+    }
+
+    machine.apply(2, underWay, null);
+    assertTrue(machine.isUrgent());
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.node.server;
 
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.topology.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +44,8 @@ public final class SmallCluster implements AutoCloseable {
                   .with(NodeConfig.NODE_PORT, address.port())
                   .with(NodeConfig.CLUSTER_NODES, addresses)
                   .with(NodeConfig.CLUSTER_SHARDS, 4)
+                  // The test router keeps its first map, so no load may move a slot.
+                  .with(PlacementConfig.LOAD_MIN, 0)
                   .with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10)
                   .with(NodeConfig.WAL_MAX_RECORD_BYTES, 1L << 20)
                   .with(NodeConfig.SNAPSHOT_AFTER_BYTES, 64L << 10)

@@ -18,7 +18,8 @@ package io.pontoon.common.topology;
  *    has microseconds, pins, prefix rules
  * 7  nodes report their memory, disk and progress
  * 8  outages do not count as a router's silence, blocked commands wake in an order that snapshots
- *    preserve, long strings move by changed ranges, nodes share maxmemory by need
+ *    preserve, long strings move by changed ranges, nodes share maxmemory by need, leaders are
+ *    packed
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -141,6 +142,12 @@ public final class ClusterVersion {
 
   /** From here on the move of a replica to a lost node can be taken back. */
   public static final int CANCELLED_MOVES = 8;
+
+  /** From here on a router can tell a group to return the messages of a transaction. */
+  public static final int RETURNED_MESSAGES = 8;
+
+  /** From here on a cluster starts with one group, and the controller packs leaders. */
+  public static final int GROUPS_ON_DEMAND = 8;
 
   private ClusterVersion() {}
 

@@ -113,11 +113,17 @@ final class RunPlan {
   }
 
   private static int ofOneGroup(List<Step> steps, int routed) {
+    boolean messageFollows = false;
     for (int i = 0; i < routed; i++) {
       Step step = steps.get(i);
-      if (step.group < 0 || (step.group != steps.getFirst().group && !step.mayFollowRun())) {
+      boolean isElsewhere = step.group != steps.getFirst().group;
+      if (step.group < 0 || (isElsewhere && !step.mayFollowRun())) {
         return i;
       }
+      if (messageFollows && !step.isCertain()) {
+        return i; // A script would publish first if the channel's slot has reached its group.
+      }
+      messageFollows |= isElsewhere;
       if (step.endsRun()) {
         return i + 1;
       }

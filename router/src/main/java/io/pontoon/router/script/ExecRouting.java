@@ -117,8 +117,8 @@ public final class ExecRouting {
       } else if (spec.id() == time.id()) {
         byte[] micros = ByteBuffer.allocate(Long.BYTES).putLong(context.micros()).array();
         words.add(encode(time, 0, Args.of(List.of(micros))));
-      } else if (spec.hasShardChannels() && context.version() >= ClusterVersion.SHARD_SLOTS) {
-        words.add(encode(spec, CommandCodec.SHARD_SLOT, CompoundCommand.held(exec, i)));
+      } else if (Publications.takes(spec) && messageFlags(spec, group, context) != 0) {
+        words.add(encode(spec, messageFlags(spec, group, context), CompoundCommand.held(exec, i)));
       } else {
         words.add(exec.bytes(i));
       }
@@ -129,6 +129,18 @@ public final class ExecRouting {
     }
     return new GroupRequest(
         group, compound.withScripts(), Args.of(words), List.copyOf(uses.values()));
+  }
+
+  /**
+   * A pipeline relies on getting the messages back from any group but that of the channels: an
+   * earlier message of the connection may still wait for the end of the run.
+   */
+  private static int messageFlags(CommandSpec spec, int group, ScriptContext context) {
+    boolean bySlot = spec.hasShardChannels() && context.version() >= ClusterVersion.SHARD_SLOTS;
+    boolean isReturned =
+        context.version() >= ClusterVersion.RETURNED_MESSAGES
+            && group != context.routes().groupOf(ChannelKind.SLOT);
+    return (bySlot ? CommandCodec.SHARD_SLOT : 0) | (isReturned ? CommandCodec.RETURNED : 0);
   }
 
   /** Only the first call of a script in a transaction carries its source. */

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shard channels live in the groups of their slots, and move with them. */
 @Tag("integration")
@@ -22,6 +24,10 @@ final class ShardChannelsTest extends Scenario {
   private final List<String> received = new ArrayList<>();
 
   private void subscribe(String channels) {
+    subscribe("SSUBSCRIBE", channels);
+  }
+
+  private void subscribe(String command, String channels) {
     Work listener =
         new Work() {
           @Override
@@ -40,7 +46,7 @@ final class ShardChannelsTest extends Scenario {
               return false;
             }
             List<Reply> parts = value.elements();
-            if (parts.getFirst().text().equals("smessage")) {
+            if (parts.getFirst().text().endsWith("message")) {
               received.add(parts.getLast().text());
               return true;
             }
@@ -49,7 +55,7 @@ final class ShardChannelsTest extends Scenario {
         };
     SimClient client = new SimClient(world, 99, listener, 0, SECOND);
     client.rest();
-    var reply = ask(client, router(1), "HELLO 3; SSUBSCRIBE " + channels, null, false);
+    var reply = ask(client, router(1), "HELLO 3; " + command + " " + channels, null, false);
     await("the subscription", () -> reply.get() != null);
   }
 
@@ -87,5 +93,31 @@ final class ShardChannelsTest extends Scenario {
     subscribe(two);
     check("SPUBLISH " + two + " both", ":2");
     expect("both", "both");
+  }
+
+  /** The router's map is stale, so it expects the run's group to return the second message. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "MULTI; SET %s 2; PUBLISH news b; EXEC",
+        "EVAL redis.call('publish','news','b') 1 %s"
+      })
+  void messagesKeepTheirOrderWhenTheChannelsMoveToTheGroupOfARun(String publishing) {
+    start(1, 3, config -> config);
+    int from = groupOf("");
+    int to = from % 3 + 1;
+    String key = key(to);
+    subscribe("SUBSCRIBE", "news");
+    String line = "SET " + key + " 1; PUBLISH news a; " + publishing.formatted(key);
+    SimClient client = client();
+    send(client, router(2), line);
+    expect("a", "b");
+
+    world.nodes().forEach(node -> delay(node, router(2), 250 * MILLI));
+    world.nemesis().request(new MapChange.Depart(0, from, to));
+    await("the move", () -> groupOf("") == to);
+    send(client, router(2), line);
+
+    expect("a", "b");
   }
 }

@@ -40,6 +40,12 @@ public final class CommandCodec {
   public static final int SHARD_SLOT = 2;
 
   /**
+   * Of a queued PUBLISH or SPUBLISH, in the bit of {@link #ROUGHLY}: the group returns the message
+   * to the router, even if the channel's slot has arrived there meanwhile.
+   */
+  public static final int RETURNED = 4;
+
+  /**
    * The command is no use of its keys, for eviction. Only a hint: {@link #flags} leaves it out, and
    * so does a command that waits or is sent on.
    */

@@ -96,16 +96,18 @@ final class ScriptedTransaction {
     } else if (!Publications.takes(spec)) {
       scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
     } else {
-      int slot = ScriptScope.homeOf(spec, each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
-      return publish(each, slot, scope, place);
+      return publish(each, flags, scope, place);
     }
     return null;
   }
 
   /** Routers expect only the group of the channels' slot to publish within a transaction. */
   private static @Nullable ScriptRefusal publish(
-      Execution each, int slot, ScriptScope scope, int place) {
-    if (!scope.hasChannels(ChannelKind.SLOT) || !scope.hasChannels(slot)) {
+      Execution each, int flags, ScriptScope scope, int place) {
+    int slot = ScriptScope.homeOf(each.spec(), each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
+    if ((flags & CommandCodec.RETURNED) != 0
+        || !scope.hasChannels(ChannelKind.SLOT)
+        || !scope.hasChannels(slot)) {
       scope.deferred().addQueued(each.spec(), each.args, place);
       each.reply.integer(0);
     } else if (scope.budget() <= 0) {

@@ -98,9 +98,9 @@ public final class NodeConfig {
       Setting.of(
           "cluster.shards",
           integer(1, 10_000),
-          "6",
+          "1",
           "number of shard groups, created at the first start; unless it is given, the number then"
-              + " follows the cluster (the CONFIG option auto-shards)");
+              + " follows load and size (the CONFIG option auto-shards)");
   public static final Setting<Integer> CLUSTER_REPLICAS =
       Setting.of(
           "cluster.replicas", integer(1, 9), "3", "replicas per group, at most one per node");

@@ -3,6 +3,7 @@ package io.pontoon.common.config;
 import static io.pontoon.common.config.ValueKind.duration;
 import static io.pontoon.common.config.ValueKind.integer;
 
+import io.pontoon.common.config.choice.LeaderPlacement;
 import java.util.List;
 import java.util.Map;
 
@@ -44,9 +45,32 @@ public final class PlacementConfig {
   public static final Setting<Long> GROUP_BYTES_MAX =
       Setting.of(
           "placement.group-bytes-max",
-          ValueKind.size("1mb", "1024gb"),
-          "1gb",
-          "a group that uses more memory is split, if the CONFIG option auto-shards is on");
+          ValueKind.size("0", "1024gb"),
+          "0",
+          "a group that uses more memory is split, if the CONFIG option auto-shards is on; 0: an"
+              + " eighth of the smallest memory.max, at most 4gb, and at least 1gb while every node"
+              + " holds all data");
+  public static final Setting<Integer> LANE_BUSY =
+      Setting.of(
+          "placement.lane-busy",
+          integer("percent", 1, 100),
+          "70",
+          "share of a lane's time above which its leaders spread and its busiest group splits;"
+              + " below a third of it, leaders gather and groups merge");
+  public static final Setting<Integer> MERGE_AFTER =
+      Setting.of(
+          "placement.merge-after",
+          duration("3s", "20d"),
+          "36h",
+          "how long groups stay small and quiet before they merge, if the CONFIG option auto-shards"
+              + " is on");
+  public static final Setting<LeaderPlacement> LEADERS =
+      Setting.of(
+          "placement.leaders",
+          ValueKind.choice(LeaderPlacement.class, Map.of()),
+          "auto",
+          "auto: one node leads all groups while their load fits, which is faster; spread: all"
+              + " nodes lead, so that a failure interrupts fewer groups");
   public static final Setting<Integer> LOAD_MIN =
       Setting.of(
           "placement.load-min",
@@ -108,6 +132,9 @@ public final class PlacementConfig {
           REPLICA_MOVES,
           REPLICA_MOVES_PER_NODE,
           GROUP_BYTES_MAX,
+          LANE_BUSY,
+          MERGE_AFTER,
+          LEADERS,
           LOAD_MIN,
           LOAD_AFTER,
           PINS,

@@ -30,6 +30,15 @@ public final class ClientBatch {
   public static final long RESERVE = 0x40;
 
   /**
+   * In place of the terms of reads: a round for groups of one lane follows in the same frame. The
+   * payload is the number of its {@link #RESERVE} batches, which come first, and of its ordered
+   * ones, four bytes each. The lane takes the ordered batches only if it can reserve all keys and
+   * has taken the round whose request id is in {@code acked}, unless that is 0. Otherwise it drops
+   * them, and replies to this header alone.
+   */
+  public static final long JOINT = 0x41;
+
+  /**
    * Added to the terms of reads that need no particular log index: the replica marks the replies
    * whose keys have changed after the index in {@code acked}.
    */

@@ -11,6 +11,12 @@ public record LeaderInfo(int group, long term, int leader) {
   /**
    * Body of {@link Frame#LEADER_INFO}: nodes push one group to routers whenever its leader changes,
    * and all of theirs when a router comes.
+   *
+   * @param lanes the sender's number of lanes; 0 if it takes no {@link ClientBatch#JOINT} rounds
    */
-  public record Groups(List<LeaderInfo> all) {}
+  public record Groups(List<LeaderInfo> all, int lanes) {
+    public Groups(List<LeaderInfo> all) {
+      this(all, 0);
+    }
+  }
 }

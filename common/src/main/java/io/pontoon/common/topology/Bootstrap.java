@@ -1,8 +1,10 @@
 package io.pontoon.common.topology;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The first map of a cluster, made from its configuration alone, so that all nodes make the same
@@ -55,6 +57,36 @@ public final class Bootstrap {
     return new ClusterMap(
             1, cluster, 0, ring, nodes, groups, ring.wanted(), List.of(), 1, shards + 1)
         .founded(version);
+  }
+
+  /**
+   * The same first map with one leader for all data groups, if the leader of group 1 holds them
+   * all. Replicas keep their IDs, so founders that disagree about packing still form one cluster.
+   */
+  public static ClusterMap packed(ClusterMap first) {
+    int home = first.group(1).replicas().getFirst().node();
+    List<GroupInfo> groups = new ArrayList<>(List.of(first.group(GroupInfo.META)));
+    for (GroupInfo group : first.groups().subList(1, first.groups().size())) {
+      if (group.replicaOn(home) == null) {
+        return first;
+      }
+      List<GroupInfo.ReplicaInfo> replicas = new ArrayList<>(group.replicas());
+      replicas.sort(Comparator.comparing(replica -> replica.node() != home));
+      groups.add(group.with(replicas, group.nextReplica()));
+    }
+    return new ClusterMap(
+            first.epoch(),
+            first.cluster(),
+            0,
+            first.ring(),
+            first.nodes(),
+            groups,
+            first.slots(),
+            List.of(),
+            first.slotsEpoch(),
+            first.nextGroup())
+        .founded(first.version())
+        .founded(first.settings().with(Map.of(ClusterSettings.LEADERS_PACKED, "yes")));
   }
 
   /** Each group begins one node further, so that leaders and replicas come out even. */

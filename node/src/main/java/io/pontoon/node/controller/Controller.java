@@ -19,6 +19,8 @@ import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.placement.PlacementLimits;
 import io.pontoon.node.placement.Plan;
 import io.pontoon.node.placement.Planner;
+import io.pontoon.node.placement.Sizing;
+import io.pontoon.node.placement.SizingHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -99,6 +101,7 @@ public final class Controller {
   private SilentZones silentZones;
   private final PlacementStatus status = new PlacementStatus();
   private final LoadTimers timers;
+  private final SizingHistory sizings;
   private final MoveWindow moveWindow = new MoveWindow();
   private String outcomeKey = "";
   private ClusterMap planned;
@@ -130,6 +133,7 @@ public final class Controller {
     this.clusterId = clusterId;
     this.around = around;
     this.timers = new LoadTimers(placementLimits.thresholds().afterMillis());
+    this.sizings = new SizingHistory(placementLimits.thresholds().mergeAfterMillis());
     this.pins = new PinControl(true, clock::monotonicNanos);
     this.silentZones = new SilentZones(placementLimits.deadAfterMillis(), 0);
   }
@@ -197,6 +201,7 @@ public final class Controller {
       silentZones.clear();
       status.clear();
       timers.clear();
+      sizings.clear();
       planned = null;
       giveUp();
       return;
@@ -244,10 +249,14 @@ public final class Controller {
     if (!expected.ring().wanted().equals(map.ring().wanted())) {
       timers.clear(); // slots are about to move
     }
+    if (planned != null && planned.nodes().size() != map.nodes().size()) {
+      sizings.nodesChanged();
+    }
     Plan decided = planner.decide(expected, this::deadMillis, load(expected), limits());
     List<MapChange> plan = decided.changes();
     status.planned(decided, now);
     timers.overloaded(decided.overloaded());
+    sizings.add(decided.sizing(), now / MILLI);
     ready.clear(); // each slot goes where it should by itself: it is in this plan too
     for (MapChange change : plan) {
       if (change instanceof MapChange.Depart depart) {
@@ -400,6 +409,11 @@ public final class Controller {
       @Override
       public long restMillis() {
         return timers.restMillis();
+      }
+
+      @Override
+      public Sizing.Past past() {
+        return sizings.past(now / MILLI);
       }
 
       @Override

@@ -27,6 +27,8 @@ final class PlacementStatus {
   private final ArrayDeque<Decision> decisions = new ArrayDeque<>();
   private volatile Plan.Blocked blocked = Plan.Blocked.NOTHING;
   private volatile List<Plan.HotSlot> hotSlots = List.of();
+  private String groupsReason = "";
+  private String leadersReason = "";
 
   void planned(Plan plan, long now) {
     plan.decisions().forEach(text -> decided(text, now));
@@ -42,6 +44,8 @@ final class PlacementStatus {
     }
     blocked = next;
     hotSlots = plan.hotSlots();
+    groupsReason = plan.sizing().groups();
+    leadersReason = plan.sizing().leaders();
   }
 
   void decided(String text, long now) {
@@ -90,9 +94,11 @@ final class PlacementStatus {
             .append("\nhot_slots:")
             .append(
                 orNone(
-                    hotSlots.stream()
-                        .map(PlacementStatus::text)
-                        .collect(Collectors.joining("; "))));
+                    hotSlots.stream().map(PlacementStatus::text).collect(Collectors.joining("; "))))
+            .append("\ngroups_reason:")
+            .append(orNone(groupsReason))
+            .append("\nleaders_reason:")
+            .append(orNone(leadersReason));
     int number = 0;
     for (Decision decision : decisions) {
       text.append("\ndecision_").append(++number).append(':');

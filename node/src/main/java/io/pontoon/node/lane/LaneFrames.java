@@ -31,6 +31,7 @@ public final class LaneFrames {
   private final ReplyOutbox replies;
   private final Quarantine quarantine;
   private final ClientBatch batch = new ClientBatch();
+  private final JointReservation joint;
 
   /** By group, at most one each: Appends of which not all has come. */
   private final Map<Integer, ArrivingAppend> arriving = new HashMap<>();
@@ -40,6 +41,7 @@ public final class LaneFrames {
     this.replicas = lane.replicas();
     this.replies = lane.replies();
     this.snapshots = snapshots;
+    this.joint = new JointReservation(lane, this::serving);
     this.quarantine = lane.parts().nodeMessageHandler().quarantine();
   }
 
@@ -126,6 +128,10 @@ public final class LaneFrames {
   private void onClientFrame(ByteBuf body, ReplyOutbox.Router router) {
     lane.readClock();
     while (!lane.isClosed() && batch.next(body)) {
+      if (batch.seq() == 0 && batch.session() == ClientBatch.JOINT) {
+        joint.take(batch, body, router);
+        continue;
+      }
       int end = body.readerIndex() + batch.length();
       Replica replica = serving(batch.group());
       if (replica != null) {

@@ -49,6 +49,8 @@ final class SlotChanges {
     groups.replaceAll(group -> retired.contains(group.id()) ? group.with(0) : group);
     int id = map.nextGroup();
     for (MapChange.AddGroup added : reshape.added()) {
+      // An ID may be skipped, because the ID of a group decides its lane.
+      id = Math.max(id, added.group());
       if (!add(map, added, id++, groups)) {
         return map;
       }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds groups until every lane can lead one, and merges small ones while a node leaves. Slots move
+ * Adds groups up to the operator's minimum, and merges those that stay small and quiet. Slots move
  * only to the new groups or from the merged ones, so that earlier splits are not undone.
  */
 @NullMarked
@@ -41,8 +41,12 @@ final class GroupCount {
   private final List<Integer> staying;
 
   private final int copies;
-  private int lanes;
+  private final int minimum;
+  private final long bytesMax;
+
+  /** The groups that the nodes can keep busy; while a node leaves, further ones merge at once. */
   private int wanted;
+
   private long replicasMax;
 
   GroupCount(PlanBuilder plan, GroupLoads loads) {
@@ -59,12 +63,19 @@ final class GroupCount {
     for (int node = 0; node < layout.takes.length; node++) {
       LoadReport report = plan.space.report(node);
       if (layout.takes[node] && report != null) {
-        lanes += report.lanes();
+
         wanted += Math.min(Math.max(PER_NODE_MIN, report.lanes()), report.replicasMax() / copies);
         replicasMax += report.replicasMax();
       }
     }
-    wanted = Math.clamp(wanted, GROUPS_MIN, GROUPS_MAX);
+    minimum = Math.clamp(map.settings().number(PlacementOptions.MIN_SHARDS), 1, GROUPS_MAX);
+    wanted = Math.clamp(wanted, Math.max(minimum, GROUPS_MIN), GROUPS_MAX);
+    bytesMax = GroupSize.limit(plan);
+  }
+
+  /** The size above which a group is split. */
+  long bytesMax() {
+    return bytesMax;
   }
 
   /** The number of replicas of a new group. */
@@ -74,33 +85,72 @@ final class GroupCount {
 
   /** The number of groups that can still be added. */
   int room() {
-    long byHeap = replicasMax / Math.max(1, copies) - layout.holders.length + 1;
+    long byHeap = replicasMax / Math.max(1, copies) - layout.holders.length;
     int byIds = GroupInfo.ID_MAX + 1 - map.nextGroup();
     return Math.clamp(
         Math.min(byHeap, Math.min(byIds, GROUPS_MAX - staying.size())), 0, ADDED_AT_ONCE);
   }
 
   void adjust() {
-    if (staying.size() < wanted) {
-      add(Math.min(wanted - staying.size(), room()));
+    if (staying.size() < minimum) {
+      add(Math.min(minimum - staying.size(), room()));
     } else if (staying.size() > wanted && isNodeLeaving()) {
-      merge(staying.size() - wanted);
+      merge(
+          staying.size() - wanted, "a node is leaving, and the others need " + wanted + " groups");
+    } else if (plan.load.past().surplus() > 0 && plan.load.restMillis() > 0) {
+      merge(plan.load.past().surplus(), "they were small and quiet for placement.merge-after");
     }
+  }
+
+  /** The number of groups that could be merged into the others now. */
+  int surplus() {
+    // Weights are an operator's choice of the groups' shares.
+    boolean isAutomatic =
+        PlacementOptions.hasAutoShards(map)
+            && layout.groups.stream().allMatch(group -> group.weight() <= 1);
+    return isAutomatic ? mergeable(small()) : 0;
+  }
+
+  private List<Integer> small() {
+    double quiet = plan.placementLimits.thresholds().laneQuiet();
+    return staying.stream()
+        .filter(g -> plan.space.size(g) < bytesMax / 2 && busy(g) < quiet)
+        .toList();
+  }
+
+  private double busy(int g) {
+    return loads.matters((double) loads.totalWork()) ? loads.busy(g) : 0;
+  }
+
+  /** Merged groups stay well below the limits at which a group is split. */
+  private int mergeable(List<Integer> small) {
+    double needed =
+        Math.max(
+            small.stream().mapToDouble(plan.space::size).sum() * 2 / bytesMax,
+            small.stream().mapToDouble(this::busy).sum()
+                / plan.placementLimits.thresholds().laneQuiet());
+    int spare = small.size() - Math.max(1, (int) Math.ceil(needed));
+    return Math.max(0, Math.min(spare, staying.size() - minimum));
+  }
+
+  String explain() {
+    if (!PlacementOptions.hasAutoShards(map)) {
+      return staying.size() + ", because auto-shards is off";
+    }
+    return staying.size()
+        + (staying.size() <= minimum ? ", the minimum (min-shards)" : "")
+        + (surplus() > 0 ? ", of which " + surplus() + " merge if they stay small and quiet" : "")
+        + "; a group splits above "
+        + (bytesMax >> 20)
+        + " MiB, or when its lane is "
+        + GroupLoads.percent(plan.placementLimits.thresholds().laneBusy())
+        + " busy";
   }
 
   private boolean isNodeLeaving() {
     return Arrays.stream(layout.holders)
         .flatMapToInt(IntStream::of)
         .anyMatch(node -> !map.nodes().get(node).isActive());
-  }
-
-  private String reason() {
-    return IntStream.of(layout.takers).sum()
-        + " nodes with "
-        + lanes
-        + " lanes need "
-        + wanted
-        + " groups";
   }
 
   private void add(int count) {
@@ -133,23 +183,12 @@ final class GroupCount {
     plan.reshape(
         new MapChange.Reshape(map.ring().wanted(), next, added, List.of()),
         "add " + PlanBuilder.groups(added.stream().map(MapChange.AddGroup::group).toList()),
-        reason());
+        "min-shards is " + minimum);
   }
 
-  /** Merged groups stay below half of the limits at which a group is split. */
-  private void merge(int surplus) {
-    double bytesMax = plan.placementLimits.thresholds().groupBytesMax() / 2.0;
-    double busyMax = GroupLoads.TOO_BUSY / 2;
-    List<Integer> small =
-        new ArrayList<>(
-            staying.stream()
-                .filter(g -> plan.space.size(g) < bytesMax && loads.busy(g) < busyMax)
-                .toList());
-    double needed =
-        Math.max(
-            small.stream().mapToDouble(plan.space::size).sum() / bytesMax,
-            small.stream().mapToDouble(loads::busy).sum() / busyMax);
-    int count = Math.min(surplus, small.size() - Math.max(1, (int) Math.ceil(needed)));
+  private void merge(int most, String why) {
+    List<Integer> small = new ArrayList<>(small());
+    int count = Math.min(most, mergeable(small));
     if (count <= 0) {
       return;
     }
@@ -174,17 +213,21 @@ final class GroupCount {
     plan.reshape(
         new MapChange.Reshape(map.ring().wanted(), next, List.of(), ids),
         "merge " + PlanBuilder.groups(ids) + " into the others",
-        "a node is leaving, and " + reason());
+        why);
   }
 
-  /** Takes the smallest groups out of {@code small}, from the lanes that have the most groups. */
+  /**
+   * Takes the smallest groups out of {@code small}. Those that stay share a lane if leaders are
+   * packed, and use all lanes otherwise.
+   */
   private List<Integer> retire(List<Integer> small, int count) {
     int node =
         IntStream.range(0, layout.takes.length).filter(n -> layout.takes[n]).findFirst().orElse(0);
     int[] onLane = new int[plan.shares.lanes(node)];
     staying.forEach(g -> onLane[plan.shares.lane(g, node)]++);
+    int sign = map.settings().hasPackedLeaders() ? 1 : -1;
     Comparator<Integer> order =
-        Comparator.<Integer>comparingInt(g -> -onLane[plan.shares.lane(g, node)])
+        Comparator.<Integer>comparingInt(g -> sign * onLane[plan.shares.lane(g, node)])
             .thenComparingLong(plan.space::size)
             .thenComparing(Comparator.reverseOrder());
     List<Integer> retired = new ArrayList<>();

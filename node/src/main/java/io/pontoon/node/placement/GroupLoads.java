@@ -23,9 +23,6 @@ final class GroupLoads {
    */
   static final double WORTHWHILE = 0.9;
 
-  /** A group that takes this share of a lane's time is too busy for one lane. */
-  static final double TOO_BUSY = 0.7;
-
   private static final int HOT_SLOTS_MAX = 5;
 
   private final PlanBuilder plan;
@@ -38,6 +35,13 @@ final class GroupLoads {
 
   private final double[] led;
   private final double mean;
+  private final boolean isPacked;
+  private final PlacementLimits.Thresholds thresholds;
+
+  /** By node and lane: the time and the work of the groups that it should lead. */
+  private final double[][] laneBusy;
+
+  private final long[][] laneWork;
 
   GroupLoads(PlanBuilder plan) {
     this.plan = plan;
@@ -53,9 +57,18 @@ final class GroupLoads {
         report.groups().forEach(this::read);
       }
     }
+    isPacked = layout.map.settings().hasPackedLeaders();
+    thresholds = plan.placementLimits.thresholds();
+    laneBusy = new double[led.length][];
+    laneWork = new long[led.length][];
+    Arrays.setAll(laneBusy, node -> new double[plan.shares.lanes(node)]);
+    Arrays.setAll(laneWork, node -> new long[plan.shares.lanes(node)]);
     for (int g = 0; g < work.length; g++) {
       if (layout.holders[g].length > 0) {
-        led[layout.holders[g][0]] += work[g];
+        int node = layout.holders[g][0];
+        led[node] += work[g];
+        laneBusy[node][plan.shares.lane(g, node)] += busy[g];
+        laneWork[node][plan.shares.lane(g, node)] += work[g];
       }
     }
     int lanes = leaders().map(plan.shares::lanes).sum();
@@ -84,6 +97,61 @@ final class GroupLoads {
   /** The share of a lane's time that a group's leader takes. */
   double busy(int g) {
     return busy[g];
+  }
+
+  long totalWork() {
+    return Arrays.stream(work).sum();
+  }
+
+  /** The work a second at which the busiest lane would have no time left. */
+  long capacity() {
+    double busiest = Arrays.stream(laneBusy).flatMapToDouble(Arrays::stream).max().orElse(0);
+    return busiest == 0 ? 0 : Math.round(totalWork() / busiest);
+  }
+
+  /** The share of its time that the lane of a group's leader spends on all its leaders. */
+  double laneBusy(int g) {
+    int node = layout.holders[g][0];
+    int lane = plan.shares.lane(g, node);
+    return matters((double) laneWork[node][lane]) ? laneBusy[node][lane] : 0;
+  }
+
+  boolean isSaturated(int g) {
+    return laneBusy(g) >= thresholds.laneBusy();
+  }
+
+  /** The reason for relieving the lane of a group's leader. */
+  String saturation(int g) {
+    return "the leaders on a lane of node "
+        + layout.nodeIds[layout.holders[g][0]]
+        + " take "
+        + percent(laneBusy(g))
+        + " of its time";
+  }
+
+  /** The number of lanes that may lead and have time for another busy group. */
+  int freeLanes() {
+    return leaders()
+        .map(
+            node ->
+                (int)
+                    Arrays.stream(laneBusy[node])
+                        .filter(time -> time < thresholds.laneQuiet())
+                        .count())
+        .sum();
+  }
+
+  /** The share of its time that the busiest lane of this node would spend on all leaders. */
+  double busiestIfLedBy(int node) {
+    double[] lanes = new double[plan.shares.lanes(node)];
+    for (int g = 0; g < work.length; g++) {
+      lanes[plan.shares.lane(g, node)] += busy[g];
+    }
+    return matters((double) totalWork()) ? Arrays.stream(lanes).max().orElse(0) : 0;
+  }
+
+  static String percent(double share) {
+    return Math.round(100 * share) + "%";
   }
 
   /** Where in its slots a group's work lies; empty if that was not reported. */
@@ -127,11 +195,6 @@ final class GroupLoads {
     return plan.mayLead(node) && level(node) > OVERLOADED * mean;
   }
 
-  /** Whether a group has more work than a lane should have, wherever it is led. */
-  boolean exceedsLane(int g) {
-    return matters((double) work[g]) && work[g] > OVERLOADED * mean;
-  }
-
   /** The nodes that may lead, the least loaded first. */
   List<Integer> coolestFirst() {
     return leaders().boxed().sorted(Comparator.comparingDouble(this::level)).toList();
@@ -142,7 +205,7 @@ final class GroupLoads {
     BitSet oneSlot = busyWithOneSlot();
     return IntStream.range(0, work.length)
         .filter(g -> work[g] > 0 && layout.holders[g].length > 0)
-        .filter(g -> isOverloaded(layout.holders[g][0]) || (busy[g] >= TOO_BUSY && exceedsLane(g)))
+        .filter(g -> (!isPacked && isOverloaded(layout.holders[g][0])) || isSaturated(g))
         .filter(g -> !oneSlot.get(layout.holders[g][0]))
         .mapToObj(layout::groupId)
         .toList();
@@ -188,7 +251,7 @@ final class GroupLoads {
         double time = range.share() * busy[g];
         if (range.first() == range.last()
             && matters(its)
-            && (its > OVERLOADED * mean || time >= TOO_BUSY)) {
+            && ((!isPacked && its > OVERLOADED * mean) || time >= thresholds.laneBusy())) {
           hot.add(new Plan.HotSlot(range.first(), layout.groupId(g), Math.round(its), time));
         }
       }

@@ -46,7 +46,8 @@ final class LeaderBalancer {
     return heir;
   }
 
-  static void add(PlanBuilder planBuilder) {
+  /** {@code evens}: whether leaders are spread, besides leaving nodes that cannot lead. */
+  static void add(PlanBuilder planBuilder, boolean evens) {
     ClusterLayout clusterLayout = planBuilder.clusterLayout;
     int[] leads = count(clusterLayout);
     int[] headStarts = planBuilder.shares.leaderHeadStarts(planBuilder);
@@ -63,7 +64,9 @@ final class LeaderBalancer {
     }
     if (clusterLayout.map.ring().manualLeaders().isEmpty()) {
       intoLeaderZone(planBuilder, leads);
-      even(planBuilder, leads);
+      if (evens) {
+        even(planBuilder, leads);
+      }
     }
   }
 

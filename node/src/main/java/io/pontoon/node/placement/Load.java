@@ -31,6 +31,11 @@ public interface Load {
     return 0;
   }
 
+  /** What earlier plans have found about the number of groups and the place of their leaders. */
+  default Sizing.Past past() {
+    return Sizing.Past.NONE;
+  }
+
   /** For how long every slot has been where the ring wants it, in ms. */
   default long restMillis() {
     return 0;

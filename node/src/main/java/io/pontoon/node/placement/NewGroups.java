@@ -62,8 +62,9 @@ public final class NewGroups {
     }
   }
 
-  /** The next group takes so many bytes from one other. */
-  void takeFrom(int g, long bytes) {
+  /** The next group, which has this ID, takes so many bytes from one other. */
+  void takeFrom(int g, long bytes, int id) {
+    nextId = id;
     share = bytes;
     for (int node : layout.holders[g]) {
       freed[node] += bytes;
@@ -99,7 +100,18 @@ public final class NewGroups {
       chosen[i] = layout.nodeIds[best];
     }
     nextId++;
-    return Arrays.stream(chosen).boxed().toList();
+    return Arrays.stream(chosen)
+        .boxed()
+        .sorted(Comparator.comparing(id -> id != packedOn()))
+        .toList();
+  }
+
+  /** The ID of the node that leads all groups, and so should lead new ones too; 0 for none. */
+  private int packedOn() {
+    GroupInfo any = layout.map.group(layout.map.slots().of(0));
+    return any != null && layout.map.settings().hasPackedLeaders()
+        ? any.replicas().getFirst().node()
+        : 0;
   }
 
   private long growth(int node) {

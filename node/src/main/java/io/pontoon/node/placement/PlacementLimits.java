@@ -26,13 +26,31 @@ public record PlacementLimits(
   /**
    * When size and load make placement act.
    *
-   * @param groupBytesMax a larger group is split
+   * @param groupBytesMax a larger group is split; 0: the limit follows the nodes' memory
    * @param workMin a node with less work, in plain commands a second, is never overloaded; 0: no
    *     node is
    * @param afterMillis how long an overload lasts before leaders move
+   * @param laneBusy the share of its time from which a lane is saturated
+   * @param mergeAfterMillis how long groups are small and quiet before they merge
+   * @param packsLeaders whether one node leads all groups while their load fits
    */
-  public record Thresholds(long groupBytesMax, int workMin, long afterMillis) {
-    public static final Thresholds DEFAULT = new Thresholds(1L << 30, 200, 4_000);
+  public record Thresholds(
+      long groupBytesMax,
+      int workMin,
+      long afterMillis,
+      double laneBusy,
+      long mergeAfterMillis,
+      boolean packsLeaders) {
+    public static final Thresholds DEFAULT =
+        new Thresholds(0, 200, 4_000, 0.7, 36 * 3_600_000, true);
+
+    /**
+     * The share of a lane's time below which load is brought together. A lane also counts its
+     * followers' work, so packing three nodes' leaders can triple the share that they report.
+     */
+    double laneQuiet() {
+      return laneBusy / 3;
+    }
   }
 
   /** Stands for no limit. */

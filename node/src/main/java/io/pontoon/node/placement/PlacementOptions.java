@@ -12,6 +12,9 @@ public final class PlacementOptions {
   /** The zone in which groups should be led; empty for none. */
   public static final String LEADER_ZONE = "leader-zone";
 
+  /** The least number of groups that {@link #AUTO_SHARDS} keeps. */
+  public static final String MIN_SHARDS = "min-shards";
+
   private PlacementOptions() {}
 
   public static boolean hasAutoShards(ClusterMap map) {

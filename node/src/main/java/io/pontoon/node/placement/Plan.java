@@ -18,7 +18,8 @@ public record Plan(
     List<String> decisions,
     Blocked blocked,
     List<Integer> overloaded,
-    List<HotSlot> hotSlots) {
+    List<HotSlot> hotSlots,
+    Sizing sizing) {
   /**
    * A slot with more work than a lane should have. It cannot be split.
    *

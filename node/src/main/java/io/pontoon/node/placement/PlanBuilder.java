@@ -52,9 +52,10 @@ final class PlanBuilder {
     return count;
   }
 
-  Plan build(List<Integer> overloaded, List<Plan.HotSlot> hotSlots) {
+  Plan build(List<Integer> overloaded, List<Plan.HotSlot> hotSlots, Sizing sizing) {
     Plan.Blocked blocked = new Plan.Blocked(blockedReplicas, blockedSlots, reason);
-    return new Plan(List.copyOf(changes), List.copyOf(decisions), blocked, overloaded, hotSlots);
+    return new Plan(
+        List.copyOf(changes), List.copyOf(decisions), blocked, overloaded, hotSlots, sizing);
   }
 
   /** A replica of this group has to be placed, and does not fit even on this node. */

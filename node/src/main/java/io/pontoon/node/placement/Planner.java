@@ -18,7 +18,7 @@ import java.util.List;
  *   <li>the {@linkplain GroupCount number of groups};
  *   <li>repairs: replicas of nodes that are lost or leaving, groups with too few or too many;
  *   <li>replicas spread over zones, then evenly over nodes;
- *   <li>leads, evenly over nodes;
+ *   <li>leads, {@linkplain LeaderPacking on one node} or evenly over nodes;
  *   <li>while no slot moves: lanes, {@linkplain LoadBalancer load}, {@linkplain GroupSplits splits}
  *       and {@linkplain ReplicaExchange bytes}.
  * </ol>
@@ -51,8 +51,11 @@ public final class Planner {
     GroupLoads loads = new GroupLoads(planBuilder);
     List<Integer> overloaded = loads.overloadedGroups();
     List<Plan.HotSlot> hotSlots = loads.hotSlots();
+    GroupCount count = new GroupCount(planBuilder, loads);
+    GroupSplits splits = new GroupSplits(planBuilder, loads, count);
+    LeaderPacking packing = new LeaderPacking(planBuilder, loads);
     if (mayReshape && PlacementOptions.hasAutoShards(map)) {
-      new GroupCount(planBuilder, loads).adjust();
+      count.adjust();
     }
     boolean repaired = ReplicaRepair.add(planBuilder);
     if (repaired
@@ -60,12 +63,16 @@ public final class Planner {
         && !planBuilder.isReshaped()
         && !planBuilder.shares.areAwaited()
         && ReplicaBalancer.add(planBuilder)) {
-      LeaderBalancer.add(planBuilder);
+      packing.decide(mayReshape);
+      if (packing.isPacked()) {
+        packing.gather();
+      }
+      LeaderBalancer.add(planBuilder, !packing.isPacked());
       if (mayReshape
           && planBuilder.isEmpty()
           && clusterLayout.changing == 0
           && load.restMillis() > 0) {
-        refine(planBuilder, loads);
+        refine(planBuilder, loads, splits);
       }
     }
     SlotRebalancer slotRebalancer = new SlotRebalancer(planBuilder);
@@ -73,29 +80,34 @@ public final class Planner {
       slotRebalancer.send(map.ring().targets().toArray());
     }
     slotRebalancer.forgetEmpty();
-    return planBuilder.build(overloaded, hotSlots);
+    Sizing sizing =
+        new Sizing(
+            isComplete && packing.isQuiet(),
+            isComplete ? count.surplus() : Sizing.UNKNOWN,
+            splits.splitAt(),
+            count.explain() + splits.explain(),
+            packing.explain());
+    return planBuilder.build(overloaded, hotSlots, sizing);
   }
 
   /** Takes the first step that finds something to do. No step undoes an earlier one. */
-  private static void refine(PlanBuilder plan, GroupLoads loads) {
+  private static void refine(PlanBuilder plan, GroupLoads loads, GroupSplits splits) {
     ClusterMap map = plan.clusterLayout.map;
     // Sizes and loads are measured over some seconds, so they lag behind slots that have moved.
     boolean isMeasured =
         plan.load.restMillis()
             >= LoadBalancer.SLOTS_AFTER * plan.placementLimits.thresholds().afterMillis();
-    boolean mayMoveLeaders = map.ring().manualLeaders().isEmpty();
-    boolean mayExchange = mayMoveLeaders && map.groups().stream().noneMatch(GroupInfo::isLeaving);
+    boolean isAutomatic = map.ring().manualLeaders().isEmpty();
+    boolean mayMoveLeaders = isAutomatic && !map.settings().hasPackedLeaders();
+    boolean mayExchange = isAutomatic && map.groups().stream().noneMatch(GroupInfo::isLeaving);
     LeaderExchange leaders = new LeaderExchange(plan);
     LoadBalancer balancer = new LoadBalancer(plan, loads, leaders);
     step(plan, mayMoveLeaders, leaders::spreadOverLanes);
     step(plan, mayMoveLeaders, balancer::moveLeaders);
     step(plan, mayMoveLeaders, balancer::moveReplicas);
-    step(
-        plan,
-        isMeasured && PlacementOptions.hasAutoShards(map),
-        () -> new GroupSplits(plan, loads, new GroupCount(plan, loads)).add());
+    step(plan, isMeasured && PlacementOptions.hasAutoShards(map), splits::add);
     step(plan, isMeasured && mayMoveLeaders, balancer::moveSlots);
-    step(plan, mayExchange, () -> new ReplicaExchange(plan).evenLanes());
+    step(plan, mayExchange && mayMoveLeaders, () -> new ReplicaExchange(plan).evenLanes());
     step(plan, isMeasured && mayExchange, () -> new ReplicaExchange(plan).evenBytes());
   }
 

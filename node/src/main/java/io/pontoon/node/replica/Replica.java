@@ -307,7 +307,7 @@ public final class Replica {
   }
 
   /** The order of runs over several groups. */
-  RunOrder runs() {
+  public RunOrder runs() {
     return runs;
   }
 

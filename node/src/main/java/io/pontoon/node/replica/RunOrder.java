@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * delays the batches, quorum reads and leadership transfers that must not overtake them.
  */
 @NullMarked
-final class RunOrder {
+public final class RunOrder {
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -77,30 +77,64 @@ final class RunOrder {
       origin.reply(Status.NOT_LEADER, replica.leaderNode());
       return;
     }
-    Reservations reservations = machine.runs().reservations();
-    reservations.cancel(request.session());
+    cancel(request.session());
     if (request.keys() == 0) {
       return;
     }
-    KeyHashes locked = mayReserve(request) ? lockedKeys(machine) : null;
-    if (locked == null) {
-      origin.reply(Status.BUSY, 0);
-    } else if (request.sessionIsOpen() && !machine.hasSession(request.session())) {
-      origin.reply(Status.NO_SESSION, 0);
-    } else {
-      SlotOwnership slots = machine.slots().table();
-      long epoch = batch.epoch();
-      boolean freezing = replica.rules().isFreezing();
-      refused.clear();
-      reservations.reserve(
-          request,
-          locked,
-          slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
-          replica.now(),
-          this::refuse);
+    Status status = grant(machine, request, batch.epoch());
+    if (status == Status.OK) {
       origin.reply(refused);
       host.expectRound();
+    } else {
+      origin.reply(status, 0);
     }
+  }
+
+  /** Reserves all keys of the request or none, without a reply. Returns whether it did. */
+  public boolean reserveAll(ReserveRequest request, long epoch) {
+    KeyspaceStateMachine machine = machine();
+    boolean isGranted =
+        machine != null
+            && replica.leads()
+            && raft.leads()
+            && grant(machine, request, epoch) == Status.OK
+            && refused.length() == 0;
+    if (!isGranted) {
+      cancel(request.session());
+    }
+    return isGranted;
+  }
+
+  /** Drops the session's reservation, unless its batch has arrived. */
+  public void cancel(long session) {
+    KeyspaceStateMachine machine = machine();
+    if (machine != null) {
+      machine.runs().reservations().cancel(session);
+    }
+  }
+
+  /** After OK, {@link #refused} has the keys that were left out. */
+  private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
+    KeyHashes locked = mayReserve(request) ? lockedKeys(machine) : null;
+    if (locked == null) {
+      return Status.BUSY;
+    }
+    if (request.sessionIsOpen() && !machine.hasSession(request.session())) {
+      return Status.NO_SESSION;
+    }
+    SlotOwnership slots = machine.slots().table();
+    boolean freezing = replica.rules().isFreezing();
+    refused.clear();
+    machine
+        .runs()
+        .reservations()
+        .reserve(
+            request,
+            locked,
+            slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
+            replica.now(),
+            this::refuse);
+    return Status.OK;
   }
 
   private void refuse(int access) {

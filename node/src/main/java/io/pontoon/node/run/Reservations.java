@@ -105,7 +105,12 @@ public final class Reservations {
   }
 
   public boolean hasGathered(long now) {
-    return all.stream().anyMatch(each -> each.index == GATHERED && now - each.since <= OPEN_NANOS);
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).index == GATHERED && now - all.get(i).since <= OPEN_NANOS) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** All batches gathered so far are in the log up to this index, or were refused. */

@@ -102,7 +102,12 @@ final class LaneLoad {
     all.removeIf(each -> each.work() == 0 && !isLarge(each) && !mayHaveLargeSlots(each));
     all.sort(Comparator.comparingLong(Measured::work).reversed());
     Map<Integer, LoadReport.Group> groups = new TreeMap<>();
-    int large = 0;
+    List<Measured> largest =
+        all.stream()
+            .filter(this::isLarge)
+            .sorted(Comparator.comparingLong(each -> -each.replica.machine().usedBytes()))
+            .limit(DESCRIBED)
+            .toList();
     for (Measured each : all) {
       double share = (double) each.slots.traffic().executedPerSecond() / Math.max(1, executed);
       LoadReport.Group group =
@@ -112,7 +117,7 @@ final class LaneLoad {
               each.work(),
               (int) Math.round(1000 * busy * share),
               groups.size() < DESCRIBED ? workQuantiles(each.slots.traffic(), pins) : List.of(),
-              isLarge(each) && large++ < DESCRIBED ? sizeQuantiles(each.slots, pins) : List.of(),
+              largest.contains(each) ? sizeQuantiles(each.slots, pins) : List.of(),
               mayHaveLargeSlots(each) ? largeSlots(each.slots) : List.of());
       groups.put(group.id(), group);
     }

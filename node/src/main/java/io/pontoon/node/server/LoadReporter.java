@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.placement.GroupSize;
 import io.pontoon.node.placement.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,8 @@ final class LoadReporter implements Supplier<LoadReport> {
     long byHeap = NodeSettings.bufferBytes(config) / BUFFERS_OF_REPLICA;
     long fit = memoryMax == 0 ? byHeap : Math.min(byHeap, memoryMax / MEMORY_OF_REPLICA);
     replicasMax = Math.clamp(fit, REPLICAS_MIN, REPLICAS_MAX);
-    long largeBytes = config.get(PlacementConfig.GROUP_BYTES_MAX);
+    long largeBytes =
+        GroupSize.describedFrom(config.get(PlacementConfig.GROUP_BYTES_MAX), memoryMax);
     loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes, memoryMax)).toList();
   }
 

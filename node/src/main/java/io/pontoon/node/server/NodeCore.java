@@ -128,6 +128,7 @@ public final class NodeCore {
     try {
       nodeIdentity.guardWith(oldCopyCheck(files), refill);
       List<PeerLinks> links = makeLinks();
+      leaderBroadcast.lanes(links.size());
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
       lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machineBytes());

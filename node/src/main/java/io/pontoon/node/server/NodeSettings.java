@@ -3,6 +3,7 @@ package io.pontoon.node.server;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.config.choice.LeaderPlacement;
 import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.topology.Bootstrap;
@@ -40,7 +41,16 @@ final class NodeSettings {
    */
   private static final int UNDER_WAY_MAX = 2;
 
+  /**
+   * The default number of groups in older cluster versions, whose founders must all agree on it.
+   */
+  private static final int FORMER_SHARDS = 6;
+
   private NodeSettings() {}
+
+  private static boolean packsLeaders(NodeConfig config) {
+    return config.get(PlacementConfig.LEADERS) == LeaderPlacement.AUTO;
+  }
 
   static ClusterMap firstMap(NodeConfig config) {
     if (config.joins()) {
@@ -50,15 +60,22 @@ final class NodeSettings {
     for (NodeAddress node : config.clusterNodes()) {
       nodes.add(new NodeInfo(node.id(), node.host(), node.port(), node.zone()));
     }
-    int version = config.get(NodeConfig.CLUSTER_VERSION);
+    int named = config.get(NodeConfig.CLUSTER_VERSION);
+    int version = named == 0 ? ClusterVersion.CURRENT : Math.min(named, ClusterVersion.CURRENT);
+    boolean onDemand = version >= ClusterVersion.GROUPS_ON_DEMAND;
     ClusterMap first =
         Bootstrap.map(
             config.get(NodeConfig.CLUSTER_NAME),
             nodes,
-            config.get(NodeConfig.CLUSTER_SHARDS),
+            onDemand || config.fixesShards()
+                ? config.get(NodeConfig.CLUSTER_SHARDS)
+                : FORMER_SHARDS,
             config.get(NodeConfig.CLUSTER_REPLICAS),
             config.get(NodeConfig.RING_VIRTUAL_NODES),
-            version == 0 ? ClusterVersion.CURRENT : Math.min(version, ClusterVersion.CURRENT));
+            version);
+    if (onDemand && packsLeaders(config)) {
+      first = Bootstrap.packed(first);
+    }
     int expiry = config.get(NodeConfig.CLUSTER_DEFAULT_EXPIRY);
     if (expiry > 0 && first.version() >= ClusterVersion.DEFAULT_EXPIRY) {
       first =
@@ -85,7 +102,10 @@ final class NodeSettings {
         new PlacementLimits.Thresholds(
             config.get(PlacementConfig.GROUP_BYTES_MAX),
             config.get(PlacementConfig.LOAD_MIN),
-            config.get(PlacementConfig.LOAD_AFTER)));
+            config.get(PlacementConfig.LOAD_AFTER),
+            config.get(PlacementConfig.LANE_BUSY) / 100.0,
+            config.get(PlacementConfig.MERGE_AFTER),
+            packsLeaders(config)));
   }
 
   /** Settings say 0 for no limit. */

@@ -108,14 +108,17 @@ class SizeAndLoadTest {
   }
 
   @Test
-  void groupsFollowThreeToNineToThreeNodes() {
+  void groupsStayWhenNodesJoinAndMergeWhenTheyLeave() {
     ModelCluster cluster = settle(automatic(3, 1));
     assertEquals(List.of(), cluster.history);
     for (int node = 4; node <= 9; node++) {
       cluster.join(node, "a");
-      assertEquals(2 * node, groups(settle(cluster)).size());
-      assertEvenSlots(cluster);
+      assertEquals(6, groups(settle(cluster)).size());
     }
+    cluster.configure(PlacementOptions.MIN_SHARDS, "18");
+    assertEquals(18, groups(settle(cluster)).size());
+    assertEvenSlots(cluster);
+    cluster.configure(PlacementOptions.MIN_SHARDS, "1");
     for (int node = 9; node > 3; node--) {
       cluster.set(node, NodeInfo.State.LEAVING);
       assertEquals(2 * (node - 1), groups(settle(cluster)).size());
@@ -127,6 +130,7 @@ class SizeAndLoadTest {
   void theNumberStaysWithoutTheOptionOrDuringAPause() {
     assertEquals(6, groups(settle(cluster(9, 3, 6, 4))).size());
     ModelCluster paused = automatic(9, 4);
+    paused.configure(PlacementOptions.MIN_SHARDS, "36");
     paused.rebalance(false);
     assertEquals(6, groups(settle(paused)).size());
   }
@@ -136,6 +140,7 @@ class SizeAndLoadTest {
   void everyLaneLeadsAGroup(int nodes, int zones, int lanes) {
     ModelCluster cluster = cluster(nodes, zones, 6, lanes);
     cluster.configure(PlacementOptions.AUTO_SHARDS, "yes");
+    cluster.configure(PlacementOptions.MIN_SHARDS, Integer.toString(nodes * lanes));
     List<GroupInfo> groups = groups(settle(cluster));
     assertEquals(nodes * lanes, groups.size());
     assertEquals(
@@ -147,6 +152,7 @@ class SizeAndLoadTest {
   void aSmallHeapBoundsTheGroups() {
     ModelCluster cluster = automatic(3, 32);
     cluster.replicasMax = 64;
+    cluster.configure(PlacementOptions.MIN_SHARDS, "96");
     assertEquals(63, groups(settle(cluster)).size());
   }
 

@@ -58,7 +58,8 @@ final class ClusterCommand implements Runnable {
               names = "--shards",
               paramLabel = "N",
               description =
-                  "Shard groups, at the first start (default: 6, then as many as the nodes need).")
+                  "Shard groups, at the first start (default: 1, then as many as load and size"
+                      + " need).")
           Integer shards,
       @Option(
               names = "--routers",

@@ -27,7 +27,7 @@ public record Layout(List<NodeAddress> nodes, int shards, boolean fixed) {
    * What {@code dir} holds, or a new layout written there.
    *
    * @param wantedNodes null: as it is, or three
-   * @param wantedShards null: as it is, or six
+   * @param wantedShards null: as it is; in a new cluster one if it grows, else six
    * @param grows whether a new cluster without {@code wantedShards} adds groups by itself
    * @param ports of which the nodes get theirs
    */
@@ -50,7 +50,10 @@ public record Layout(List<NodeAddress> nodes, int shards, boolean fixed) {
       nodes.add(new NodeAddress(id, processLocation.host("node" + id), ports.next(), ""));
     }
     Layout layout =
-        new Layout(nodes, wantedShards == null ? 6 : wantedShards, wantedShards != null || !grows);
+        new Layout(
+            nodes,
+            wantedShards != null ? wantedShards : grows ? 1 : 6,
+            wantedShards != null || !grows);
     write(file, "# The layout of this cluster, written at its first start.\n" + layout.yaml());
     return layout;
   }

@@ -27,6 +27,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.cluster.group.Batch;
 import io.pontoon.router.cluster.group.NodeSender;
 import io.pontoon.router.cluster.group.RouteTable;
+import java.nio.ByteBuffer;
 
 /** One loop's connection to one node. All requests of a tick are sent in one frame. */
 final class NodeLink implements PeerHandler {
@@ -44,6 +45,7 @@ final class NodeLink implements PeerHandler {
   private long found;
   private int connections;
   private boolean reportsLeaders;
+  private int lanes;
 
   /** Whether gossip knows the node to be down; it counts while this link cannot tell. */
   private boolean reportedDown;
@@ -148,6 +150,27 @@ final class NodeLink implements PeerHandler {
     return true;
   }
 
+  /** The node's number of lanes; 0 unless it takes joint rounds. */
+  int lanes() {
+    return lanes;
+  }
+
+  /** Whether so many bytes can be added to the frame of this tick, without ending it. */
+  boolean takes(int bytes) {
+    return peer.isUp()
+        && peer.isWritable()
+        && (frame == null || frame.readableBytes() + bytes <= FRAME_FULL);
+  }
+
+  /** Adds the header of a {@link ClientBatch#JOINT} round, if it {@link #takes} the round. */
+  void beginJointRound(int group, long requestId, long after, int reservations, int batches) {
+    byte[] counts =
+        ByteBuffer.allocate(2 * Integer.BYTES).putInt(reservations).putInt(batches).array();
+    makeRoom(counts.length);
+    ClientBatch.write(
+        frame, group, requestId, 0, ClientBatch.JOINT, 0, after, 0, counts, counts.length);
+  }
+
   private NodeSender.Sent makeRoom(int length) {
     peer.use();
     if (!peer.isUp()) {
@@ -232,7 +255,9 @@ final class NodeLink implements PeerHandler {
           clusterClient.transfers().onPause(node, Frame.message(PeerPauses.Pause.class, body));
       case Frame.LEADER_INFO -> {
         reportsLeaders = true;
-        Frame.message(LeaderInfo.Groups.class, body).all().forEach(clusterClient::onLeaderInfo);
+        LeaderInfo.Groups groups = Frame.message(LeaderInfo.Groups.class, body);
+        lanes = groups.lanes();
+        groups.all().forEach(clusterClient::onLeaderInfo);
       }
       case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);
@@ -278,6 +303,7 @@ final class NodeLink implements PeerHandler {
       frame = null;
     }
     reportsLeaders = false;
+    lanes = 0;
     if (peer.isOpen() || closed) { // else it was idle, and the node has not failed
       clusterClient.onNodeDown(this);
     }

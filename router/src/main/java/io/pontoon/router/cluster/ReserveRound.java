@@ -1,8 +1,10 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.GroupLinks;
 import io.pontoon.router.cluster.reply.GroupReply;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves keys at the leaders of several groups, one round at a time for each loop. A round goes
  * through {@link #add}, {@link #send}, {@link #isAnswered}, commands on {@link #link}, and {@link
- * #finish}. Times are monotonic nanoseconds.
+ * #finish}. If one lane leads all its groups, the commands are added at once and {@link
+ * #sendJointly} takes the place of the request and its answer. Times are monotonic nanoseconds.
  */
 @NullMarked
 public final class ReserveRound {
@@ -35,6 +38,7 @@ public final class ReserveRound {
   private final GroupLinks groups;
   private final NodeLinks nodes;
   private final List<Part> parts = new ArrayList<>();
+  private final JointRounds joint = new JointRounds();
   private @Nullable Part[] byGroup = new Part[0];
   private long requestId = MARK;
   private long epoch;
@@ -111,6 +115,7 @@ public final class ReserveRound {
 
   /** Sends the requests; {@code slotsEpoch} is that of the map by which the keys were routed. */
   public void send(long slotsEpoch, long now) {
+    joint.asked();
     requestId++;
     epoch = slotsEpoch;
     sentAt = now;
@@ -122,12 +127,74 @@ public final class ReserveRound {
     }
   }
 
+  /** A number for the lane that leads a group; 0 if a joint round cannot go there now. */
+  public long laneOf(int group) {
+    GroupLink reserved = groups.findReserved(group);
+    NodeLink node = reserved == null ? null : nodes.find(groups.find(group).leader());
+    return node == null || node.lanes() == 0 || !reserved.mayJoinRound() || joint.isPaused()
+        ? 0
+        : (long) node.node() << Integer.SIZE | ClientPorts.lane(group, node.lanes());
+  }
+
+  /** The lane that may still refuse joint rounds, to which all others must go too; 0 for none. */
+  public long undecidedLane(long now) {
+    return joint.lane(now);
+  }
+
+  private @Nullable NodeLink nodeOf(long lane) {
+    return nodes.find((int) (lane >>> Integer.SIZE));
+  }
+
+  /** Whether the collected round, whose commands have so many bytes, fits one frame to the lane. */
+  public boolean fitsFrame(long lane, int commandBytes) {
+    int bytes = commandBytes + ClientBatch.HEADER + Long.BYTES;
+    for (Part part : parts) {
+      bytes += 2 * ClientBatch.HEADER + part.request.length();
+    }
+    NodeLink node = nodeOf(lane);
+    return node != null && node.takes(2 * bytes); // The commands' size is an estimate.
+  }
+
+  /**
+   * Sends the requests together with the commands on the {@link #link}s, if it {@link #fitsFrame}.
+   */
+  public void sendJointly(long lane, long slotsEpoch, long now) {
+    List<GroupLink> links = new ArrayList<>();
+    int batches = 0;
+    int requests = 0;
+    for (Part part : parts) {
+      int its = part.state == State.COLLECTING ? part.link.joint().seal() : 0;
+      part.asked = its > 0 && part.request.keys() > 0;
+      requests += part.asked ? 1 : 0;
+      batches += its;
+      if (its > 0) {
+        links.add(part.link);
+      }
+    }
+    NodeLink node = nodeOf(lane);
+    if (node == null || links.isEmpty()) {
+      return;
+    }
+    epoch = slotsEpoch;
+    node.beginJointRound(links.getFirst().group(), ++requestId, joint.last(), requests, batches);
+    for (Part part : parts) {
+      if (part.asked) {
+        transmit(part);
+      }
+    }
+    for (GroupLink link : links) {
+      link.sendJointly(requestId, node.node(), now);
+    }
+    joint.sent(requestId, lane, links, now);
+  }
+
   private boolean transmit(Part part) {
     NodeLink node = nodes.find(part.node);
     return node != null && node.add(part.group, requestId, epoch, part.request);
   }
 
   void onReply(int node, int group, GroupReply reply) {
+    joint.refused(reply.requestId());
     Part part = group >= 0 && group < byGroup.length ? byGroup[group] : null;
     if (part == null
         || part.state != State.AWAITED

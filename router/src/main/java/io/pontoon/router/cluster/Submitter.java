@@ -57,6 +57,6 @@ public interface Submitter {
 
   /** The groups for commands without keys, ascending. Must not be modified. */
   default int[] groups() {
-    return clusterClient().table().groups();
+    return clusterClient().table().owners();
   }
 }

@@ -13,6 +13,7 @@ final class PlacementJson {
   static JsonObject of(String status) {
     JsonArray warnings = new JsonArray();
     JsonArray decisions = new JsonArray();
+    JsonArray reasons = new JsonArray();
     for (String line : status.lines().toList()) {
       String value = line.substring(line.indexOf(':') + 1);
       if (line.startsWith("decision_")) {
@@ -21,10 +22,15 @@ final class PlacementJson {
         warnings.add("Too hot to balance: " + value);
       } else if (line.startsWith("blocked_reason:") && !value.equals("none")) {
         warnings.add("Blocked: " + value);
+      } else if (line.startsWith("groups_reason:") && !value.equals("none")) {
+        reasons.add("Groups: " + value);
+      } else if (line.startsWith("leaders_reason:") && !value.equals("none")) {
+        reasons.add("Leaders: " + value);
       }
     }
     JsonObject placement = new JsonObject();
     placement.add("warnings", warnings);
+    placement.add("reasons", reasons);
     placement.add("decisions", decisions);
     return placement;
   }

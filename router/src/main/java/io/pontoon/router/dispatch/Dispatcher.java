@@ -289,7 +289,7 @@ public final class Dispatcher implements CommandDispatcher {
 
   @Override
   public int[] groups() {
-    return redirects == null ? loop.clusterClient().table().groups() : redirects.groups();
+    return redirects == null ? loop.clusterClient().table().owners() : redirects.groups();
   }
 
   @Override

@@ -60,7 +60,10 @@ final class Linger {
     isShared |= queuedAtStart > 0 && queued > queuedAtStart;
     paused = Math.max(0, paused - 1);
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
-    expected = isShared && pays && paused == 0 ? queued - run / 8 : 0;
+    // With packed leaders a run's entries share their frames and syncs, so waiting gains nothing.
+    boolean waits =
+        isShared && pays && paused == 0 && !loop.clusterClient().table().hasPackedLeaders();
+    expected = waits ? queued - run / 8 : 0;
     queuedAtStart = 0;
     runNanos = loop.now() - sentAt;
   }

@@ -241,6 +241,11 @@ final class Pipeline implements CommandQueue {
     return run != null;
   }
 
+  /** Whether the run in flight may still be refused, and the next must then be refused too. */
+  boolean isJoint() {
+    return run != null && run.isJoint;
+  }
+
   /** A step is about to get an error. */
   void failing(Step step) {
     lastGroup = step.group;

@@ -148,7 +148,7 @@ public final class Pipelines {
       return;
     }
     coordinator.endings().sendCommits();
-    if (plan.kind != RunPlan.Kind.RESERVED || count == 1) {
+    if (!pipeline.isJoint() && (plan.kind != RunPlan.Kind.RESERVED || count == 1)) {
       toGroup(pipeline.begin(count, count + 1), link, CommandCodec.NO_WAIT);
     } else {
       reserve(pipeline, count, now);
@@ -219,7 +219,7 @@ public final class Pipelines {
   }
 
   private void reserve(Pipeline pipeline, int count, long now) {
-    if (!reserved.hasRoom(now)) {
+    if (!reserved.hasRoom(pipeline, count, now)) {
       pipeline.scheduled = true;
       unreserved.add(pipeline);
     } else if (!reserved.add(pipeline, count, now)) {

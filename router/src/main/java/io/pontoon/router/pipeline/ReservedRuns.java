@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
  * any command is sent. So when a later write of a run is visible, a command that needs the key of
  * an earlier one waits for that. A run is cut in front of the first step whose keys were not
  * reserved. The runs of many connections share one {@link ReserveRound}.
+ *
+ * <p>If one lane leads all groups of a round, the round is <i>joint</i>: keys and commands travel
+ * in one message, and the lane takes all of it or nothing.
  */
 @NullMarked
 final class ReservedRuns {
@@ -51,6 +55,12 @@ final class ReservedRuns {
   private long epoch;
   private boolean isSent;
 
+  /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
+  private long lane;
+
+  /** Whether a run for other lanes waits until the joint rounds are decided. */
+  private boolean isDraining;
+
   /** The rounds whose commands have been sent, oldest first. */
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
@@ -76,15 +86,54 @@ final class ReservedRuns {
 
   /** Whether the next round takes another run. */
   boolean hasRoom(long now) {
+    isDraining = isDraining && round.undecidedLane(now) != 0;
     if (isSent || bytes > BYTES_MAX) {
       return false;
     }
     sent.removeIf(each -> each.runs == 0 || now - each.at >= ROUND_NANOS);
-    if (sent.size() >= ROUNDS_MAX && !timerArmed) {
+    if (isDraining || sent.size() >= ROUNDS_MAX) {
+      wakeLater();
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Whether the round has room for the next {@code count} steps. Behind an undecided joint round it
+   * takes only steps for the same lane, because a refusal leaves a gap in the groups' sessions.
+   */
+  boolean hasRoom(Pipeline pipeline, int count, long now) {
+    if (!hasRoom(now)) {
+      return false;
+    }
+    long undecided = round.undecidedLane(now);
+    isDraining = undecided != 0 && laneOf(pipeline.waiting(), count) != undecided;
+    if (isDraining) {
+      wakeLater();
+    }
+    return !isDraining;
+  }
+
+  private long laneOf(List<Step> steps, int count) {
+    long common = 0;
+    for (int i = 0; i < count; i++) {
+      Step step = steps.get(i);
+      if (!step.mayFollowRun()) {
+        long its = round.laneOf(step.group);
+        if (its == 0 || (common != 0 && its != common)) {
+          return 0;
+        }
+        common = its;
+      }
+    }
+    return common;
+  }
+
+  private void wakeLater() {
+    if (!timerArmed) {
       timerArmed = true;
       loop.later(ROUND_NANOS, () -> timerArmed = false);
     }
-    return sent.size() < ROUNDS_MAX;
   }
 
   /**
@@ -97,9 +146,11 @@ final class ReservedRuns {
     while (admitted < count && admits(steps.get(admitted), now)) {
       admitted++;
     }
-    if (admitted < 2) {
+    if (admitted < (pipeline.isJoint() ? 1 : 2)) {
       return false;
     }
+    long its = laneOf(steps, admitted);
+    lane = runs.isEmpty() || its == lane ? its : 0;
     RouteTable routes = cluster.table();
     for (int i = 0; i < admitted; i++) {
       Step step = steps.get(i);
@@ -164,8 +215,20 @@ final class ReservedRuns {
       round.finish(now);
       return;
     }
-    isSent = true;
     epoch = cluster.table().slotsEpoch();
+    if (lane != 0 && round.fitsFrame(lane, bytes)) {
+      sendAll(now, run -> run.count);
+      runs.forEach(run -> run.isJoint = true);
+      round.sendJointly(lane, epoch, now);
+      finish(now);
+      return;
+    }
+    if (round.undecidedLane(now) != 0) {
+      sendAll(now, _ -> 0);
+      finish(now);
+      return;
+    }
+    isSent = true;
     round.send(epoch, now);
     if (round.isAnswered(now)) {
       loop.wake(); // no leader was asked
@@ -177,15 +240,24 @@ final class ReservedRuns {
     if (!isSent || !round.isAnswered(now)) {
       return;
     }
+    boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
+    sendAll(now, run -> complete ? run.count : reserved(run));
+    finish(now);
+  }
+
+  /** Adds so many steps of each run to the links; the others return to their pipeline. */
+  private void sendAll(long now, ToIntFunction<Run> steps) {
     Sent these = new Sent(now);
     these.runs = runs.size();
     sent.add(these);
-    boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
     for (Run run : runs) {
       run.round = these;
-      int count = complete ? run.count : reserved(run);
+      int count = steps.applyAsInt(run);
       send(run, run.pipeline.hasUnsent() ? 0 : count);
     }
+  }
+
+  private void finish(long now) {
     round.finish(now);
     runs.clear();
     bytes = 0;

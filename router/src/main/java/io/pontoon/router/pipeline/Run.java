@@ -26,6 +26,9 @@ final class Run {
 
   boolean isTransaction;
 
+  /** Whether it was sent without waiting for its keys, so that its lane may still refuse it. */
+  boolean isJoint;
+
   Run(Pipeline pipeline, int count, int awaited) {
     this.pipeline = pipeline;
     this.count = count;

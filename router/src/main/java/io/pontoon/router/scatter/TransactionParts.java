@@ -73,7 +73,7 @@ public final class TransactionParts {
   /** The parts of one command, or of a transaction that holds several; none concerns all keys. */
   public static TransactionParts of(
       CommandSpec spec, Args args, CompoundCommand compound, RouteTable table) {
-    TransactionParts made = none(table, table.groups());
+    TransactionParts made = none(table, table.owners());
     made.join(spec, 0, args, compound);
     return made;
   }

@@ -26,7 +26,11 @@ final class Scaling {
   private Scaling() {}
 
   private static Cluster start(Run run, int nodes, String... more) throws Exception {
-    List<String> options = new ArrayList<>(List.of("--nodes", "" + nodes, "--set", "lanes=1"));
+    // The nodes share the processors and cannot fill a lane, so a low threshold makes the load need
+    // them.
+    List<String> options =
+        new ArrayList<>(
+            List.of("--nodes", "" + nodes, "--set", "lanes=1", "--set", "placement.lane-busy=1"));
     options.addAll(List.of(more));
     return new Cluster(run, "", options.toArray(String[]::new));
   }
@@ -162,7 +166,7 @@ final class Scaling {
   }
 
   static void skew(Run run) throws Exception {
-    try (Cluster cluster = start(run, 6)) {
+    try (Cluster cluster = start(run, 6, "--shards", "12")) {
       settle(cluster);
       List<String> keys = new ArrayList<>();
       try (RespConnection connection = RespConnection.open(cluster.port)) {

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.config.choice.LeaderPlacement;
 import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
@@ -11,7 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** What {@link FaultKind#AUTO_SHARDS} changes in a plan. Other plans stay as they are. */
+/**
+ * What {@link FaultKind#AUTO_SHARDS} and {@link FaultKind#PACKED_LEADERS} change in a plan. Other
+ * plans stay as they are.
+ */
 @NullMarked
 final class AutoShards {
   private static final long SECOND = 1_000_000_000;
@@ -19,12 +23,16 @@ final class AutoShards {
   private AutoShards() {}
 
   /** Slots move fast, and little data or load makes the controller act. */
-  static NodeConfig config(NodeConfig node, Settings settings, SimRandom random) {
+  static NodeConfig config(NodeConfig drawn, Settings settings, SimRandom random) {
+    NodeConfig node =
+        settings.faults().contains(FaultKind.PACKED_LEADERS)
+            ? drawn.with(PlacementConfig.LEADERS, LeaderPlacement.AUTO)
+            : drawn;
     if (!settings.faults().contains(FaultKind.AUTO_SHARDS)) {
       return node;
     }
     SimRandom own = random.stream("auto-shards");
-    // Only groups far below the limit are merged, and only when a node leaves.
+    // Only groups far below the limit are merged.
     int groupBytesMax = settings.faults().contains(FaultKind.LEAVE) ? 4 << 20 : 64 << 10;
     return node.with(PlacementConfig.SLOT_MOVES, 0)
         .with(PlacementConfig.SLOT_MOVES_PER_NODE, 512)
@@ -32,6 +40,7 @@ final class AutoShards {
         .with(PlacementConfig.SLOTS_PER_SECOND, 20_000)
         .with(PlacementConfig.GROUP_BYTES_MAX, own.magnitude(4 << 10, groupBytesMax))
         .with(PlacementConfig.LOAD_MIN, 5)
+        .with(PlacementConfig.MERGE_AFTER, (int) random.stream("merges").magnitude(3_000, 30_000))
         .with(PlacementConfig.LOAD_AFTER, (int) own.magnitude(300, 1_500));
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
@@ -52,7 +53,16 @@ final class MemberFaults {
       case LEAVE -> leave(map, chance);
       case RULES -> rules(map, chance);
       case AUTO_SHARDS -> autoShards(map);
+      case PACKED_LEADERS -> packLeaders(map);
       default -> throw new IllegalArgumentException(fault.kind() + " is not done here");
+    }
+  }
+
+  /** The controller would wait for longer than a world lasts before it gathers the leaders. */
+  private void packLeaders(ClusterMap map) {
+    if (!map.settings().hasPackedLeaders()) {
+      SortedMap<String, String> on = new TreeMap<>(Map.of(ClusterSettings.LEADERS_PACKED, "yes"));
+      nemesis.request(new MapChange.Configured(map.settings().revision(), on));
     }
   }
 

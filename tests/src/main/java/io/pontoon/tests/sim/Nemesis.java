@@ -138,7 +138,8 @@ public final class Nemesis {
       case SNAPSHOT -> snapshot(chance);
       case HAND_OVER -> handOver(chance);
       case MOVE -> move(chance);
-      case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS -> members.strike(fault, chance);
+      case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS, PACKED_LEADERS ->
+          members.strike(fault, chance);
       case MAXMEMORY -> {} // it lasts for the whole world, see TightMemory
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);

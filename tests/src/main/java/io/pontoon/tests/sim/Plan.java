@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.config.choice.LeaderPlacement;
 import io.pontoon.tests.check.ReadLevel;
 import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.base.Disruptions;
@@ -181,6 +182,7 @@ public record Plan(
         .with(NodeConfig.CLUSTER_SHARDS, groups - 1)
         .with(NodeConfig.CLUSTER_REPLICAS, replicas)
         .with(NodeConfig.RING_VIRTUAL_NODES, 20)
+        .with(PlacementConfig.LEADERS, LeaderPlacement.SPREAD)
         .with(NodeConfig.WAL_SEGMENT_BYTES, segment)
         .with(NodeConfig.WAL_MAX_RECORD_BYTES, 256L << 10)
         .with(NodeConfig.WAL_BYTES_MAX, segment * chance.between(2, 16))

@@ -192,7 +192,8 @@ final class Dashboards {
               graph(
                       "Leaders per node",
                       Unit.COUNT,
-                      "Includes the meta group. About equal in a balanced cluster.")
+                      "Includes the meta group. One node leads all data groups while their load"
+                          + " fits; under more load the nodes lead about equally many.")
                   .with(Q.gauge(MetricName.GROUPS_LED), NODE_NAME),
               graph(
                       "p99 commit latency",

@@ -111,14 +111,14 @@ class ClusterCommandTest {
 
   private static void statusTellsAddressesThatAnswer(Launcher launcher, Path dir, int port) {
     Await.until(
-        "each node is shown with its seven groups, of which each leads some",
+        "each node is shown with its seven groups, and one leads all data groups",
         SOON,
         () -> {
           int led = 0;
           Map<String, String[]> rows = rows(launcher, dir);
           for (int node = 1; node <= 3; node++) {
             String[] row = rows.get("node" + node);
-            if (!row[4].equals("7") || row[5].equals("0")) {
+            if (!row[4].equals("7") || !Set.of("0", "1", "6", "7").contains(row[5])) {
               return false;
             }
             led += Integer.parseInt(row[5]);

@@ -241,6 +241,14 @@ final class Release {
     return groupsLed().keySet();
   }
 
+  /** Has the cluster keep so many groups, since no load needs them. */
+  void keepGroups(int count) {
+    try (RespConnection connection =
+        RespConnection.open(new InetSocketAddress(host(), port()), 10_000)) {
+      connection.ask("CONFIG", "SET", "min-shards", Integer.toString(count));
+    }
+  }
+
   /** How many groups each of them leads. */
   Map<String, String> groupsLed() {
     try (RespConnection connection =

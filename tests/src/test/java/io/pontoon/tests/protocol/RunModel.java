@@ -21,6 +21,8 @@ final class RunModel {
     RUN,
     /** Sends its first write as a reserved run, and the second as a run behind it. */
     TWO_RUNS,
+    /** Sends both writes in one message to the lane that it believes to lead both groups. */
+    JOINT_RUN,
     /** Sends its second write after the reply to the first. */
     WRITER,
     /** The same with reads, which do not go through the log unless they must. */
@@ -41,6 +43,10 @@ final class RunModel {
     RESERVES_LOCKED_KEYS,
     OVERLOOKS_UNAPPLIED_PREPARES,
     RESERVATION_ENDS_BEFORE_APPLY,
+    /** The lane takes the part of a joint round whose key it could reserve. */
+    TAKES_PART_OF_A_ROUND,
+    /** The router resends the part of a joint round to a new leader before the lane has decided. */
+    RESENDS_AN_UNDECIDED_ROUND,
     /** A leader dies or its reservation expires. This is the documented exception. */
     LEADER_FORGETS
   }
@@ -110,6 +116,7 @@ final class RunModel {
     boolean isFirst = clients.get(client).first == group;
     switch (clients.get(client).kind) {
       case RUN -> run(state, group, client, own, other, isFirst);
+      case JOINT_RUN -> jointRun(state, group, client, own, other, isFirst);
       case TWO_RUNS -> twoRuns(state, group, client, own, other, isFirst);
       case WRITER -> {
         if (own == Phase.IDLE && (isFirst || other == Phase.DONE)) {
@@ -171,6 +178,38 @@ final class RunModel {
     } else if (own == Phase.RESERVED) {
       reach(state, group, client, Phase.LOGGED_RESERVED).log.add(client);
     }
+  }
+
+  /**
+   * The lane may refuse at any time, because a leadership may have left. The router then sends the
+   * writes in turn. A round that is taken enters both logs in one step.
+   */
+  private void jointRun(
+      List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
+    if (own == Phase.IDLE && other == Phase.IDLE && isFirst) {
+      decide(state, client, false, false);
+      boolean[] free = {mayReserve(state.get(0)), mayReserve(state.get(1))};
+      if ((free[0] && free[1]) || flaw == Flaw.TAKES_PART_OF_A_ROUND) {
+        decide(state, client, free[0], free[1]);
+      }
+    } else if (own == Phase.IDLE && !isFirst && flaw == Flaw.RESENDS_AN_UNDECIDED_ROUND) {
+      propose(state, group, client);
+    } else if (own == Phase.IDLE && isFirst) {
+      reach(state, group, client, Phase.REFUSED);
+    } else if (own == Phase.REFUSED && (isFirst || other == Phase.DONE)) {
+      propose(state, group, client);
+    }
+  }
+
+  private void decide(List<Group> state, int client, boolean... taken) {
+    List<Group> next = List.of(state.get(0).copy(), state.get(1).copy());
+    for (int group = 0; group < 2; group++) {
+      next.get(group).phases.set(client, taken[group] ? Phase.LOGGED_RESERVED : Phase.REFUSED);
+      if (taken[group]) {
+        next.get(group).log.add(client);
+      }
+    }
+    successors.add(next);
   }
 
   private boolean mayReserve(Group group) {

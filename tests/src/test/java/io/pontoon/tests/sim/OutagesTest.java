@@ -192,7 +192,7 @@ final class OutagesTest extends Scenario {
     await("the deletion", () -> world.watch().map().group(2) == null);
 
     await("a reply", () -> reply.get() != null);
-    assertTrue(reply.get().matches("-INDETERMINATE .*|\\[:0, \\+OK]"), reply);
+    assertEquals("[:0, +OK]", reply.get());
   }
 
   private static NodeConfig fastMerges(NodeConfig config) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.config.choice.LeaderPlacement;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.ArrayList;
@@ -52,15 +54,16 @@ final class RoundCostTest extends Scenario {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 5, 3.5", "6, 6, 28, 3.5"})
+  @CsvSource({"1, AUTO, 1, 5, 3.5", "6, SPREAD, 6, 28, 3.5", "6, AUTO, 6, 28, 3.5"})
   void aRoundStaysWithinItsEntriesMessagesAndSyncs(
-      int groups, double entriesMax, double messagesMax, double syncsMax) {
+      int groups, LeaderPlacement leaders, double entriesMax, double messagesMax, double syncsMax) {
     start(
         1,
         groups,
         config ->
             config
                 .with(NodeConfig.LANES, 1)
+                .with(PlacementConfig.LEADERS, leaders)
                 .with(NodeConfig.RAFT_BATCH_INTERVAL, 5)
                 .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20)
                 .with(NodeConfig.WAL_SEGMENT_BYTES, 4L << 20)

@@ -69,5 +69,21 @@ final class RunVariants {
                   "    delivered++;\n    read.state = State.UNCHANGED;\n    changedGroup = 0;\n",
                   30,
                   ORDER)
-              .under("none", 3));
+              .under("none", 3),
+          Variant.of(
+                  "a lane takes a joint round without all its keys",
+                  NODE + "lane/JointReservation.java",
+                  "isTaken = isTaken && reserve(request, granted);",
+                  "reserve(request, granted);",
+                  30,
+                  ORDER)
+              .under("packed-leaders", 3),
+          Variant.of(
+                  "a lane takes a joint round behind a refused one",
+                  NODE + "lane/JointReservation.java",
+                  "header.acked() == 0 || header.acked() == router.jointRound();",
+                  "true;",
+                  60,
+                  ORDER)
+              .under("packed-leaders", 3));
 }

@@ -22,6 +22,9 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** The name of the secret that signs outcome tokens. It is no option, so CONFIG ignores it. */
   public static final String OUTCOME_KEY = "outcome-key";
 
+  /** The name under which the controller records that one node leads all groups; no option. */
+  public static final String LEADERS_PACKED = "leaders-packed";
+
   /** What an option was set to, normalized, and in which revision. */
   public record Value(String name, String text, long revision) {}
 
@@ -46,7 +49,7 @@ public record ClusterSettings(long revision, List<Value> values) {
   public ClusterSettings ofGroups() {
     List<Value> part =
         values.stream()
-            .filter(value -> !value.name.equals(OUTCOME_KEY))
+            .filter(value -> !value.name.equals(OUTCOME_KEY) && !value.name.equals(LEADERS_PACKED))
             .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
             .toList();
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
@@ -65,6 +68,11 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** As {@link #text}, of an option that is a number or a size in bytes. */
   public long number(String name) {
     return Long.parseLong(text(name));
+  }
+
+  /** Whether the controller keeps the leaders of all groups on one node. */
+  public boolean hasPackedLeaders() {
+    return find(LEADERS_PACKED).orElse("").equals("yes");
   }
 
   /** The secret that signs outcome tokens; empty until the controller has drawn one. */

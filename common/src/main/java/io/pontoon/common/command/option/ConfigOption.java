@@ -67,6 +67,7 @@ public record ConfigOption(
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
       case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;
+      case "min-shards" -> ClusterVersion.GROUPS_ON_DEMAND;
       default -> ClusterVersion.FLOOR;
     };
   }

@@ -17,6 +17,13 @@ public final class LeaderBroadcast {
   private final Map<Integer, LeaderInfo> byGroup = new ConcurrentSkipListMap<>();
   private final List<PeerChannel> routers = new CopyOnWriteArrayList<>();
 
+  private volatile int lanes;
+
+  /** Sets the node's number of lanes, before the first router connects. */
+  public void lanes(int count) {
+    lanes = count;
+  }
+
   public void changed(LeaderInfo leaderInfo) {
     if (leaderInfo.equals(byGroup.put(leaderInfo.group(), leaderInfo))) {
       return;
@@ -24,8 +31,8 @@ public final class LeaderBroadcast {
     routers.forEach(router -> send(router, List.of(leaderInfo)));
   }
 
-  private static void send(PeerChannel router, List<LeaderInfo> groups) {
-    router.send(Frame.of(router.alloc(), Frame.LEADER_INFO, new LeaderInfo.Groups(groups)));
+  private void send(PeerChannel router, List<LeaderInfo> groups) {
+    router.send(Frame.of(router.alloc(), Frame.LEADER_INFO, new LeaderInfo.Groups(groups, lanes)));
   }
 
   /** A router has connected: it gets all leaders now, and every change from now on. */

@@ -56,9 +56,19 @@ public final class ReplyOutbox {
   public final class Router implements BatchReply.Sink {
     private final PeerChannel channel;
     private ByteBuf frame;
+    private long jointRound;
 
     private Router(PeerChannel channel) {
       this.channel = channel;
+    }
+
+    /** The request id of the latest joint round that the lane has taken from this connection. */
+    public long jointRound() {
+      return jointRound;
+    }
+
+    public void tookJointRound(long requestId) {
+      jointRound = requestId;
     }
 
     @Override
@@ -107,7 +117,7 @@ public final class ReplyOutbox {
       return channel.isOpen();
     }
 
-    /** Refuses a batch: there is no such group here. */
+    /** Refuses a batch for a group that is not here, or a joint round. */
     public void refuse(int group, long requestId) {
       accepted();
       int lag = ReplyBatch.UNKNOWN_LAG;

@@ -101,6 +101,9 @@ public final class Batch {
   /** Whether it has expired and some of its sinks follow their commands; the others are null. */
   boolean followed;
 
+  /** The joint round in which it was sent, until the lane's decision is known; else 0. */
+  long jointRound;
+
   /** Whether the last refusal was BUSY. */
   boolean busy;
 
@@ -127,6 +130,7 @@ public final class Batch {
     expired = false;
     followed = false;
     busy = false;
+    jointRound = 0;
   }
 
   void add(int id, int flags, Args args, int bound, ReplySink sink) {

@@ -43,6 +43,7 @@ public final class GroupLink {
   private final RequestErrors requestErrors;
   private final GroupSession groupSession;
   private final MovedCommands movedCommands;
+  private final JointBatches joint;
   private boolean isRemoved;
 
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
@@ -90,6 +91,7 @@ public final class GroupLink {
             randomness,
             (session, batch) -> nodeSender.keepReplies(group, session, batch));
     this.movedCommands = new MovedCommands(groupQueue, groupSession, requestErrors, nodeSender);
+    this.joint = new JointBatches(groupQueue, meters);
   }
 
   /**
@@ -129,9 +131,35 @@ public final class GroupLink {
   public void reserved(int node, long index) {
     groupSession.beforeNext(index);
     if (ordered.size() == 0) {
-      leaderCache.lost();
-      leaderCache.proved(node);
-      notBefore = Long.MIN_VALUE; // the tick's time is earlier than that of this reply
+      sendNextTo(node);
+    }
+  }
+
+  private void sendNextTo(int node) {
+    leaderCache.lost();
+    leaderCache.proved(node);
+    notBefore = Long.MIN_VALUE; // the tick's time is earlier than that of this reply
+  }
+
+  /** Whether a joint round may use the link. A session's first batch needs a leader's index. */
+  public boolean mayJoinRound() {
+    return groupSession.nextSeq() > 1 && movedCommands.isEmpty();
+  }
+
+  /** The batches that were sent in joint rounds. */
+  public JointBatches joint() {
+    return joint;
+  }
+
+  /** Sends all waiting batches to the node for which {@link #prepare} has succeeded. */
+  public void sendJointly(long round, int node, long now) {
+    sendNextTo(node);
+    while (ordered.inFlight < ordered.size()) {
+      Batch batch = ordered.get(ordered.inFlight);
+      batch.jointRound = round;
+      if (!transmit(batch, now)) {
+        throw new IllegalStateException("the frame has no room for a joint round");
+      }
     }
   }
 
@@ -272,7 +300,7 @@ public final class GroupLink {
   }
 
   private void pump(long now) {
-    if (now < notBefore || !groupQueue.waits()) {
+    if (now < notBefore || !groupQueue.waits() || joint.holdsBack(now)) {
       return;
     }
     if (leaderCache.leader() == 0) {
@@ -373,6 +401,7 @@ public final class GroupLink {
     }
     Batch batch = queue.get(at);
     lastHeard = now;
+    batch.jointRound = 0;
     if ((requestId & 0xffff) <= batch.outdated) {
       return; // some of these reads have been replied to since
     }
@@ -537,6 +566,7 @@ public final class GroupLink {
 
   public void onNodeDown(int node, long now) {
     ordered.connectionLost(node);
+    joint.connectionLost(node);
     reads.connectionLost(node);
     groupQueue.isGone(leaderCache.bit(node));
     if (leaderCache.leader() == node) {

@@ -259,6 +259,12 @@ final class GroupQueue {
     }
   }
 
+  /** Closes the open ordered batch; returns how many ordered batches are not in flight. */
+  int sealOrdered() {
+    seal(ordered);
+    return ordered.size() - ordered.inFlight;
+  }
+
   /** Starts a new ordered batch unless the open one has room for so many bytes. */
   void makeRoom(int bytes) {
     if (ordered.open != null && ordered.open.length() + bytes > settings.batchBytes()) {

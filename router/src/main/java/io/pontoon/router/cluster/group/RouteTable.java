@@ -5,12 +5,17 @@ import io.pontoon.common.message.EventClass;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.SlotOwners;
+import java.util.Arrays;
+import java.util.BitSet;
 
 /** A cluster map for the data path: the group of a slot is two array reads. Immutable. */
 public final class RouteTable {
   private final ClusterMap map;
   private final int[] groups;
+  private final int[] owners;
   private final boolean keyspaceEvents;
+  private final boolean packedLeaders;
   private final PrefixRules rules;
 
   public RouteTable(ClusterMap map) {
@@ -26,8 +31,22 @@ public final class RouteTable {
   private RouteTable(ClusterMap map, int[] groups) {
     this.map = map;
     this.groups = groups;
+    this.owners = withoutDrained(map, groups);
     this.rules = map.rules().current();
     this.keyspaceEvents = EventClass.of(map.settings()) != 0;
+    this.packedLeaders = map.settings().hasPackedLeaders();
+  }
+
+  private static int[] withoutDrained(ClusterMap map, int[] groups) {
+    if (map.groups().stream().noneMatch(GroupInfo::isLeaving)) {
+      return groups;
+    }
+    BitSet used = new BitSet();
+    for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
+      used.set(map.slots().of(slot));
+    }
+    map.moves().forEach(move -> used.set(move.to()));
+    return Arrays.stream(groups).filter(id -> used.get(id) || !map.group(id).isLeaving()).toArray();
   }
 
   /** The table of the next map. */
@@ -55,6 +74,11 @@ public final class RouteTable {
     return keyspaceEvents;
   }
 
+  /** Whether one node should lead all groups. */
+  public boolean hasPackedLeaders() {
+    return packedLeaders;
+  }
+
   /** The prefix rules, which decide the slot of a key. */
   public PrefixRules rules() {
     return rules;
@@ -76,6 +100,14 @@ public final class RouteTable {
   /** Ids of all groups except the meta group, ascending. Must not be modified. */
   public int[] groups() {
     return groups;
+  }
+
+  /**
+   * As {@link #groups}, without leaving groups whose slots have all left. Commands on all keys skip
+   * those, because they may be deleted before they answer.
+   */
+  public int[] owners() {
+    return owners;
   }
 
   /** Nodes that may lead a group, including replicas that are joining or leaving. */

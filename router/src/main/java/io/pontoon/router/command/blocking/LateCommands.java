@@ -398,8 +398,8 @@ public final class LateCommands implements LateReplies {
     }
 
     /**
-     * Whether it is the reply of a blocking command that waited for a lock, and whose id was lost
-     * with its session: no batch is left that could bring the id.
+     * Whether nobody here expects the reply, and no batch is left that could bring its id. The id
+     * may have been lost with a session.
      */
     private boolean isOrphan(long id) {
       GroupLink link = loop.clusterClient().link(number);

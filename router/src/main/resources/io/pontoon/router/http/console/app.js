@@ -146,7 +146,7 @@ function drawHealth(level, sentence) {
 }
 
 function draw(user, received) {
-  const state = { nodes: [], groups: [], ring: [], moves: [], placement: { warnings: [], decisions: [] }, cluster: "unknown", ...received };
+  const state = { nodes: [], groups: [], ring: [], moves: [], placement: { warnings: [], reasons: [], decisions: [] }, cluster: "unknown", ...received };
   byId("context").textContent = `cluster ${state.cluster} · user ${user} · updated ${clock(state.time)}`;
   drawHealth(state.level, state.health);
   drawRing(state);
@@ -155,8 +155,8 @@ function draw(user, received) {
   drawChart("rate", state, linearAxis, compact, [{ name: "commands", column: 1, style: "series" }, { name: "errors", column: 2, style: "down" }]);
   drawChart("latency", state, logAxis, duration, [{ name: "p50", column: 3, style: "series" }, { name: "p99", column: 4, style: "degraded" }]);
   byId("events").replaceChildren(...state.events.map(({ time, text }) => html("li", {}, html("time", {}, clock(time)), text)));
-  const { warnings, decisions } = state.placement;
-  byId("placement").replaceChildren(...warnings.map((text) => html("li", {}, html("strong", {}, text))), ...decisions.map((text) => html("li", {}, text)));
+  const { warnings, reasons = [], decisions } = state.placement;
+  byId("placement").replaceChildren(...warnings.map((text) => html("li", {}, html("strong", {}, text))), ...[...reasons, ...decisions].map((text) => html("li", {}, text)));
 }
 
 // Not relative to the document's URL: fetch refuses one that contains a password.

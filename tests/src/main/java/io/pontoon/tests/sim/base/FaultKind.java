@@ -102,7 +102,9 @@ public enum FaultKind {
    */
   AUTO_SHARDS,
   /** A few slots hold most of the data, and {@code maxmemory} is only a quarter above it. */
-  MAXMEMORY;
+  MAXMEMORY,
+  /** One node leads all groups if it can, and the controller gathers them there again and again. */
+  PACKED_LEADERS;
 
   /** What placement and operators do to a healthy cluster. */
   public static Set<FaultKind> placement() {
@@ -112,7 +114,8 @@ public enum FaultKind {
 
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    return EnumSet.complementOf(EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY));
+    return EnumSet.complementOf(
+        EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY, PACKED_LEADERS));
   }
 
   public String word() {

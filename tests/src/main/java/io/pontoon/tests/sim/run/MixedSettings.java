@@ -55,6 +55,9 @@ public final class MixedSettings {
     if (random.chance(0.1)) {
       faults.add(FaultKind.MAXMEMORY);
     }
+    if (random.stream("leaders").chance(0.5)) {
+      faults.add(FaultKind.PACKED_LEADERS);
+    }
     return faults;
   }
 

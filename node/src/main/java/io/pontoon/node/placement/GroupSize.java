@@ -1,0 +1,52 @@
+package io.pontoon.node.placement;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The size above which a group is split. */
+@NullMarked
+public final class GroupSize {
+  /** With so many groups to a node's memory, placement can fill all nodes about evenly. */
+  private static final int GROUPS_PER_NODE = 8;
+
+  /** A replica is rebuilt from one snapshot, which takes minutes at this size. */
+  private static final long BYTES_MAX = 4L << 30;
+
+  /** Below this size a split helps only to use more nodes. */
+  private static final long BYTES_OF_RECOVERY = 1L << 30;
+
+  private static final long BYTES_MIN = 1L << 20;
+
+  /** The limit follows the smallest node, which may be so many times smaller than a leader's. */
+  private static final int SMALLER_NODE = 4;
+
+  private GroupSize() {}
+
+  /** The size from which a leader reports where a group's bytes lie; 0 stands for not set. */
+  public static long describedFrom(long configured, long memoryMax) {
+    return configured > 0 ? configured : ofMemory(memoryMax) / SMALLER_NODE;
+  }
+
+  private static long ofMemory(long memoryMax) {
+    return memoryMax == 0
+        ? BYTES_OF_RECOVERY
+        : Math.clamp(memoryMax / GROUPS_PER_NODE, BYTES_MIN, BYTES_MAX);
+  }
+
+  static long limit(PlanBuilder plan) {
+    long configured = plan.placementLimits.thresholds().groupBytesMax();
+    if (configured > 0) {
+      return configured;
+    }
+    ClusterLayout layout = plan.clusterLayout;
+    long limit = BYTES_MAX;
+    int takers = 0;
+    for (int node = 0; node < layout.takes.length; node++) {
+      LoadReport report = plan.space.report(node);
+      if (layout.takes[node] && report != null) {
+        limit = Math.min(limit, ofMemory(report.memoryMax()));
+        takers++;
+      }
+    }
+    return takers > layout.map.ring().replication() ? limit : Math.max(limit, BYTES_OF_RECOVERY);
+  }
+}

@@ -1,0 +1,84 @@
+package io.pontoon.router.cluster;
+
+import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.JointBatches;
+import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One loop's joint rounds whose fate is not known yet. They all go to the same lane, and each names
+ * the one before it, so the lane refuses all that follow a refused one. Times are monotonic
+ * nanoseconds.
+ */
+@NullMarked
+final class JointRounds {
+  /**
+   * After a refusal so many rounds ask for their keys first, and twice as many after each further
+   * one.
+   */
+  private static final int PAUSE_MIN = 2;
+
+  private static final int PAUSE_MAX = 256;
+
+  private record Round(long id, long lane, long sentAt, List<GroupLink> links) {
+    /** A reply to one of its batches shows that the lane has taken it. */
+    boolean isUndecided(long now) {
+      boolean isUndecided = now - sentAt < JointBatches.DECISION_NANOS;
+      for (int i = 0; i < links.size() && isUndecided; i++) {
+        isUndecided = links.get(i).joint().awaits(id);
+      }
+      return isUndecided;
+    }
+  }
+
+  private final ArrayDeque<Round> undecided = new ArrayDeque<>();
+  private int pause;
+  private int paused;
+
+  /** The lane of the undecided rounds; 0 if there are none. */
+  long lane(long now) {
+    while (!undecided.isEmpty() && !undecided.getFirst().isUndecided(now)) {
+      undecided.removeFirst();
+      pause = Math.max(0, pause - 1);
+    }
+    return undecided.isEmpty() ? 0 : undecided.getFirst().lane;
+  }
+
+  /** The round that the next one must follow; 0 for none. */
+  long last() {
+    return undecided.isEmpty() ? 0 : undecided.getLast().id;
+  }
+
+  void sent(long id, long lane, List<GroupLink> links, long now) {
+    undecided.add(new Round(id, lane, now, links));
+  }
+
+  /** Whether refusals have been so frequent that the next round should ask for its keys. */
+  boolean isPaused() {
+    return paused > 0;
+  }
+
+  /** A round has asked for its keys. */
+  void asked() {
+    paused = Math.max(0, paused - 1);
+  }
+
+  /** Returns the commands of a refused round to their pipelines; does nothing for another id. */
+  void refused(long id) {
+    Round round = undecided.stream().filter(each -> each.id == id).findFirst().orElse(null);
+    if (round == null) {
+      return;
+    }
+    undecided.remove(round);
+    pause = Math.clamp(2L * pause, PAUSE_MIN, PAUSE_MAX);
+    paused = pause;
+    List<ReplySink> sinks = new ArrayList<>();
+    round.links.forEach(link -> link.joint().refused(id, sinks));
+    byte[] reply = RunReply.notTried();
+    sinks.forEach(sink -> sink.onReply(reply, 0, reply.length));
+  }
+}

@@ -1,0 +1,84 @@
+package io.pontoon.router.cluster.group;
+
+import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The batches of one link that were sent in joint rounds. The lane may have refused such a round as
+ * a whole. So until its decision is known, no batch is resent alone: it could be executed without
+ * the earlier commands of its run.
+ */
+@NullMarked
+public final class JointBatches {
+  /** After this long the lane counts as stalled, and batches are resent as after any fault. */
+  public static final long DECISION_NANOS = 500_000_000;
+
+  private final GroupQueue queue;
+  private final BatchQueue ordered;
+  private final RouteMeters meters;
+
+  JointBatches(GroupQueue queue, RouteMeters meters) {
+    this.queue = queue;
+    this.ordered = queue.ordered;
+    this.meters = meters;
+  }
+
+  /** Closes the open batch, and returns how many batches the next round has for this group. */
+  public int seal() {
+    return queue.sealOrdered();
+  }
+
+  /** Whether a batch of this round has no reply yet. */
+  public boolean awaits(long round) {
+    for (int i = 0; i < ordered.size(); i++) {
+      if (ordered.get(i).jointRound == round) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a batch that is due to be resent must wait for the lane's decision. */
+  boolean holdsBack(long now) {
+    for (int i = ordered.inFlight; i < ordered.size(); i++) {
+      Batch batch = ordered.get(i);
+      if (batch.jointRound != 0 && now - batch.sentAt < DECISION_NANOS) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void connectionLost(int node) {
+    for (int i = 0; i < ordered.size(); i++) {
+      if (ordered.get(i).node == node) {
+        ordered.get(i).jointRound = 0;
+      }
+    }
+  }
+
+  /**
+   * The lane has dropped the round. Its batches are resent empty, so that the session has no gap,
+   * and the sinks of their commands are added to {@code notTried}.
+   */
+  public void refused(long round, List<ReplySink> notTried) {
+    for (int i = 0; i < ordered.size(); i++) {
+      Batch batch = ordered.get(i);
+      if (batch.jointRound != round) {
+        continue;
+      }
+      batch.jointRound = 0;
+      batch.refused(1, ReplyBatch.Status.NOT_LEADER);
+      queue.takeBackOrdered(i);
+      if (!batch.expired && batch.surelyNotDone()) {
+        for (int command = 0; command < batch.count(); command++) {
+          notTried.add(batch.sink(command));
+        }
+        meters.settled().add(batch.count());
+        queue.expire(batch);
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.config.choice.LeaderPlacement;
+import io.pontoon.node.meta.MapChange;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs whose groups are all led by one lane, which travel in one message. */
+@Tag("integration")
+final class JointRoundsTest extends Scenario {
+  private String first;
+  private String second;
+  private String third;
+  private SimNode home;
+  private SimClient client;
+
+  /** The first run opens the sessions, which needs a round of reservations. */
+  private void startPacked() {
+    start(
+        1,
+        3,
+        config ->
+            config
+                .with(PlacementConfig.LEADERS, LeaderPlacement.AUTO)
+                .with(NodeConfig.LANES, 1)
+                .with(NodeConfig.RAFT_INFLIGHT_MAX, 1)
+                .with(NodeConfig.RAFT_BATCH_INTERVAL, 0));
+    home = leader(1);
+    await("packed leaders", () -> leader(2) == home && leader(3) == home);
+    first = key(1);
+    second = key(2);
+    third = key(3);
+    client = client();
+    for (int i = 0; i < 2; i++) {
+      awaitAll(pipeline("SET %s 0; SET %s 0; SET %s 0".formatted(first, second, third)));
+    }
+  }
+
+  private List<Supplier<String>> pipeline(String line) {
+    return send(client, router(1), line);
+  }
+
+  private List<String> awaitAll(List<Supplier<String>> replies) {
+    await("all replies", () -> replies.getLast().get() != null);
+    return replies.stream().map(Supplier::get).toList();
+  }
+
+  private void separateLeaderOf(int group) {
+    SimNode other = world.nodes().stream().filter(node -> node != home).findFirst().orElseThrow();
+    world.nemesis().request(new MapChange.ManualLead(group, other.id()));
+    await("another leader", () -> world.watch().leaderOf(group) == other);
+  }
+
+  @Test
+  void aRunIsExecutedBeforeTheRouterHearsFromTheLeader() {
+    startPacked();
+    delay(home, router(1), 400 * MILLI);
+
+    List<Supplier<String>> replies = pipeline("INCR " + first + "; INCR " + second);
+    pass(100 * MILLI);
+
+    check("MGET " + first + " " + second, "[$1, $1]");
+    assertNull(replies.getFirst().get());
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
+  }
+
+  /** The router hears of the new leader while its round is still on the way to the old one. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aRunKeepsItsOrderWhenLeadershipSeparates(int leaving) {
+    startPacked();
+    delay(router(1), home, 450 * MILLI);
+    List<Supplier<String>> replies = pipeline("INCR " + first + "; INCR " + second);
+    pass(10 * MILLI);
+
+    separateLeaderOf(leaving);
+
+    await("the later write", () -> call("GET " + second).equals("$1"));
+    check("GET " + first, "$1");
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
+  }
+
+  @Test
+  void aRunBehindARefusedOneIsRefusedToo() {
+    startPacked();
+    delay(router(1), home, 450 * MILLI);
+    pipeline("INCR " + first + "; INCR " + second);
+    pass(10 * MILLI);
+    List<Supplier<String>> later = pipeline("INCR " + third);
+    pass(10 * MILLI);
+    separateLeaderOf(1);
+    delay(home, router(1), 450 * MILLI);
+
+    await("the later run", () -> call("GET " + third).equals("$1"));
+
+    check("MGET " + first + " " + second, "[$1, $1]");
+    assertEquals(List.of(":1"), awaitAll(later));
+  }
+
+  /**
+   * Only the second group's entry reaches the followers, because the first has no Append to spare.
+   */
+  @Test
+  void eachCommandRunsOnceIfOnlySomeEntriesWereReplicated() {
+    startPacked();
+    world.nodes().stream()
+        .filter(node -> node != home)
+        .forEach(node -> delay(node, home, 10 * SECOND));
+    ask(router(2), "SET " + key(1) + " v", null);
+    pass(10 * MILLI);
+    long[] before = {lastIndexOfFollowers(1), lastIndexOfFollowers(2)};
+    List<Supplier<String>> replies = pipeline("INCR " + first + "; INCR " + second);
+    await("the second entry", () -> lastIndexOfFollowers(2) > before[1]);
+    assertEquals(before[0], lastIndexOfFollowers(1));
+
+    home.die(SimProcess.End.KILLED);
+
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
+    check("MGET " + first + " " + second, "[$1, $1]");
+  }
+
+  private long lastIndexOfFollowers(int group) {
+    return world.watch().replicasOf(group).stream()
+        .filter(replica -> !replica.leads())
+        .mapToLong(replica -> replica.lastIndex())
+        .max()
+        .orElseThrow();
+  }
+}

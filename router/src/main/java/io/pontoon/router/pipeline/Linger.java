@@ -55,15 +55,16 @@ final class Linger {
     sentAt = loop.now();
   }
 
-  /** A run of so many steps has ended; {@code queued} still includes them. */
-  void landed(int run, int queued) {
+  /** A run has ended; {@code queued} still includes them. */
+  void landed(Run ended, int queued) {
+    int run = ended.count;
     isShared |= queuedAtStart > 0 && queued > queuedAtStart;
     paused = Math.max(0, paused - 1);
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
-    // With packed leaders a run's entries share their frames and syncs, so waiting gains nothing.
-    boolean waits =
-        isShared && pays && paused == 0 && !loop.clusterClient().table().hasPackedLeaders();
-    expected = waits ? queued - run / 8 : 0;
+    // The entries of one node share their frames and syncs, so waiting gains nothing.
+    boolean isPacked =
+        ended.isJoint || (ended.isTransaction && loop.clusterClient().table().hasPackedLeaders());
+    expected = isShared && pays && paused == 0 && !isPacked ? queued - run / 8 : 0;
     queuedAtStart = 0;
     runNanos = loop.now() - sentAt;
   }

@@ -273,7 +273,7 @@ final class Pipeline implements CommandQueue {
         steps.get(i).finish();
       }
     }
-    linger.landed(ended.count, steps.size());
+    linger.landed(ended, steps.size());
     if (ended.isTransaction && linger.expectsCallers()) {
       pipelines.coordinator.endings().holdCommits();
     }

@@ -25,11 +25,16 @@ final class JointRoundsTest extends Scenario {
 
   /** The first run opens the sessions, which needs a round of reservations. */
   private void startPacked() {
+    startPacked(3_600_000);
+  }
+
+  private void startPacked(int sessionMillis) {
     start(
         1,
         3,
         config ->
             config
+                .with(NodeConfig.SESSION_EXPIRY, sessionMillis)
                 .with(PlacementConfig.LEADERS, LeaderPlacement.AUTO)
                 .with(NodeConfig.LANES, 1)
                 .with(NodeConfig.RAFT_INFLIGHT_MAX, 1)
@@ -104,6 +109,29 @@ final class JointRoundsTest extends Scenario {
 
     check("MGET " + first + " " + second, "[$1, $1]");
     assertEquals(List.of(":1"), awaitAll(later));
+  }
+
+  @Test
+  void aRunBehindOneWhoseSessionHasExpiredKeepsItsOrder() {
+    startPacked(1_000);
+    pass(3 * SECOND);
+    String earlier = key(1);
+    String later = key(2);
+    check("SET " + earlier + " 0", "+OK");
+    world.nodes().stream()
+        .filter(node -> node != home)
+        .forEach(node -> delay(node, home, 80 * MILLI));
+    pipeline("INCR " + first + "; INCR " + second);
+    pass(25 * MILLI);
+    List<Supplier<String>> replies =
+        send(client(), router(1), "INCR " + earlier + "; INCR " + later);
+    pass(40 * MILLI);
+    delay(router(1), home, 400 * MILLI);
+
+    await("the later write", () -> call("GET " + later).equals("$1"));
+
+    check("GET " + earlier, "$1");
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
   }
 
   /**

@@ -77,13 +77,5 @@ final class RunVariants {
                   "reserve(request, granted);",
                   30,
                   ORDER)
-              .under("packed-leaders", 3),
-          Variant.of(
-                  "a lane takes a joint round behind a refused one",
-                  NODE + "lane/JointReservation.java",
-                  "header.acked() == 0 || header.acked() == router.jointRound();",
-                  "true;",
-                  60,
-                  ORDER)
               .under("packed-leaders", 3));
 }

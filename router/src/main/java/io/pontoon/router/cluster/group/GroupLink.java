@@ -118,6 +118,7 @@ public final class GroupLink {
     if (groupQueue.waits()
         || ordered.open != null
         || ordered.inFlight >= settings.inFlight()
+        || joint.hasEmptyBatch()
         || groupSession.isForgotten()
         || (ordered.size() > 0 && leaderCache.leader() != leader)) {
       return false;

@@ -40,6 +40,19 @@ public final class JointBatches {
     return false;
   }
 
+  /**
+   * Whether an empty batch has no reply yet. The lane may have refused its round because the
+   * session has expired, and a reservation behind it would not notice that.
+   */
+  boolean hasEmptyBatch() {
+    for (int i = 0; i < ordered.size(); i++) {
+      if (ordered.get(i).count() == 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether a batch that is due to be resent must wait for the lane's decision. */
   boolean holdsBack(long now) {
     for (int i = ordered.inFlight; i < ordered.size(); i++) {

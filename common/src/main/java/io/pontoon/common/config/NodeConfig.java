@@ -470,6 +470,13 @@ public final class NodeConfig {
     return to.with(setting, get(setting));
   }
 
+  /** {@link PlacementConfig#GROUP_BYTES_MAX} if it was given, else 0. */
+  public long groupBytesMax() {
+    return values.isGiven(PlacementConfig.GROUP_BYTES_MAX)
+        ? get(PlacementConfig.GROUP_BYTES_MAX)
+        : 0;
+  }
+
   /** Whether {@link #CLUSTER_SHARDS} was given, which fixes a new cluster's number of groups. */
   public boolean fixesShards() {
     return values.isGiven(CLUSTER_SHARDS);

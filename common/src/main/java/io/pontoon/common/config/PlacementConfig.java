@@ -45,11 +45,11 @@ public final class PlacementConfig {
   public static final Setting<Long> GROUP_BYTES_MAX =
       Setting.of(
           "placement.group-bytes-max",
-          ValueKind.size("0", "1024gb"),
-          "0",
-          "a group that uses more memory is split, if the CONFIG option auto-shards is on; 0: an"
-              + " eighth of the smallest memory.max, at most 4gb, and at least 1gb while every node"
-              + " holds all data");
+          ValueKind.size("1mb", "1024gb"),
+          "4gb",
+          "a group that uses more memory is split, if the CONFIG option auto-shards is on; unless"
+              + " it is given, an eighth of the smallest memory.max, at most 4gb, and at least 1gb"
+              + " while every node holds all data");
   public static final Setting<Integer> LANE_BUSY =
       Setting.of(
           "placement.lane-busy",

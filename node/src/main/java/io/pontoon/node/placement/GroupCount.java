@@ -2,6 +2,7 @@ package io.pontoon.node.placement;
 
 import io.pontoon.common.ring.HashRing;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
@@ -105,8 +106,10 @@ final class GroupCount {
   /** The number of groups that could be merged into the others now. */
   int surplus() {
     // Weights are an operator's choice of the groups' shares.
+    // An older cluster version has no min-shards, with which an operator could keep groups.
     boolean isAutomatic =
         PlacementOptions.hasAutoShards(map)
+            && map.version() >= ClusterVersion.GROUPS_ON_DEMAND
             && layout.groups.stream().allMatch(group -> group.weight() <= 1);
     return isAutomatic ? mergeable(small()) : 0;
   }
@@ -133,13 +136,13 @@ final class GroupCount {
     return Math.max(0, Math.min(spare, staying.size() - minimum));
   }
 
-  String explain() {
+  String explain(int surplus) {
     if (!PlacementOptions.hasAutoShards(map)) {
       return staying.size() + ", because auto-shards is off";
     }
     return staying.size()
         + (staying.size() <= minimum ? ", the minimum (min-shards)" : "")
-        + (surplus() > 0 ? ", of which " + surplus() + " merge if they stay small and quiet" : "")
+        + (surplus > 0 ? ", of which " + surplus + " merge if they stay small and quiet" : "")
         + "; a group splits above "
         + (bytesMax >> 20)
         + " MiB, or when its lane is "

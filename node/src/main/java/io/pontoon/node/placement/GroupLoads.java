@@ -35,6 +35,7 @@ final class GroupLoads {
 
   private final double[] led;
   private final double mean;
+  private final long totalWork;
   private final boolean isPacked;
   private final PlacementLimits.Thresholds thresholds;
 
@@ -71,6 +72,7 @@ final class GroupLoads {
         laneWork[node][plan.shares.lane(g, node)] += work[g];
       }
     }
+    totalWork = Arrays.stream(work).sum();
     int lanes = leaders().map(plan.shares::lanes).sum();
     mean = leaders().mapToDouble(node -> led[node]).sum() / Math.max(1, lanes);
   }
@@ -100,20 +102,32 @@ final class GroupLoads {
   }
 
   long totalWork() {
-    return Arrays.stream(work).sum();
+    return totalWork;
   }
 
   /** The work a second at which the busiest lane would have no time left. */
   long capacity() {
-    double busiest = Arrays.stream(laneBusy).flatMapToDouble(Arrays::stream).max().orElse(0);
+    double busiest =
+        IntStream.range(0, work.length)
+            .filter(g -> work[g] > 0 && layout.holders[g].length > 0)
+            .mapToDouble(this::laneBusy)
+            .max()
+            .orElse(0);
     return busiest == 0 ? 0 : Math.round(totalWork() / busiest);
   }
 
-  /** The share of its time that the lane of a group's leader spends on all its leaders. */
+  /** How busy the lane of a group's leader is; 0 if it leads too little to act on. */
   double laneBusy(int g) {
     int node = layout.holders[g][0];
     int lane = plan.shares.lane(g, node);
-    return matters((double) laneWork[node][lane]) ? laneBusy[node][lane] : 0;
+    return matters((double) laneWork[node][lane]) ? wholeTime(node, lane) : 0;
+  }
+
+  /** The share of its time that a lane spends on its leaders and its followers. */
+  private double wholeTime(int node, int lane) {
+    LoadReport report = plan.space.report(node);
+    boolean isKnown = report != null && lane < report.laneMillis().size();
+    return Math.max(laneBusy[node][lane], isKnown ? report.laneMillis().get(lane) / 1000.0 : 0);
   }
 
   boolean isSaturated(int g) {
@@ -122,23 +136,26 @@ final class GroupLoads {
 
   /** The reason for relieving the lane of a group's leader. */
   String saturation(int g) {
-    return "the leaders on a lane of node "
+    return "a lane of node "
         + layout.nodeIds[layout.holders[g][0]]
-        + " take "
+        + " is "
         + percent(laneBusy(g))
-        + " of its time";
+        + " busy";
   }
 
   /** The number of lanes that may lead and have time for another busy group. */
   int freeLanes() {
-    return leaders()
-        .map(
-            node ->
-                (int)
-                    Arrays.stream(laneBusy[node])
-                        .filter(time -> time < thresholds.laneQuiet())
-                        .count())
-        .sum();
+    int free = 0;
+    for (int node : leaders().toArray()) {
+      for (int lane = 0; lane < laneBusy[node].length; lane++) {
+        free +=
+            laneBusy[node][lane] < thresholds.laneQuiet()
+                    && wholeTime(node, lane) < thresholds.laneBusy()
+                ? 1
+                : 0;
+      }
+    }
+    return free;
   }
 
   /** The share of its time that the busiest lane of this node would spend on all leaders. */

@@ -31,6 +31,8 @@ final class GroupSplits {
   private final List<MapChange.AddGroup> added = new ArrayList<>();
   private final List<Integer> split = new ArrayList<>();
   private String reason = "";
+  private final int freeLanes;
+  private final long capacity;
   private long splitAt;
 
   GroupSplits(PlanBuilder plan, GroupLoads loads, GroupCount count) {
@@ -38,6 +40,8 @@ final class GroupSplits {
     this.layout = plan.clusterLayout;
     this.loads = loads;
     this.count = count;
+    freeLanes = loads.freeLanes();
+    capacity = loads.capacity();
   }
 
   void add() {
@@ -49,7 +53,7 @@ final class GroupSplits {
             .filter(g -> obstacle(g).isEmpty() && plan.hasLasted(g, LoadBalancer.SLOTS_AFTER))
             .boxed()
             .toList();
-    int free = loads.freeLanes();
+    int free = freeLanes;
     for (int i = 0; i < busy.size() && free > 0; i++) {
       int g = busy.get(i);
       boolean isExhausted =
@@ -57,7 +61,7 @@ final class GroupSplits {
       int more = isExhausted ? Math.min(PARTS_MAX - 1, Math.ceilDiv(free, busy.size() - i)) : 1;
       free -= split(g, divide(loads.ranges(g), more + 1), false, ring, places, loads.saturation(g));
     }
-    splitAt = added.isEmpty() ? 0 : loads.capacity();
+    splitAt = added.isEmpty() ? 0 : capacity;
     for (int g : splittable().toArray()) {
       long size = plan.space.size(g);
       if (size > count.bytesMax() && !split.contains(layout.groupId(g))) {
@@ -121,9 +125,9 @@ final class GroupSplits {
   }
 
   private String obstacle(int g) {
-    if (loads.capacity() < HELPED * plan.load.past().splitAt()) {
+    if (capacity < HELPED * plan.load.past().splitAt()) {
       return "the last split did not raise the rate of commands";
-    } else if (loads.freeLanes() == 0) {
+    } else if (freeLanes == 0) {
       return "no other lane has time for it; add nodes or processors";
     }
     return divide(loads.ranges(g), 2).isEmpty()

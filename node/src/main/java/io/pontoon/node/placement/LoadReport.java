@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param unfitToLead whether the node gives up leaderships, and should be given none
  * @param lanes 0 if it is not known
  * @param replicasMax how many replicas the node has memory for, apart from their data
+ * @param laneMillis the processor time that each lane takes in a second; empty if it is not known
  */
 @NullMarked
 public record LoadReport(
@@ -28,7 +29,8 @@ public record LoadReport(
     boolean unfitToLead,
     List<Group> groups,
     int lanes,
-    int replicasMax) {
+    int replicasMax,
+    List<Integer> laneMillis) {
 
   /** Stands for a node of a cluster whose version has no reports: everything fits there. */
   public static final LoadReport UNLIMITED = new LoadReport(0, 0, false, 0, 0, false, List.of());
@@ -97,6 +99,7 @@ public record LoadReport(
       throw new IllegalArgumentException("a node with " + lanes + " lanes");
     }
     groups = List.copyOf(groups);
+    laneMillis = List.copyOf(laneMillis);
   }
 
   /** The report of a node whose size is not known. */
@@ -108,7 +111,7 @@ public record LoadReport(
       long diskTotal,
       boolean unfitToLead,
       List<Group> groups) {
-    this(memoryUsed, memoryMax, evicts, diskFree, diskTotal, unfitToLead, groups, 0, 0);
+    this(memoryUsed, memoryMax, evicts, diskFree, diskTotal, unfitToLead, groups, 0, 0, List.of());
   }
 
   /** The quantiles of an amount that is given for each slot. */

@@ -80,12 +80,13 @@ public final class Planner {
       slotRebalancer.send(map.ring().targets().toArray());
     }
     slotRebalancer.forgetEmpty();
+    int surplus = isComplete ? count.surplus() : Sizing.UNKNOWN;
     Sizing sizing =
         new Sizing(
             isComplete && packing.isQuiet(),
-            isComplete ? count.surplus() : Sizing.UNKNOWN,
+            surplus,
             splits.splitAt(),
-            count.explain() + splits.explain(),
+            count.explain(surplus) + splits.explain(),
             packing.explain());
     return planBuilder.build(overloaded, hotSlots, sizing);
   }

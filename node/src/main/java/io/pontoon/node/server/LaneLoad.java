@@ -41,6 +41,7 @@ final class LaneLoad {
   private final AtomicBoolean asked = new AtomicBoolean();
   private volatile Map<Integer, LoadReport.Group> latest = Map.of();
   private volatile long executed;
+  private volatile int busyMillis;
   private boolean begun;
   private long measuredAt;
   private long threadNanos;
@@ -64,6 +65,11 @@ final class LaneLoad {
   /** The work a second that the lane executes, as leader or follower. Any thread. */
   long executed() {
     return executed;
+  }
+
+  /** The processor time that the lane takes in a second, if it executes commands. Any thread. */
+  int busyMillis() {
+    return busyMillis;
   }
 
   /** Has the lane measure again. Any thread. */
@@ -95,6 +101,7 @@ final class LaneLoad {
       }
     }
     latest = describe(all, busy, pins);
+    busyMillis = executed > 0 ? (int) Math.round(1000 * busy) : 0;
   }
 
   private Map<Integer, LoadReport.Group> describe(List<Measured> all, double busy, Pins pins) {

@@ -1,7 +1,6 @@
 package io.pontoon.node.server;
 
 import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -42,8 +41,7 @@ final class LoadReporter implements Supplier<LoadReport> {
     long byHeap = NodeSettings.bufferBytes(config) / BUFFERS_OF_REPLICA;
     long fit = memoryMax == 0 ? byHeap : Math.min(byHeap, memoryMax / MEMORY_OF_REPLICA);
     replicasMax = Math.clamp(fit, REPLICAS_MIN, REPLICAS_MAX);
-    long largeBytes =
-        GroupSize.describedFrom(config.get(PlacementConfig.GROUP_BYTES_MAX), memoryMax);
+    long largeBytes = GroupSize.describedFrom(config.groupBytesMax(), memoryMax);
     loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes, memoryMax)).toList();
   }
 
@@ -83,6 +81,7 @@ final class LoadReporter implements Supplier<LoadReport> {
         lanes.fitness().isUnfit(),
         groups,
         loads.size(),
-        replicasMax);
+        replicasMax,
+        loads.stream().map(LaneLoad::busyMillis).toList());
   }
 }

@@ -100,7 +100,7 @@ final class NodeSettings {
         config.get(PlacementConfig.GROUP_LINGERS),
         config.get(PlacementConfig.SLOT_MOVES_PER_NODE),
         new PlacementLimits.Thresholds(
-            config.get(PlacementConfig.GROUP_BYTES_MAX),
+            config.groupBytesMax(),
             config.get(PlacementConfig.LOAD_MIN),
             config.get(PlacementConfig.LOAD_AFTER),
             config.get(PlacementConfig.LANE_BUSY) / 100.0,

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,7 @@ final class GroupsOnDemandTest {
 
   private long capacity = Long.MAX_VALUE;
   private long bytes;
+  private boolean writes;
   private int hotSlot = -1;
   private long served;
 
@@ -126,6 +128,8 @@ final class GroupsOnDemandTest {
     served = Math.round(possible * shared);
     for (int node = 1; node <= 3; node++) {
       List<LoadReport.Group> held = new ArrayList<>();
+      List<Integer> laneMillis =
+          IntStream.range(0, LANES).mapToObj(lane -> followerMillis(wanted, lane)).toList();
       for (int group : slots.keySet()) {
         long size = bytes / count * slots.get(group).size();
         long work =
@@ -143,11 +147,17 @@ final class GroupsOnDemandTest {
                 : new LoadReport.Group(group, size));
       }
       controller.onReport(
-          node, new LoadReport(bytes, 64 * GB, false, 0, 0, false, held, LANES, 1_000));
+          node, new LoadReport(bytes, 64 * GB, false, 0, 0, false, held, LANES, 1_000, laneMillis));
     }
   }
 
-  /** A slot takes 50 ms to move. While nothing changes, ticks are up to a minute apart. */
+  /** Every node holds every group, and executes all writes on the group's lane. */
+  private int followerMillis(long[] wanted, int lane) {
+    long work = IntStream.rangeClosed(1, 3).mapToLong(node -> wanted[node * LANES + lane]).sum();
+    return writes ? (int) Math.min(1000, 1000 * work / LANE) : 0;
+  }
+
+  /** A slot takes 50 ms to move. While nothing changes, ticks are up to five minutes apart. */
   private void run(long seconds, LongUnaryOperator demandAt) {
     int calm = 0;
     for (long end = millis + 1000 * seconds; millis < end; ) {
@@ -155,7 +165,7 @@ final class GroupsOnDemandTest {
           Math.min(
               end - millis,
               cluster.map.slots().equals(cluster.map.ring().targets())
-                  ? calm < 60 ? 250 : 60_000
+                  ? calm < 60 ? 250 : 300_000
                   : 50);
       demand = demandAt.applyAsLong(millis / 1000);
       List<SlotMove> moves = cluster.map.moves();
@@ -278,5 +288,18 @@ final class GroupsOnDemandTest {
     assertEquals(5, groups().size(), this::status);
     assertEquals(3, leadingLanes(), this::status);
     assertStatus("leaders_reason:spread");
+  }
+
+  @Test
+  void writesThatFillTheSameLaneOfEveryNodeGetOtherLanes() {
+    bytes = 9 * GB;
+    writes = true;
+    run(120, _ -> LANE / 10);
+    assertEquals(1, leadingLanes(), this::status);
+
+    run(120, _ -> LANE);
+
+    assertTrue(
+        groups().stream().map(group -> group.id() % LANES).distinct().count() > 1, this::status);
   }
 }

@@ -269,7 +269,8 @@ final class ModelCluster implements Liveness, Load {
         unfit.contains(node),
         held,
         lanesOf.getOrDefault(node, lanes),
-        replicasMax);
+        replicasMax,
+        List.of());
   }
 
   @Override

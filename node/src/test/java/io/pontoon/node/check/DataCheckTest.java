@@ -52,7 +52,9 @@ class DataCheckTest {
 
   @BeforeAll
   static void fill() throws Exception {
-    try (SmallCluster cluster = SmallCluster.start(shared.resolve("cluster"))) {
+    try (SmallCluster cluster =
+        SmallCluster.start(
+            shared.resolve("cluster"), each -> each.with(NodeConfig.WAL_BYTES_MAX, 2L << 20))) {
       config = cluster.config(1);
       String filler = "x".repeat(2_000);
       Path wal = cluster.directory(1).resolve("wal");

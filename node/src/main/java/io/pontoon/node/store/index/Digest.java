@@ -1,6 +1,7 @@
 package io.pontoon.node.store.index;
 
 import io.pontoon.node.store.memory.KeyHash;
+import java.util.HexFormat;
 
 /**
  * What a keyspace holds, in 128 bits: key, type, value and expiry of every entry, whatever their
@@ -38,6 +39,6 @@ public record Digest(long high, long low) {
 
   @Override
   public String toString() {
-    return String.format("%016x%016x", high, low);
+    return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
   }
 }

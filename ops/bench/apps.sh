@@ -2,13 +2,14 @@
 # Real libraries, unchanged and without hash tags, on Pontoon and on redis-server (appendonly yes, appendfsync always) in turn:
 #   ops/bench/apps.sh [OPTION]… [WORKLOAD]…     all workloads unless some are named
 #     --list              print the workloads
-#     --shards N          groups of the cluster (6); it has three nodes and a router
+#     --shards N          a fixed number of groups; the cluster has three nodes and a router
+#     --beside N          also measure such a cluster with N groups
 #     --set NAME=VALUE    a setting of the cluster
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
 #     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
 #     --rolling-restart   at the end, measure BullMQ while each node restarts
 #     --seconds N         length of a measurement (3)
-#     --rounds N          measurements of each workload; the one with the median ratio is printed (1)
+#     --rounds N          measurements of each workload; the one with the median ratio is printed, and the range (1)
 #     --warm-up N         seconds after which the warm-up ends even if the JIT compilers are still busy (120); 0 skips it
 #     --commands N        SETs that the pipe workloads load (1000000)
 # Needs: apt-get install redis-server redis-tools npm ruby-sidekiq python3-celery python3-redis
@@ -16,18 +17,19 @@ set -euo pipefail
 unset CDPATH
 
 apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
-shards=6 dir="" list="" others="" rolling=""
-settings=() arguments=()
+beside="" dir="" list="" others="" rolling=""
+shards=() settings=() arguments=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --list) list=yes; shift ;;
     --others) others=yes; shift ;;
     --rolling-restart) rolling=yes; shift ;;
-    --shards) shards=$2; shift 2 ;;
+    --shards) shards=(--shards "$2"); shift 2 ;;
+    --beside) beside=$2; shift 2 ;;
     --set) settings+=(--set "$2"); shift 2 ;;
     --dir) dir=$2; shift 2 ;;
     --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
-    -h | --help) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 0 ;;
     -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
@@ -50,17 +52,21 @@ if [ -n "$dir" ]; then
 else
   dir=${work:?}/cluster
   arguments+=(--cold)
-  start_cluster --nodes 3 --shards "$shards" ${settings[@]+"${settings[@]}"}
+  start_cluster --nodes 3 ${shards[@]+"${shards[@]}"} ${settings[@]+"${settings[@]}"}
 fi
 [ -z "$rolling" ] || arguments+=(--rolling-restart "${pontoon:?}")
+port=${pontoon_port:?}
+if [ -n "$beside" ]; then
+  "$pontoon" cluster start --dir "$work/beside" --port 0 --nodes 3 --shards "$beside" ${settings[@]+"${settings[@]}"} >&2
+  use_cluster "$work/beside"
+  arguments+=(--beside "$work/beside" --beside-port "$pontoon_port")
+fi
 if [ -n "$others" ]; then
-  port=${pontoon_port:?}
   "$pontoon" cluster start --dir "$work/single" --port 0 --nodes 1 --shards 1 >&2
   use_cluster "$work/single"
   arguments+=(--single "$work/single" --single-port "$pontoon_port")
-  pontoon_port=$port
   start_replicated_redis
   arguments+=(--replicated-port "${redis_port:?}" --replicated-pids "${redis_pids[*]:?}")
 fi
 start_redis
-bench --work "$work" --cluster "$dir" --port "${pontoon_port:?}" --redis-port "${redis_port:?}" --redis-pid "${redis_pid:?}"
+bench --work "$work" --cluster "$dir" --port "$port" --redis-port "${redis_port:?}" --redis-pid "${redis_pid:?}"

@@ -11,6 +11,8 @@ const WARM_UP_SLICE_SECONDS = 3;
 const COLOCATION_SECONDS = 20;
 /** The compilers rest when they use less than this share of the cluster's CPU time. */
 const RESTING_SHARE = 0.05;
+/** Their geometric mean is the figure for applications. */
+const APPLICATIONS = ["bullmq", "bull", "bee-queue", "multi-brpop", "redlock", "rate-limiter", "mixed"];
 
 const text = (fallback) => ({ type: "string", default: fallback });
 const flag = { type: "boolean" };
@@ -19,6 +21,7 @@ const { values: options, positionals } = parseArgs({
   options: {
     ...{ list: flag, check: flag, cold: flag },
     ...{ "rolling-restart": text(), single: text(), "single-port": text(), "replicated-port": text(), "replicated-pids": text() },
+    ...{ beside: text(), "beside-port": text() },
     ...{ work: text(), cluster: text(), port: text(), "redis-port": text(), "redis-pid": text() },
     ...{ seconds: text("3"), rounds: text("1"), "warm-up": text("120"), commands: text("1000000") },
   },
@@ -43,6 +46,7 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 const pontoon = new Cluster(Number(options.port), options.cluster);
 const redis = new RedisServer(Number(options["redis-port"]), Number(options["redis-pid"]));
+const wide = options.beside && new Cluster(Number(options["beside-port"]), options.beside);
 const single = options.single && new Cluster(Number(options["single-port"]), options.single);
 const replicated = options["replicated-port"] && new RedisServer(Number(options["replicated-port"]), ...options["replicated-pids"].split(" ").map(Number));
 if (/^db\d+:/m.test(await pontoon.control.info("keyspace"))) quit(`the cluster holds keys; empty it: redis-cli -p ${pontoon.port} FLUSHALL`);
@@ -80,9 +84,9 @@ async function warmUp(server, limitSeconds) {
 }
 
 /** Keeps the load running until one group holds the workload's fixed keys, or the time for that is over. */
-async function awaitColocation(name) {
+async function awaitColocation(name, server) {
   const deadline = Date.now() + 1000 * Math.min(COLOCATION_SECONDS, warmUpSeconds);
-  const colocated = () => pontoon.colocated(WORKLOADS[name].keys ?? []);
+  const colocated = () => server.colocated(WORKLOADS[name].keys ?? []);
   while (!(await colocated()) && Date.now() < deadline) await sleep(500);
   if (!(await colocated())) notes.push(`${name}: its keys were in several groups.`);
   await sleep(Math.min(700, 1000 * seconds));
@@ -92,19 +96,24 @@ async function awaitColocation(name) {
 async function compare(name) {
   const pairs = [];
   for (let round = 0; round < rounds; round++) {
-    const ours = await run(name, pontoon, round === 0 ? { settle: () => awaitColocation(name) } : {});
+    const settled = (server) => run(name, server, round === 0 ? { settle: () => awaitColocation(name, server) } : {});
+    const ours = await settled(pontoon);
     const theirs = ours && (await run(name, redis));
     if (!theirs) return undefined;
     const others = [];
-    for (const server of [single, replicated].filter(Boolean)) others.push((await run(name, server))?.rate / theirs.rate);
+    for (const server of [wide, single, replicated].filter(Boolean)) {
+      const its = await settled(server);
+      others.push(its?.rate / theirs.rate);
+      if (its?.errors.length) notes.push(`${name}: ${its.errors.length} errors on port ${server.port}; the first: ${its.errors[0]}`);
+    }
     pairs.push({ ours, theirs, others, ratio: ours.rate / theirs.rate });
   }
   for (const [side, server] of [["ours", pontoon], ["theirs", redis]]) {
     const errors = pairs.flatMap((pair) => pair[side].errors);
     if (errors.length > 0) notes.push(`${name}: ${errors.length} errors on ${server.name}; the first: ${errors[0]}`);
   }
-  const others = pairs[0].others.map((_, index) => median(pairs.map((pair) => pair.others[index]), Number));
-  return { ...median(pairs, (pair) => pair.ratio), others };
+  const others = pairs[0].others.map((_, index) => pairs.map((pair) => pair.others[index]));
+  return { ...median(pairs, (pair) => pair.ratio), ratios: [pairs.map((pair) => pair.ratio), ...others] };
 }
 
 const median = (all, value) => all.toSorted((a, b) => value(a) - value(b))[Math.floor((all.length - 1) / 2)];
@@ -131,12 +140,18 @@ const perOperation = (result, counter) => Number((result[counter] / result.opera
 
 const millis = (result) => (result.p99 === undefined ? "-" : Number(result.p99.toPrecision(2)));
 
-function printResult(label, ours, theirs, others = []) {
+function withRange(ratios) {
+  const range = ` (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
+  return median(ratios, Number).toFixed(2) + (ratios.length > 1 ? range : "");
+}
+
+/** `ratios`: those of each round, for the cluster and then for the other servers. */
+function printResult(label, ours, theirs, ratios = [[ours.rate / theirs.rate]]) {
   printRow([
-    ...[label, Math.round(ours.rate), Math.round(theirs.rate), (ours.rate / theirs.rate).toFixed(2)],
+    ...[label, Math.round(ours.rate), Math.round(theirs.rate), withRange(ratios[0])],
     ...["entries", "messages", "syncs", "cpu", "routerCpu"].map((counter) => perOperation(ours, counter)),
     ...[perOperation(theirs, "cpu"), percent(compilerShare(ours))],
-    ...[perOperation(ours, "busiestCpu"), millis(ours), millis(theirs), ...others.map((ratio) => ratio.toFixed(2))],
+    ...[perOperation(ours, "busiestCpu"), millis(ours), millis(theirs), ...ratios.slice(1).map(withRange)],
   ]);
 }
 
@@ -144,6 +159,10 @@ function printComparisons(results) {
   const both = (describe) => `Pontoon ${describe("ours")}, redis ${describe("theirs")}`;
   const quotient = (a, b) => both((side) => (results[a][side].rate / results[b][side].rate).toFixed(2));
   if (results["brpop-1"] && results["brpop-5"]) console.log(`Rate on five lists against one: ${quotient("brpop-5", "brpop-1")}.`);
+  if (APPLICATIONS.every((name) => results[name])) {
+    const mean = (column) => APPLICATIONS.reduce((product, name) => product * median(results[name].ratios[column], Number), 1) ** (1 / APPLICATIONS.length);
+    console.log(`Applications: ${mean(0).toFixed(2)}${wide ? `, and ${mean(1).toFixed(2)} for the cluster beside` : ""}.`);
+  }
   const beside = results["pipe-beside"];
   if (beside && results.pipe) console.log(`Duration of the load beside the light client against alone: ${quotient("pipe", "pipe-beside")}.`);
   if (beside) {
@@ -160,17 +179,19 @@ if (options.cold && coldSeconds > 0) {
   if (names.has(first)) cold = await run(first, pontoon, { seconds: coldSeconds, settle: async () => {} });
 }
 await warmUp(pontoon, warmUpSeconds);
+if (wide) await warmUp(wide, warmUpSeconds);
 if (single) await warmUp(single, warmUpSeconds / 3);
 
 const header = ["workload", "Pontoon ops/s", "redis ops/s", "ratio", "entries/op", "Raft messages/op", "syncs/op"];
 header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share", "busiest process µs/op", "Pontoon p99 ms", "redis p99 ms");
+if (wide) header.push("ratio of the cluster beside");
 if (single) header.push("ratio of one node", "ratio of replicated redis");
 printRow(header);
 printRow(header.map(() => "---"));
 const results = {};
 for (const name of names) {
   results[name] = await compare(name);
-  if (results[name]) printResult(name, results[name].ours, results[name].theirs, results[name].others);
+  if (results[name]) printResult(name, results[name].ours, results[name].theirs, results[name].ratios);
 }
 if (cold && results[first]) printResult(`${first}, first ${coldSeconds} s`, cold, results[first].theirs);
 console.log();

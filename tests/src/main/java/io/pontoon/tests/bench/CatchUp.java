@@ -29,7 +29,7 @@ final class CatchUp {
   private CatchUp() {}
 
   static void outageThenRebuild(Run run) throws Exception {
-    try (Cluster cluster = new Cluster(run, "")) {
+    try (Cluster cluster = new Cluster(run, "", "--shards", "6")) {
       Writer.fill(run, cluster.port, run.scaled(KEYS), Writer.LARGE);
       Result outage = measure(run, cluster, RATE, false);
       run.report(
@@ -47,7 +47,7 @@ final class CatchUp {
   }
 
   static void saturated(Run run) throws Exception {
-    try (Cluster cluster = new Cluster(run, "")) {
+    try (Cluster cluster = new Cluster(run, "", "--shards", "6")) {
       Writer.fill(run, cluster.port, run.scaled(KEYS), Writer.LARGE);
       Result rebuild = measure(run, cluster, Writer.UNLIMITED, true);
       run.report(

@@ -7,6 +7,7 @@ import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Sample;
 import io.pontoon.tests.bench.harness.Workload;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,7 @@ final class Failover {
           "kills=20 pause=0 nodes=3 shards=6",
           """
           how long writes fail after a leader is killed
-          Kills each node in turn with SIGKILL while keys of all groups are written through the
+          Kills a leading node with SIGKILL while keys of all groups are written through the
           router, and measures until every key has been written by a command sent after the
           kill. Then restarts the node and waits --pause seconds, without which that node is
           still cold at the next kill. The summary omits rounds below 50 ms, in which the node
@@ -35,6 +36,7 @@ final class Failover {
 
   private static final int GIVE_UP_SECONDS = 30;
   private static final int LEADER_MILLIS = 50;
+  private static final int LEADER_COLUMN = 6;
 
   private Failover() {}
 
@@ -45,8 +47,10 @@ final class Failover {
         new Cluster(run, "", "--nodes", run.text("nodes"), "--shards", run.text("shards"))) {
       run.print(cluster.output().stripTrailing());
       for (int kill = 1; kill <= kills; kill++) {
-        int node = (kill - 1) % run.number("nodes") + 1;
         Run.pause((long) (run.decimal("pause") * 1_000));
+        List<String[]> groups = cluster.shards();
+        int node =
+            Integer.parseInt(groups.get(kill % groups.size())[LEADER_COLUMN].replace("node", ""));
         long millis = outageNanos(cluster, node, KEYS_PER_GROUP * run.number("shards")) / 1_000_000;
         run.print("kill %d, node%d: %d ms".formatted(kill, node, millis));
         if (millis >= LEADER_MILLIS) {

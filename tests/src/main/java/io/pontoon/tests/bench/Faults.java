@@ -118,7 +118,8 @@ final class Faults {
   }
 
   static void fullDisk(Run run) throws Exception {
-    try (Cluster cluster = new Cluster(run, "")) {
+    try (Cluster cluster =
+        new Cluster(run, "", "--shards", "6", "--set", "placement.leaders=spread")) {
       Path data = cluster.data(3);
       cluster.kill(3);
       Run.delete(data);

@@ -53,7 +53,15 @@ final class Import {
             new RedisServer(
                 run, "--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0");
         Cluster cluster =
-            new Cluster(run, "", "--nodes", run.text("nodes"), "--set", "router.deadline=60s");
+            new Cluster(
+                run,
+                "",
+                "--nodes",
+                run.text("nodes"),
+                "--shards",
+                "6",
+                "--set",
+                "router.deadline=60s");
         RespConnection source = RespConnection.open(redis.port)) {
       source.ask("DEBUG", "POPULATE", run.text("keys"));
       copy(run, redis, cluster);

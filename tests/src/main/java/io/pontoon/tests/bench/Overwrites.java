@@ -16,7 +16,7 @@ final class Overwrites {
   /** Overwrites twice the data, so that every group goes through its cycle of snapshots. */
   static void diskWrites(Run run, int gigabytes) throws Exception {
     int keys = run.scaled(gigabytes * KEYS_PER_GB);
-    try (Cluster cluster = new Cluster(run, "")) {
+    try (Cluster cluster = new Cluster(run, "", "--shards", "6")) {
       long empty = cluster.writtenBytes(1);
       Writer load = Writer.fill(run, cluster.port, keys, Writer.LARGE);
       long loaded = cluster.writtenBytes(1);

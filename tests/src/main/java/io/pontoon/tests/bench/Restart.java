@@ -24,7 +24,7 @@ final class Restart {
     int keys = run.scaled(fullKeys);
     double loaded;
     double overwritten;
-    try (Cluster cluster = new Cluster(run, "")) {
+    try (Cluster cluster = new Cluster(run, "", "--shards", "6")) {
       Writer.fill(run, cluster.port, keys, valueBytes);
       loaded = killAndTime(cluster);
       cluster.restart(VICTIM);

@@ -25,14 +25,23 @@ final class Scaling {
 
   private Scaling() {}
 
-  private static Cluster start(Run run, int nodes, String... more) throws Exception {
-    // The nodes share the processors and cannot fill a lane, so a low threshold makes the load need
-    // them.
-    List<String> options =
-        new ArrayList<>(
-            List.of("--nodes", "" + nodes, "--set", "lanes=1", "--set", "placement.lane-busy=1"));
-    options.addAll(List.of(more));
-    return new Cluster(run, "", options.toArray(String[]::new));
+  private static Cluster start(Run run, int nodes, int groups) throws Exception {
+    return new Cluster(
+        run,
+        "",
+        "--nodes",
+        "" + nodes,
+        "--shards",
+        "" + groups,
+        "--set",
+        "lanes=1",
+        "--set",
+        "placement.leaders=spread");
+  }
+
+  /** The nodes share the processors and cannot fill a lane, so the groups are asked for. */
+  private static void keepTwoGroupsForEach(Cluster cluster, int nodes) {
+    cluster.call("CONFIG", "SET", "auto-shards", "yes", "min-shards", "" + 2 * nodes);
   }
 
   private static String status(Cluster cluster, String field) {
@@ -110,7 +119,7 @@ final class Scaling {
 
   /** The changes are compared with the same load on nine nodes, which share the processors too. */
   static void nodes(Run run) throws Exception {
-    try (Cluster cluster = start(run, 3)) {
+    try (Cluster cluster = start(run, 3, 6)) {
       Writer.fill(run, cluster.port, run.scaled(50_000), 1_000);
       try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
         Run.pause(20_000);
@@ -121,11 +130,13 @@ final class Scaling {
         for (int node = 4; node <= 9; node++) {
           cluster.command("add");
         }
+        keepTwoGroupsForEach(cluster, 9);
         settle(cluster);
         double growing = traffic.takeP99();
         double leads = deviation(cluster, 9, "lane_load");
         double holds = deviation(cluster, 9, "keys");
         double steady = traffic.takeP99();
+        keepTwoGroupsForEach(cluster, 3);
         for (int node = 9; node > 3; node--) {
           cluster.command("decommission", "node" + node);
         }
@@ -148,7 +159,7 @@ final class Scaling {
   }
 
   static void groups(Run run) throws Exception {
-    try (Cluster cluster = start(run, 3, "--shards", "6");
+    try (Cluster cluster = start(run, 3, 6);
         RespConnection connection = RespConnection.open(cluster.port)) {
       int keys = run.scaled(50_000);
       Writer.fill(run, cluster.port, keys, Writer.LARGE);
@@ -166,7 +177,7 @@ final class Scaling {
   }
 
   static void skew(Run run) throws Exception {
-    try (Cluster cluster = start(run, 6, "--shards", "12")) {
+    try (Cluster cluster = start(run, 6, 12)) {
       settle(cluster);
       List<String> keys = new ArrayList<>();
       try (RespConnection connection = RespConnection.open(cluster.port)) {
@@ -209,13 +220,14 @@ final class Scaling {
 
   /** Work is counted, and taken relative to the load that the cluster has served meanwhile. */
   static void busiestLane(Run run) throws Exception {
-    try (Cluster cluster = start(run, 3)) {
+    try (Cluster cluster = start(run, 3, 6)) {
       double[] work = new double[3];
       int nodes = 3;
       for (int i = 0; i < work.length; i++) {
         for (; nodes < 3 << i; nodes++) {
           cluster.command("add");
         }
+        keepTwoGroupsForEach(cluster, nodes);
         settle(cluster);
         try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
           Run.pause(10_000);

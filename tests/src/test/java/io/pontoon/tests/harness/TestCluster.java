@@ -90,6 +90,8 @@ public final class TestCluster implements Target {
     if (program.equals(Places.launcher())) {
       // Tests choose keys by their group, so load must not move them.
       words.addAll(List.of("--set", "placement.load-min=0"));
+      // Leaders on several nodes are the harder case: every node's failure hits one.
+      words.addAll(List.of("--set", "placement.leaders=spread"));
     }
     words.addAll(List.of(more));
     return pontoon(words.toArray(String[]::new));

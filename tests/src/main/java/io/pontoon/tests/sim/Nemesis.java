@@ -424,6 +424,7 @@ public final class Nemesis {
     for (SimNode node : world.nodes()) {
       if (node.isStranded()) {
         world.say(() -> node + " is started again, with the addresses that the others have now");
+        node.seedIfAllHaveLeft();
         node.downFor(MILLI);
         node.die(SimProcess.End.KILLED);
       }

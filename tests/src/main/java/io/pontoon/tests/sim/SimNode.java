@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A machine with a disk that runs a node. */
 public final class SimNode extends SimProcess {
@@ -87,6 +88,19 @@ public final class SimNode extends SimProcess {
     List<HostPort> seeds =
         members.stream().map(member -> new HostPort(member.host(), member.port())).toList();
     config = config.with(NodeConfig.CLUSTER_SEEDS, seeds);
+  }
+
+  /** Its operator names current nodes as seeds, if all that its settings name have left. */
+  void seedIfAllHaveLeft() {
+    boolean knowsSome =
+        Stream.concat(
+                config.get(NodeConfig.CLUSTER_NODES).stream().map(NodeAddress::port),
+                config.get(NodeConfig.CLUSTER_SEEDS).stream().map(HostPort::port))
+            .map(world::node)
+            .anyMatch(node -> node != this && world.nodes().contains(node));
+    if (!knowsSome) {
+      joinsBy(world.addresses().stream().filter(node -> node.id() != id).toList());
+    }
   }
 
   /** Sets its {@code memory.max} from its next start on. */

@@ -11,7 +11,6 @@ import io.pontoon.node.controller.Controller;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.together.Spread;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller adds, splits and merges groups and moves load by itself, under faults and beside
+ * The controller splits and merges groups and moves load by itself, under faults and beside
  * transactions, scripts and blocked clients. {@code -Dsim.seed} sets the first world, {@code
  * -Dsim.worlds} how many there are.
  */
@@ -30,13 +29,17 @@ final class AutoShardsSimulationTest {
   @Test
   void whileNodesComeAndGoAndAreKilled() {
     Set<String> decided = simulate("join,leave,kill,auto-shards", 2);
-    assertTrue(decided.containsAll(List.of("add groups", "merge groups")), decided.toString());
+    assertTrue(decided.contains("merge groups"), decided.toString());
+    assertFalse(decided.contains("add groups"), "nodes alone are no reason for groups");
   }
 
-  /** A split needs slots at rest, which they are not while nodes come and go. */
+  /**
+   * A split needs slots at rest, which they are not while nodes come and go, and a lane with time
+   * to spare, which a world of many groups lacks.
+   */
   @Test
   void whileGroupsGrowAndNodesAreKilled() {
-    Set<String> decided = simulate("kill,auto-shards", 1);
+    Set<String> decided = simulate("kill,auto-shards", 3);
     assertTrue(decided.stream().anyMatch(each -> each.startsWith("split")), decided.toString());
   }
 

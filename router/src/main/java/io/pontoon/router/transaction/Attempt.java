@@ -26,6 +26,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     this.batch = batch;
     this.first = batch.first();
     this.round = new PrepareRound(endings, this);
+    context.migrationPauses.renew(batch.aborts, first.deadline, round::isOver);
   }
 
   /** Another transaction holds some keys of the group's part. */

@@ -3,6 +3,7 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,6 +20,7 @@ final class MigrationPauses {
   /** What one batch of transactions has met. */
   static final class Aborts {
     private long firstEpoch = -1;
+    private boolean needsPause;
   }
 
   private final TransactionLoop loop;
@@ -35,9 +37,27 @@ final class MigrationPauses {
     long now = loop.now();
     long epoch = cluster.table().slotsEpoch();
     aborts.firstEpoch = aborts.firstEpoch < 0 ? epoch : aborts.firstEpoch;
-    if (epoch == aborts.firstEpoch
-        || now - (deadline - cluster.deadline()) < PATIENCE_NANOS
-        || (hasAsked && now - askedAt < PATIENCE_NANOS)
+    aborts.needsPause |=
+        epoch != aborts.firstEpoch && now - (deadline - cluster.deadline()) >= PATIENCE_NANOS;
+    if (aborts.needsPause) {
+      ask();
+    }
+  }
+
+  /**
+   * Renews the pause until an attempt is over, since it may wait for locks for longer than that.
+   */
+  void renew(Aborts aborts, long deadline, BooleanSupplier isOver) {
+    if (aborts.needsPause && loop.now() < deadline && !isOver.getAsBoolean()) {
+      ask();
+      loop.later(PATIENCE_NANOS, () -> renew(aborts, deadline, isOver));
+    }
+  }
+
+  private void ask() {
+    ClusterClient cluster = loop.clusterClient();
+    long now = loop.now();
+    if ((hasAsked && now - askedAt < PATIENCE_NANOS)
         || cluster.table().map().version() < ClusterVersion.BACKUP_PREPARATION) {
       return;
     }

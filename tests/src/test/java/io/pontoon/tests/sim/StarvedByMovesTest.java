@@ -1,6 +1,8 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
@@ -51,5 +53,35 @@ final class StarvedByMovesTest extends Scenario {
     assertFalse(source.transactions().isAnySlotLeaving(), "transactions on the slot are refused");
     judge();
     await("the move", () -> groupOf(key) == 2);
+  }
+
+  /** The last attempt waits for a slow group for longer than one request pauses the leaders. */
+  @Test
+  void movesStayPausedUntilTheTransactionEnds() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    List<String> keys = Stream.generate(() -> key(1)).limit(80).toList();
+    ask(router(1), "DEL " + key(1) + "; DEL " + key(2), ":0");
+    judge();
+    delay(router(1), leader(1), 300 * MILLI);
+    Supplier<String> reply =
+        ask(router(1), "MSET " + String.join(" v ", keys) + " v " + key(2) + " v", "+OK");
+    delay(leader(2), router(1), 4_500 * MILLI);
+    for (int i = 0; i < 9; i++) {
+      move(keys.get(i));
+      pass(100 * MILLI);
+      if (i % 2 == 0) {
+        delay(router(1), leader(1), 300 * MILLI);
+      }
+    }
+    pass(SECOND / 2);
+    String other = key(1);
+    move(other);
+
+    pass(2_900 * MILLI);
+
+    assertNull(reply.get());
+    assertEquals(1, groupOf(other));
+    judge();
+    await("the move", () -> groupOf(other) == 2);
   }
 }

@@ -107,7 +107,7 @@ final class LaneMemory {
   private void measure() {
     long used = replicas.usedBytes();
     boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);
-    limit.uses(isTight ? useWithoutCopies(used) : new MemoryLimit.Use(used, used, 0), this);
+    limit.uses(isTight ? useWithoutCopies(used) : new MemoryLimit.Use(used, used), this);
     reported = used;
     boolean evicts = limit.policy().evicts();
     double excess = evicts ? limit.excess() : 0;
@@ -121,15 +121,16 @@ final class LaneMemory {
 
   private MemoryLimit.Use useWithoutCopies(long used) {
     long settled = 0;
-    long shared = 0;
+
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.at(i);
       long bytes = replica.settledBytes();
       settled += bytes;
-      shared +=
-          limit.isShared() ? limit.sizes().measured(replica.group(), bytes, replica.leads()) : 0;
+      if (limit.isShared()) {
+        limit.sizes().measured(replica.group(), bytes, replica.leads());
+      }
     }
-    return new MemoryLimit.Use(used, settled, shared);
+    return new MemoryLimit.Use(used, settled);
   }
 
   /** Tells the neighbors the sizes of the groups that this node leads, on one of its lanes. */

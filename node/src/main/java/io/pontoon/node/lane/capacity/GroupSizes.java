@@ -54,6 +54,9 @@ public final class GroupSizes {
     long announced = UNKNOWN;
     long local;
     long localWhenAnnounced;
+
+    /** What it adds to {@link GroupSizes#used}. */
+    long counted;
   }
 
   private final int node;
@@ -61,6 +64,10 @@ public final class GroupSizes {
   private int hosted;
   private long replicas;
   private long elsewhere;
+
+  /** Changes together with {@link #elsewhere}, so that a group that leaves never counts twice. */
+  private long used;
+
   private boolean areAnnounced;
   private boolean relays;
   private int lastRelayed;
@@ -74,9 +81,11 @@ public final class GroupSizes {
     groups.keySet().removeIf(id -> map.group(id) == null);
     areAnnounced = map.version() >= ClusterVersion.GROUP_SIZES;
     relays = !Neighbors.isMesh(map) && Neighbors.holdsMeta(map, node);
+    boolean isMeasured = map.settings().number("maxmemory") > 0;
     hosted = 0;
     replicas = 0;
     elsewhere = 0;
+    used = 0;
     for (GroupInfo info : map.groups()) {
       if (info.id() != GroupInfo.META) {
         Group group = groups.computeIfAbsent(info.id(), id -> new Group());
@@ -86,6 +95,8 @@ public final class GroupSizes {
         hosted += group.isHosted ? 1 : 0;
         replicas += copies(info);
         elsewhere += group.isHosted ? 0 : Math.max(0, group.announced);
+        group.counted = group.isHosted && isMeasured ? group.counted : 0;
+        used += group.counted;
       }
     }
   }
@@ -101,23 +112,30 @@ public final class GroupSizes {
   }
 
   /**
-   * Records the size of this node's replica, and returns what it counts for. A follower counts for
-   * no more than its leader has announced and it has grown since: if it lags, it may still have
-   * keys that are counted in another group.
+   * Records the size of this node's replica. A follower counts for no more than its leader has
+   * announced and it has grown since: if it lags, it may still have keys that are counted in
+   * another group.
    */
-  public synchronized long measured(int id, long bytes, boolean leads) {
+  public synchronized void measured(int id, long bytes, boolean leads) {
     Group group = groups.get(id);
     if (group == null) {
-      return 0;
+      return;
     }
     group.local = bytes;
     group.isLed = leads;
-    if (!group.isHosted) {
-      return 0;
+    if (group.isHosted) {
+      long counted =
+          leads || group.announced == UNKNOWN
+              ? bytes
+              : Math.min(bytes, group.announced + Math.max(0, bytes - group.localWhenAnnounced));
+      used += counted - group.counted;
+      group.counted = counted;
     }
-    return leads || group.announced == UNKNOWN
-        ? bytes
-        : Math.min(bytes, group.announced + Math.max(0, bytes - group.localWhenAnnounced));
+  }
+
+  /** The part of this node's data that is above its {@link #share}; 0 for none. */
+  synchronized double excess(long whole, boolean evicts) {
+    return MemoryLimit.excess(used, share(whole, evicts));
   }
 
   /** Takes another node's announcement. */
@@ -140,9 +158,8 @@ public final class GroupSizes {
    * How many bytes this node's groups may use; 0 if it has none.
    *
    * @param whole {@code maxmemory}
-   * @param used what they count for now
    */
-  synchronized long share(long whole, long used, boolean evicts) {
+  synchronized long share(long whole, boolean evicts) {
     if (hosted == 0) {
       return 0;
     }

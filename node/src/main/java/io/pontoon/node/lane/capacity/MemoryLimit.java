@@ -26,9 +26,8 @@ public final class MemoryLimit {
    * The memory of a lane's data, in bytes.
    *
    * @param settled without the copies for snapshots and migrations, which eviction does not free
-   * @param shared what counts against {@code maxmemory}
    */
-  public record Use(long all, long settled, long shared) {}
+  public record Use(long all, long settled) {}
 
   /** What the node was started with. */
   private final Terms own;
@@ -82,7 +81,7 @@ public final class MemoryLimit {
   /** This node's share of {@code maxmemory}; 0 for none. */
   private long share() {
     Terms now = terms;
-    return now.whole == 0 ? 0 : sizes.share(now.whole, sum(Use::shared), now.policy.evicts());
+    return now.whole == 0 ? 0 : sizes.share(now.whole, now.policy.evicts());
   }
 
   public GroupSizes sizes() {
@@ -151,10 +150,13 @@ public final class MemoryLimit {
 
   /** Which part of the data is too much for one of the bounds; 0: none. */
   public double excess() {
-    return Math.max(excess(settledBytes(), ownMax), excess(sum(Use::shared), share()));
+    Terms now = terms;
+    return Math.max(
+        excess(settledBytes(), ownMax),
+        now.whole == 0 ? 0 : sizes.excess(now.whole, now.policy.evicts()));
   }
 
-  private static double excess(long bytes, long max) {
+  static double excess(long bytes, long max) {
     return max > 0 && bytes > max ? (double) (bytes - max) / bytes : 0;
   }
 

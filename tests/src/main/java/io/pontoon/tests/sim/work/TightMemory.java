@@ -53,6 +53,7 @@ final class TightMemory {
   private final SimClient client;
   private final String policy;
   private final Set<Integer> missing = new TreeSet<>();
+  private final Set<Integer> excused = new TreeSet<>();
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
   /** The largest size that each slot has had. */
@@ -143,13 +144,31 @@ final class TightMemory {
     dataBytes = bookkeeping + Arrays.stream(slotBytes).sum();
   }
 
+  /**
+   * While the meta group has no majority, the limit cannot be raised, and the data may really
+   * exceed the one in force. Followers may append such an entry much later.
+   */
+  private boolean isExcused(byte[] payload) {
+    long needed = world.plan().replicas() * (dataBytes + SLACK_BYTES);
+    boolean isExceeded =
+        world.nodes().stream()
+            .map(SimNode::core)
+            .filter(core -> core != null)
+            .mapToLong(core -> core.map().settings().number("maxmemory"))
+            .anyMatch(inForce -> inForce > 0 && inForce < needed);
+    if (isExceeded) {
+      excused.add(Arrays.hashCode(payload));
+    }
+    return excused.contains(Arrays.hashCode(payload));
+  }
+
   private void check(int group, byte[] payload) {
     reader.reset(payload);
     boolean evicts = false;
     while (reader.next()) {
       evicts |= reader.kind() == LogPayload.EVICTION;
     }
-    if (evicts || reader.overMemory()) {
+    if ((evicts || reader.overMemory()) && !isExcused(payload)) {
       throw new SimFailure(
           evicts ? "eviction below the limit" : "out of memory below the limit",
           "group "

@@ -126,8 +126,10 @@ final class GroupLoads {
   /** The share of its time that a lane spends on its leaders and its followers. */
   private double wholeTime(int node, int lane) {
     LoadReport report = plan.space.report(node);
-    boolean isKnown = report != null && lane < report.laneMillis().size();
-    return Math.max(laneBusy[node][lane], isKnown ? report.laneMillis().get(lane) / 1000.0 : 0);
+    if (report == null || lane >= report.laneMillis().size()) {
+      return laneBusy[node][lane];
+    }
+    return Math.max(laneBusy[node][lane], report.laneMillis().get(lane) / 1000.0);
   }
 
   boolean isSaturated(int g) {

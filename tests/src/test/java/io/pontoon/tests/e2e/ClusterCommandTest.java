@@ -40,6 +40,8 @@ class ClusterCommandTest {
               "3",
               "--shards",
               "6",
+              "--set",
+              "placement.leaders=spread",
               "--port",
               "0");
       assertTrue(started.out().contains("ready: redis-cli -p "), started::text);
@@ -111,14 +113,14 @@ class ClusterCommandTest {
 
   private static void statusTellsAddressesThatAnswer(Launcher launcher, Path dir, int port) {
     Await.until(
-        "each node is shown with its seven groups, and one leads all data groups",
+        "each node is shown with its seven groups, of which each leads some",
         SOON,
         () -> {
           int led = 0;
           Map<String, String[]> rows = rows(launcher, dir);
           for (int node = 1; node <= 3; node++) {
             String[] row = rows.get("node" + node);
-            if (!row[4].equals("7") || !Set.of("0", "1", "6", "7").contains(row[5])) {
+            if (!row[4].equals("7") || row[5].equals("0")) {
               return false;
             }
             led += Integer.parseInt(row[5]);

@@ -149,6 +149,12 @@ public final class ClusterVersion {
   /** From here on a cluster starts with one group, and the controller packs leaders. */
   public static final int GROUPS_ON_DEMAND = 8;
 
+  /** From here on leaders hold their logs for the cuts of an archive, and retain entries for it. */
+  public static final int ARCHIVE = 8;
+
+  /** From here on keys can hold JSON documents and Bloom filters. */
+  public static final int MODULE_TYPES = 8;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -105,10 +105,16 @@ public final class Schema {
   /** What to write in place of a name that does not exist. */
   String hint(String name) {
     boolean ofNode = this == NodeConfig.SCHEMA;
-    if (find(name) == null
+    boolean ofArchive = this == ArchiveConfig.SCHEMA;
+    if (!ofArchive && name.split("\\.", 2)[0].equals("archive")) {
+      return "only 'pontoon archive', 'backup' and 'restore' have the archive settings";
+    }
+    if (!ofArchive
+        && find(name) == null
         && (ofNode ? RouterConfig.SCHEMA : NodeConfig.SCHEMA).find(name) != null) {
       return "only a " + (ofNode ? "router" : "node") + " has it";
     }
+    String verb = ofArchive ? "archive run" : ofNode ? "node" : "router";
     // The name itself may be an alias that is not accepted in this place.
     List<String> others = byName.keySet().stream().filter(known -> !known.equals(name)).toList();
     return others.stream()
@@ -116,6 +122,6 @@ public final class Schema {
         .findFirst()
         .or(() -> Spelling.nearest(name, others))
         .map(known -> "did you mean '" + known + "'?")
-        .orElse("'pontoon " + (ofNode ? "node" : "router") + " --help' lists all settings");
+        .orElse("'pontoon " + verb + " --help' lists all settings");
   }
 }

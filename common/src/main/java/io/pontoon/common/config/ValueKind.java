@@ -130,6 +130,18 @@ public record ValueKind<T>(
         Syntax.scaled(DURATIONS, least, most));
   }
 
+  /** Milliseconds, for durations beyond the 24 days that fit into an int. */
+  static ValueKind<Long> longDuration(String min, String max) {
+    long least = scaled(min, DURATIONS);
+    long most = scaled(max, DURATIONS);
+    return new ValueKind<>(
+        "ms",
+        duration(min, max).allowed,
+        text -> inRange(scaled(text, DURATIONS), least, most),
+        false,
+        Syntax.scaled(DURATIONS, least, most));
+  }
+
   /**
    * One word of an enum, in lower case with dashes. {@code synonyms} are accepted too, and not told
    * of.

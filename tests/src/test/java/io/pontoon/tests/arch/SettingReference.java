@@ -13,7 +13,7 @@ final class SettingReference {
   private SettingReference() {}
 
   /** Rows that are equal for nodes and routers are printed once, in a section of their own. */
-  static String markdown(Schema node, Schema router) {
+  static String markdown(Schema node, Schema router, Schema archive) {
     List<String> ofNode = rows(node);
     List<String> ofRouter = rows(router);
     Predicate<String> isShared = row -> ofNode.contains(row) && ofRouter.contains(row);
@@ -21,7 +21,8 @@ final class SettingReference {
         "\n",
         section("Settings of nodes and routers", node, isShared),
         section("Settings of a node", node, isShared.negate()),
-        section("Settings of a router", router, isShared.negate()));
+        section("Settings of a router", router, isShared.negate()),
+        section("Settings of an archive", archive, row -> true));
   }
 
   private static String section(String title, Schema schema, Predicate<String> shown) {

@@ -1,0 +1,91 @@
+package io.pontoon.ops.objectstore;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Protects the chunks of one object, in order: with AES-256-GCM, or without a key with CRC-32C.
+ * Both cover the object's header, the chunk's number and its flags, so chunks cannot be reordered,
+ * dropped or taken from another object.
+ */
+@NullMarked
+final class ChunkGuard {
+  private static final int TAG_BITS = 128;
+  private static final int NONCE_BYTES = 12;
+
+  private final byte[] header;
+  private final @Nullable SecretKey key;
+  private int chunks;
+
+  /** The key must be used for this object only, because the nonces are counted from 0. */
+  ChunkGuard(byte[] header, @Nullable SecretKey key) {
+    this.header = header;
+    this.key = key;
+  }
+
+  byte[] protect(byte flags, ByteBuffer chunk) {
+    byte[] nonce = nextNonce(flags);
+    if (key == null) {
+      int checksum = checksum(nonce, chunk.duplicate());
+      return ByteBuffer.allocate(chunk.remaining() + Integer.BYTES)
+          .put(chunk)
+          .putInt(checksum)
+          .array();
+    }
+    try {
+      return crypt(Cipher.ENCRYPT_MODE, key, nonce, chunk);
+    } catch (GeneralSecurityException impossible) {
+      throw new AssertionError("every JDK has AES-256-GCM", impossible);
+    }
+  }
+
+  /** Returns the chunk, or null if it is not as it was written. */
+  byte @Nullable [] check(byte flags, ByteBuffer stored) {
+    byte[] nonce = nextNonce(flags);
+    int length = stored.remaining() - (key == null ? Integer.BYTES : TAG_BITS / Byte.SIZE);
+    if (length < 0) {
+      return null;
+    }
+    if (key == null) {
+      int start = stored.arrayOffset();
+      return stored.getInt(length) == checksum(nonce, stored.slice(0, length))
+          ? Arrays.copyOfRange(stored.array(), start, start + length)
+          : null;
+    }
+    try {
+      return crypt(Cipher.DECRYPT_MODE, key, nonce, stored);
+    } catch (AEADBadTagException changed) {
+      return null;
+    } catch (GeneralSecurityException impossible) {
+      throw new AssertionError("every JDK has AES-256-GCM", impossible);
+    }
+  }
+
+  private byte[] nextNonce(byte flags) {
+    return ByteBuffer.allocate(NONCE_BYTES).putInt(chunks++).put(flags).array();
+  }
+
+  private byte[] crypt(int mode, SecretKey secret, byte[] nonce, ByteBuffer input)
+      throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, secret, new GCMParameterSpec(TAG_BITS, nonce));
+    cipher.updateAAD(header);
+    return cipher.doFinal(input.array(), input.arrayOffset() + input.position(), input.remaining());
+  }
+
+  private int checksum(byte[] nonce, ByteBuffer chunk) {
+    CRC32C crc = new CRC32C();
+    crc.update(header);
+    crc.update(nonce);
+    crc.update(chunk);
+    return (int) crc.getValue();
+  }
+}

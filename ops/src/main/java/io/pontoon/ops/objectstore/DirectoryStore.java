@@ -1,0 +1,214 @@
+package io.pontoon.ops.objectstore;
+
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.objectstore.StoreException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An object store in a directory, with one file for each object. A file is written under a hidden
+ * name, synced and then renamed, so a crash never leaves half an object.
+ */
+@NullMarked
+public final class DirectoryStore implements ObjectStore {
+  private static final String UNFINISHED_PREFIX = ".unfinished-";
+
+  /** The JDK copies each write through a direct buffer of its size, which the thread keeps. */
+  private static final int WRITE_BYTES = 1 << 20;
+
+  private final Path root;
+
+  /** The first {@link #put} creates the directory. */
+  public DirectoryStore(Path root) {
+    this.root = root.toAbsolutePath().normalize();
+  }
+
+  @Override
+  public void put(String name, byte[] content) throws StoreException {
+    Path file = file(name);
+    Path directory = Objects.requireNonNull(file.getParent());
+    Path unfinished = directory.resolve(UNFINISHED_PREFIX + UUID.randomUUID());
+    try {
+      createDirectory(directory);
+      try {
+        write(unfinished, content);
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(unfinished);
+      }
+      sync(directory);
+    } catch (IOException failed) {
+      throw failure("write", name, failed);
+    }
+  }
+
+  private static void write(Path file, byte[] content) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      for (int at = 0; at < content.length; ) {
+        at +=
+            channel.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, content.length - at)));
+      }
+      channel.force(true);
+    }
+  }
+
+  private static void createDirectory(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectory(parent);
+      Files.createDirectories(directory);
+      sync(parent);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel names = FileChannel.open(directory)) {
+      names.force(true);
+    }
+  }
+
+  @Override
+  public byte[] get(String name) throws StoreException {
+    Path file = file(name);
+    try (InputStream in = Files.newInputStream(file)) {
+      long size = Files.size(file);
+      if (size <= OBJECT_BYTES_MAX) {
+        return in.readNBytes((int) size);
+      }
+    } catch (NoSuchFileException absent) {
+      throw StoreException.missing(url(name), absent);
+    } catch (IOException failed) {
+      throw failure("read", name, failed);
+    }
+    throw StoreException.tooLarge(url(name));
+  }
+
+  @Override
+  public Page list(String prefix, String after) throws StoreException {
+    List<Entry> entries = find(prefix, after, PAGE_ENTRIES_MAX + 1);
+    boolean hasMore = entries.size() > PAGE_ENTRIES_MAX;
+    return new Page(hasMore ? entries.subList(0, PAGE_ENTRIES_MAX) : entries, hasMore);
+  }
+
+  @Override
+  public List<Entry> listAll(String prefix) throws StoreException {
+    return find(prefix, "", Integer.MAX_VALUE);
+  }
+
+  private List<Entry> find(String prefix, String after, int limit) throws StoreException {
+    String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+    List<Entry> entries = new ArrayList<>();
+    try {
+      collect(directory, prefix, entries);
+    } catch (IOException failed) {
+      throw failure("list", prefix, failed);
+    }
+    return entries.stream()
+        .filter(entry -> entry.name().compareTo(after) > 0)
+        .sorted(Comparator.comparing(Entry::name))
+        .limit(limit)
+        .toList();
+  }
+
+  private void collect(String directory, String prefix, List<Entry> entries) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
+      for (Path file : files) {
+        String last = String.valueOf(file.getFileName());
+        if ((directory + last).startsWith(prefix) && !last.startsWith(".")) {
+          add(directory + last, prefix, entries);
+        }
+      }
+    } catch (NoSuchFileException absent) {
+      // As in S3, a prefix without objects is empty.
+    }
+  }
+
+  private void add(String name, String prefix, List<Entry> entries) throws IOException {
+    try {
+      BasicFileAttributes file =
+          Files.readAttributes(root.resolve(name), BasicFileAttributes.class);
+      if (file.isDirectory()) {
+        collect(name + "/", prefix, entries);
+      } else {
+        entries.add(new Entry(name, file.size()));
+      }
+    } catch (NoSuchFileException deleted) {
+      // Pruning may run at the same time.
+    }
+  }
+
+  /** Synced, because pruning relies on the order of its deletions. */
+  @Override
+  public void delete(String name) throws StoreException {
+    Path file = file(name);
+    Path directory = Objects.requireNonNull(file.getParent());
+    try {
+      if (Files.deleteIfExists(file)) {
+        sync(directory);
+        if (!directory.equals(root)) {
+          Files.delete(directory);
+        }
+      }
+    } catch (DirectoryNotEmptyException | NoSuchFileException inUse) {
+      // The directory has other objects, or another process has removed it.
+    } catch (IOException failed) {
+      throw failure("delete", name, failed);
+    }
+  }
+
+  @Override
+  public String url(String name) {
+    return "file://" + root + (name.isEmpty() ? "" : "/" + name);
+  }
+
+  /** Names also come from stored objects, so one must not lead out of the directory. */
+  private Path file(String name) throws StoreException {
+    if (name.indexOf('\0') >= 0
+        || List.of(name.split("/", -1)).stream()
+            .anyMatch(part -> part.isEmpty() || part.startsWith("."))) {
+      throw new StoreException(
+          Kind.INVALID, "'" + name + "' is not the name of an object in " + url(""), null);
+    }
+    return root.resolve(name);
+  }
+
+  private StoreException failure(String verb, String name, IOException cause) {
+    String reason = ErrorText.of(cause);
+    String start = "cannot " + verb + " " + url(name) + ": " + reason + "; ";
+    String text = reason.toLowerCase(Locale.ROOT);
+    if (cause instanceof AccessDeniedException || text.contains("read-only file system")) {
+      return new StoreException(
+          Kind.DENIED, start + "give this user the right to " + verb + " there", cause);
+    }
+    if (text.contains("no space left") || text.contains("quota exceeded")) {
+      return new StoreException(Kind.FULL, start + "free space, or lower archive.retention", cause);
+    }
+    if (cause instanceof FileAlreadyExistsException
+        || cause instanceof NotDirectoryException
+        || text.contains("not a directory")) {
+      return new StoreException(Kind.INVALID, start + "the URL must name a directory", cause);
+    }
+    return new StoreException(Kind.UNAVAILABLE, start + "check the disk or its mount", cause);
+  }
+}

@@ -1,0 +1,224 @@
+package io.pontoon.ops.objectstore;
+
+import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.objectstore.S3Failures.Action;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+
+/**
+ * An object store below a prefix of an S3 bucket. It uses only requests that compatible stores
+ * agree on: no conditional writes and no batch deletes. The SDK repeats a failed request a few
+ * times with the same bytes, unless it was denied.
+ */
+@NullMarked
+final class S3Store implements ObjectStore {
+  private final S3Client client;
+  private final S3Location location;
+  private final S3Failures failures;
+
+  private S3Store(S3Client client, S3Location location, S3Failures failures) {
+    this.client = client;
+    this.location = location;
+    this.failures = failures;
+  }
+
+  static S3Store open(S3Location location, ArchiveConfig config, Map<String, String> environment)
+      throws StartupException {
+    S3Clients clients = new S3Clients(config, environment);
+    return new S3Store(
+        clients.s3(), location, new S3Failures(location.bucket(), clients.address()));
+  }
+
+  @Override
+  public void put(String name, byte[] content) throws StoreException {
+    String md5 = md5(content);
+    call(
+        Action.WRITE,
+        name,
+        () ->
+            client.putObject(
+                put -> put.bucket(location.bucket()).key(location.key(name)).contentMD5(md5),
+                body(content)));
+  }
+
+  /** Unlike {@link RequestBody#fromBytes}, this does not copy the array. */
+  static RequestBody body(byte[] content) {
+    return RequestBody.fromContentProvider(
+        () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
+  }
+
+  static String md5(byte[] content) {
+    try {
+      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError("every JDK has MD5", impossible);
+    }
+  }
+
+  @Override
+  public byte[] get(String name) throws StoreException {
+    return call(
+            Action.READ,
+            name,
+            () ->
+                client.getObject(
+                    get -> get.bucket(location.bucket()).key(location.key(name)), S3Store::content))
+        .orElseThrow(() -> StoreException.tooLarge(url(name)));
+  }
+
+  /** Reads the body of a reply; empty if it is larger than {@link #OBJECT_BYTES_MAX}. */
+  static Optional<byte[]> content(GetObjectResponse reply, AbortableInputStream body) {
+    Long stated = reply.contentLength();
+    try {
+      byte[] content =
+          stated == null ? body.readNBytes(OBJECT_BYTES_MAX + 1) : readExactly(body, stated);
+      if ((stated == null ? content.length : stated) > OBJECT_BYTES_MAX) {
+        body.abort();
+        return Optional.empty();
+      }
+      return Optional.of(content);
+    } catch (IOException broken) {
+      throw RetryableException.create("the download broke off", broken);
+    }
+  }
+
+  private static byte[] readExactly(InputStream body, long length) throws IOException {
+    byte[] content = new byte[length < 0 || length > OBJECT_BYTES_MAX ? 0 : (int) length];
+    if (body.readNBytes(content, 0, content.length) < content.length) {
+      throw new IOException("the connection closed before the object's end");
+    }
+    return content;
+  }
+
+  @Override
+  public Page list(String prefix, String after) throws StoreException {
+    ListObjectsV2Request request =
+        listing(prefix).startAfter(after.isEmpty() ? null : location.key(after)).build();
+    return call(
+        Action.LIST,
+        prefix,
+        () -> {
+          // A page can be empty and still have a successor, as after many deletions.
+          for (ListObjectsV2Response page : client.listObjectsV2Paginator(request)) {
+            List<Entry> entries = entries(page);
+            if (!entries.isEmpty()) {
+              return new Page(entries, Boolean.TRUE.equals(page.isTruncated()));
+            }
+          }
+          return new Page(List.of(), false);
+        });
+  }
+
+  @Override
+  public List<Entry> listAll(String prefix) throws StoreException {
+    return call(
+        Action.LIST,
+        prefix,
+        () -> {
+          List<Entry> all = new ArrayList<>();
+          client
+              .listObjectsV2Paginator(listing(prefix).build())
+              .forEach(page -> all.addAll(entries(page)));
+          all.sort(Comparator.comparing(Entry::name));
+          return all;
+        });
+  }
+
+  @Override
+  public List<String> directories(String prefix) throws StoreException {
+    int start = location.key(prefix).length();
+    List<String> found =
+        call(
+            Action.LIST,
+            prefix,
+            () ->
+                client
+                    .listObjectsV2Paginator(listing(prefix).delimiter("/").build())
+                    .commonPrefixes()
+                    .stream()
+                    .map(CommonPrefix::prefix)
+                    .map(key -> key.substring(start, key.length() - 1))
+                    .sorted()
+                    .toList());
+    // Stores that are built on a file system also list directories that have become empty.
+    List<String> used = new ArrayList<>();
+    for (String directory : found) {
+      if (!list(prefix + directory + "/", "").entries().isEmpty()) {
+        used.add(directory);
+      }
+    }
+    return used;
+  }
+
+  private ListObjectsV2Request.Builder listing(String prefix) {
+    return ListObjectsV2Request.builder()
+        .bucket(location.bucket())
+        .prefix(location.key(prefix))
+        .maxKeys(PAGE_ENTRIES_MAX);
+  }
+
+  /** Skips the empty objects with which consoles mark directories. */
+  private List<Entry> entries(ListObjectsV2Response page) {
+    int start = location.key("").length();
+    return page.contents().stream()
+        .filter(object -> !object.key().endsWith("/"))
+        .map(object -> new Entry(object.key().substring(start), object.size()))
+        .toList();
+  }
+
+  @Override
+  public void delete(String name) throws StoreException {
+    call(
+        Action.DELETE,
+        name,
+        () -> {
+          try {
+            client.deleteObject(delete -> delete.bucket(location.bucket()).key(location.key(name)));
+            return true;
+          } catch (NoSuchKeyException absent) {
+            return false; // Google's store reports this; Amazon's does not.
+          }
+        });
+  }
+
+  @Override
+  public String url(String name) {
+    return location.url(name);
+  }
+
+  private <T> T call(Action action, String name, Supplier<T> request) throws StoreException {
+    try {
+      return request.get();
+    } catch (SdkException | UncheckedIOException | S3Credentials.UnobtainableException failed) {
+      throw failures.of(action, url(name), failed);
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

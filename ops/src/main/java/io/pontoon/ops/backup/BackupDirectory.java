@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
  * @param keep how many; 1 or more
  */
 public record BackupDirectory(Path directory, int keep) {
+  static final String PREFIX = "pontoon-";
+
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'pontoon-'yyyyMMdd'T'HHmmss'Z.rdb'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -27,7 +30,11 @@ public record BackupDirectory(Path directory, int keep) {
 
   /** The file for a backup that begins now. */
   public Path fileAt(Instant now) {
-    return directory.resolve(NAME.format(now));
+    return directory.resolve(nameAt(now));
+  }
+
+  public static String nameAt(Instant now) {
+    return NAME.format(now);
   }
 
   /**
@@ -36,23 +43,25 @@ public record BackupDirectory(Path directory, int keep) {
    * cost the one just saved.
    */
   public void prune(Path saved) throws IOException {
-    List<Path> older;
+    List<String> names;
     try (Stream<Path> files = Files.list(directory)) {
-      older =
-          files
-              .filter(file -> OURS.matcher(file.getFileName().toString()).matches())
-              .filter(file -> file.compareTo(saved) < 0)
-              .sorted(Comparator.reverseOrder())
-              .toList();
+      names = files.map(file -> file.getFileName().toString()).toList();
     }
-    int kept = 1;
-    for (Path file : older) {
-      if (kept < keep && file.toString().endsWith(".rdb")) {
-        kept++;
-      } else {
-        delete(file);
-      }
+    for (String name : obsolete(names, saved.getFileName().toString(), keep)) {
+      delete(directory.resolve(name));
     }
+  }
+
+  /** The names that {@link #prune} deletes. */
+  static List<String> obsolete(List<String> names, String saved, int keep) {
+    List<String> older =
+        names.stream()
+            .filter(name -> OURS.matcher(name).matches() && name.compareTo(saved) < 0)
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    List<String> kept = older.stream().filter(name -> name.endsWith(".rdb")).toList();
+    Set<String> newest = Set.copyOf(kept.subList(0, Math.min(keep - 1, kept.size())));
+    return older.stream().filter(name -> !newest.contains(name)).toList();
   }
 
   /** Deletes a file, or a directory with all that is in it, if it is there. */

@@ -3,9 +3,12 @@ package io.pontoon.ops.cli;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.backup.BackupSummary;
+import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
+import io.pontoon.ops.objectstore.ArchiveOptions;
+import io.pontoon.ops.objectstore.ObjectStores;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    abbreviateSynopsis = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:all keys that have not expired were restored",
@@ -42,8 +46,8 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The backup.")
-  private Path file;
+  @Parameters(paramLabel = "FILE", description = "The backup: a file, or s3://bucket/name.")
+  private String source;
 
   @Option(
       names = {"--server", "--to"},
@@ -62,10 +66,12 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description = "Where a large stream's entries are buffered" + TempDirectory.DEFAULT)
+      description =
+          "Where downloads and a large stream's entries are buffered" + TempDirectory.DEFAULT)
   private Path tempDirectory;
 
   @Mixin private AccessOptions access;
+  @Mixin private ArchiveOptions archive;
 
   private volatile Supplier<String> progress = () -> "verifying the file";
 
@@ -77,7 +83,8 @@ final class RestoreCommand implements Callable<Integer> {
     CountDownLatch done = new CountDownLatch(1);
     Thread.ofVirtual().start(() -> Progress.showUntil(done, () -> progress.get(), out));
     TransferReport report = new TransferReport();
-    try {
+    try (S3Dump remote =
+        ObjectStores.isS3(source) ? new S3Dump(source, archive.config(), System.getenv()) : null) {
       long there = router.keys();
       if (there > 0) {
         throw new StartupException(
@@ -87,6 +94,7 @@ final class RestoreCommand implements Callable<Integer> {
                 + there
                 + " keys already; restore needs an empty cluster ('pontoon import' adds keys)");
       }
+      Path file = remote == null ? ObjectStores.path(source) : download(remote);
       out.println("the file is intact: " + BackupSummary.read(file));
       out.flush();
       FileImport reading = new FileImport(file, report);
@@ -106,5 +114,12 @@ final class RestoreCommand implements Callable<Integer> {
     }
     report.print(out);
     return report.isWhole() ? 0 : 1;
+  }
+
+  private Path download(S3Dump remote) throws IOException {
+    progress = remote::progress;
+    Path file = remote.download(TempDirectory.choose(tempDirectory));
+    progress = () -> "verifying the file";
+    return file;
   }
 }

@@ -209,7 +209,11 @@ final class S3Store implements ObjectStore {
     return location.url(name);
   }
 
-  private <T> T call(Action action, String name, Supplier<T> request) throws StoreException {
+  S3Client client() {
+    return client;
+  }
+
+  <T> T call(Action action, String name, Supplier<T> request) throws StoreException {
     try {
       return request.get();
     } catch (SdkException | UncheckedIOException | S3Credentials.UnobtainableException failed) {

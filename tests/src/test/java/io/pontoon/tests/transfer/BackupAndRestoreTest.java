@@ -13,11 +13,13 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.SeaweedServer;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,6 +96,35 @@ final class BackupAndRestoreTest {
       assertEquals(ENTRIES, client.call("XLEN", "stream").number());
       assertEquals(entries, client.call("XRANGE", "stream", "-", "+").toString());
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aDumpGoesToS3AndBack(TestCluster cluster) {
+    try (SeaweedServer s3 = SeaweedServer.start();
+        RespConnection client = cluster.connect()) {
+      String url = s3.url("dumps/one.rdb");
+      client.call("MSET", "a", "1", "b", "2", "c", "3");
+      assertEnds(0, "uploaded to " + url, run(cluster, s3.environment(), "backup", url));
+      assertEnds(1, "is there already", run(cluster, s3.environment(), "backup", url));
+      client.call("FLUSHALL");
+      assertEnds(0, "3 keys", run(cluster, s3.readOnlyEnvironment(), "restore", url));
+      assertEquals(3, client.call("EXISTS", "a", "b", "c").number());
+    }
+  }
+
+  private static void assertEnds(int exit, String words, Processes.Ended ended) {
+    assertEquals(exit, ended.exit(), ended.text());
+    assertTrue(ended.text().contains(words), ended.text());
+  }
+
+  private static Processes.Ended run(
+      TestCluster cluster, Map<String, String> store, String verb, String url) {
+    Map<String, String> environment = new HashMap<>(store);
+    environment.put("PONTOON_NO_BUILD", "1");
+    List<String> command =
+        List.of(Places.launcher().toString(), verb, url, "--server=127.0.0.1:" + cluster.port());
+    return Processes.run(Await.PATIENCE, environment, new byte[0], command);
   }
 
   private Processes.Ended restore(TestCluster cluster, Path file, String... flags) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.ObjectStore.Entry;
 import io.pontoon.ops.objectstore.ObjectStore.Page;
@@ -82,6 +84,34 @@ class S3StoreTest {
           new Page(written.subList(1000, written.size()), false),
           store.list("v1/", first.entries().getLast().name()));
     }
+  }
+
+  @Test
+  void aDumpTravelsInPartsAndOldOnesArePruned(@TempDir Path dir) throws Exception {
+    byte[] content = new byte[(16 << 20) + 5];
+    new SplittableRandom(2).nextBytes(content);
+    List<String> names =
+        List.of(
+            "pontoon-20260101T000000Z.rdb",
+            "pontoon-20260102T000000Z.rdb",
+            "pontoon-20260103T000000Z.rdb");
+    ArchiveConfig config = ArchiveConfig.read(null, server.environment(), Map.of());
+    String url = server.url("dumps/" + names.get(2));
+    try (ObjectStore store = server.open("dumps");
+        S3Dump written = new S3Dump(url, config, server.environment());
+        S3Dump read = new S3Dump(url, config, server.readOnlyEnvironment())) {
+      store.put(names.get(0), new byte[1]);
+      store.put(names.get(1), new byte[1]);
+      assertFalse(read.exists());
+      Path staged = Files.write(written.stage(dir), content);
+      assertFails(Kind.DENIED, "s3:PutObject", () -> read.upload(staged));
+      written.upload(staged);
+      written.prune(2);
+      assertTrue(read.exists());
+      assertArrayEquals(content, Files.readAllBytes(read.download(dir)));
+      assertEquals(names.subList(1, 3), store.listAll("").stream().map(Entry::name).toList());
+    }
+    assertEquals(0, dir.toFile().list().length);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.command.CommandSpec.Flag;
 import io.pontoon.common.command.CommandSpec.KeySpec;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -164,7 +165,10 @@ public final class CommandReplies {
     byte[] word = args.bytes(3);
     String text = args.text(3).toLowerCase(Locale.ROOT);
     if (args.is(2, "MODULE")) {
-      return spec -> false;
+      return spec ->
+          ModuleType.ofCommandGroup(spec.group())
+              .filter(type -> type.moduleName().equals(args.text(3)))
+              .isPresent();
     }
     if (args.is(2, "ACLCAT")) {
       return spec -> spec.aclCategories().contains(text);

@@ -35,7 +35,9 @@ public final class CommandTable {
           "dangerous",
           "connection",
           "transaction",
-          "scripting");
+          "scripting",
+          "json",
+          "bloom");
 
   private static final int ID_MAX = 0xffff; // two bytes in CommandCodec
 

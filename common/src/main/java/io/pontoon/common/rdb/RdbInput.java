@@ -42,6 +42,7 @@ public final class RdbInput {
   private int version = RdbVersion.REDIS_8_8;
   private StringTokenizer activeTimes;
   private boolean isRestricted;
+  private boolean skipsModules;
 
   /**
    * Reads from an array. Longer strings than {@code stringMax} are passed over, and packed ones
@@ -80,6 +81,15 @@ public final class RdbInput {
 
   boolean isRestricted() {
     return isRestricted;
+  }
+
+  /** Treats all module types as unsupported, as RESTORE does below cluster version 8. */
+  public void skipModules() {
+    skipsModules = true;
+  }
+
+  boolean skipsModules() {
+    return skipsModules;
   }
 
   /** Strings that were too long: they were read as empty ones. */

@@ -136,7 +136,7 @@ public final class RdbReader {
         in.readLength();
       }
       case FUNCTION -> to.function(in.readString());
-      case MODULE_AUX -> UnsupportedValues.skipModule(in);
+      case MODULE_AUX -> UnsupportedValues.skipModule(in, in.readNumber());
       default -> {
         if (code == SLOT_IMPORT && RdbVersion.isValkey(in.version())) {
           readSlotImport();

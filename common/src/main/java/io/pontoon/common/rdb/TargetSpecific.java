@@ -8,10 +8,16 @@ import org.jspecify.annotations.NullMarked;
 public enum TargetSpecific {
   FIELD_EXPIRY,
   BOUNDARY_STRING,
-  STREAM_EXTENSIONS;
+  STREAM_EXTENSIONS,
+  MODULE_VALUE;
 
   /** What the user must know about a dump with this content that was written for a target. */
   Optional<String> warning(RdbTarget target) {
+    if (this == MODULE_VALUE) {
+      return !target.isValkey() && target.release() >= 800
+          ? Optional.empty()
+          : Optional.of(limit());
+    }
     if (target.equals(RdbTarget.DEFAULT)) {
       return Optional.of(limit() + "; for another server, name it with --for");
     }
@@ -38,6 +44,9 @@ public enum TargetSpecific {
       case STREAM_EXTENSIONS ->
           "a stream uses XNACK or idempotent producers, so only Pontoon and Redis from 8.8 on load"
               + " this file";
+      case MODULE_VALUE ->
+          "some keys hold JSON documents or Bloom filters, so only Pontoon, Redis from 8.0 on and"
+              + " servers with Redis's modules for these types load this file";
     };
   }
 }

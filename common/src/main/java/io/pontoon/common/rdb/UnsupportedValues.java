@@ -5,29 +5,17 @@ import org.jspecify.annotations.NullMarked;
 /** Skips data that Pontoon has no type for, and names it: module values and arrays. */
 @NullMarked
 final class UnsupportedValues {
-  private static final String MODULE_LETTERS =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
   private UnsupportedValues() {}
 
   /** Skips a module's value or auxiliary data; returns what kind of value it was. */
-  static String skipModule(RdbInput in) {
-    String name = moduleName(in.readNumber());
+  static String skipModule(RdbInput in, long id) {
+    String name = ModuleType.nameIn(id);
     skipModuleFields(in);
     return switch (name) {
       case "vectorset" -> "a vector set";
       case "ReJSON-RL" -> "a JSON document (module type ReJSON-RL)";
       default -> "a value of module " + name;
     };
-  }
-
-  /** The name of a module type: nine letters of six bits each, above a version of ten bits. */
-  static String moduleName(long id) {
-    char[] name = new char[9];
-    for (int i = 0; i < name.length; i++) {
-      name[i] = MODULE_LETTERS.charAt((int) (id >>> (58 - 6 * i)) & 63);
-    }
-    return new String(name);
   }
 
   /** Skips the metadata that modules attach to a key since Redis 8.6. */
@@ -39,15 +27,7 @@ final class UnsupportedValues {
   }
 
   private static void skipModuleFields(RdbInput in) {
-    for (long tag = in.readLength(); tag != 0; tag = in.readLength()) {
-      switch (Math.clamp(tag, 0, Integer.MAX_VALUE)) {
-        case 1, 2 -> in.readNumber();
-        case 3 -> in.skip(4);
-        case 4 -> in.skip(8);
-        case 5 -> in.skipString();
-        default -> throw new RdbException("a module's data is damaged");
-      }
-    }
+    new ModuleInput(in, 0).skipRest();
   }
 
   /** Skips an array of Redis 8.8: its insert cursor, then an index, a tag and a value for each. */

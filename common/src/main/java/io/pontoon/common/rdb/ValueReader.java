@@ -42,12 +42,28 @@ public final class ValueReader {
   /** Returns null, or what kind of value was skipped because Pontoon has no such type. */
   static String readOrSkip(int type, RdbInput in, ValueVisitor to) {
     if (type == ValueForm.MODULE_2) {
-      return UnsupportedValues.skipModule(in);
+      return readModule(in, to);
     }
     if (type == ValueForm.ARRAY && !RdbVersion.isValkey(in.version())) {
       return UnsupportedValues.skipArray(in);
     }
     read(type, in, to);
+    return null;
+  }
+
+  private static String readModule(RdbInput in, ValueVisitor to) {
+    long id = in.readNumber();
+    int encoding = ModuleType.encodingIn(id);
+    ModuleType type = ModuleType.named(ModuleType.nameIn(id)).orElse(null);
+    if (type == null || in.skipsModules()) {
+      return UnsupportedValues.skipModule(in, id);
+    }
+    if (!type.reads(encoding)) {
+      return UnsupportedValues.skipModule(in, id) + " in encoding " + encoding;
+    }
+    ModuleInput fields = new ModuleInput(in, encoding);
+    to.module(type, fields);
+    fields.skipRest();
     return null;
   }
 
@@ -110,7 +126,7 @@ public final class ValueReader {
       case ValueForm.MODULE ->
           throw new RdbException(
               "a value of module "
-                  + UnsupportedValues.moduleName(in.readNumber())
+                  + ModuleType.nameIn(in.readNumber())
                   + " is in a format that cannot be skipped; delete the key on the source");
       default -> throw unknown(type, in);
     }

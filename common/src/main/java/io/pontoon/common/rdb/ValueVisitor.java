@@ -25,4 +25,7 @@ public interface ValueVisitor {
 
   /** The value is a stream, and told to whom this returns. */
   StreamVisitor stream();
+
+  /** The value is of a module type. Fields that this method does not read are skipped. */
+  void module(ModuleType type, ModuleInput fields);
 }

@@ -70,7 +70,7 @@ public final class ValueWriter {
       putLittleEndian(0); // the time from which those of the fields count
     }
     countAt = length;
-    if (form != ValueForm.STRING) {
+    if (form != ValueForm.STRING && form != ValueForm.MODULE_2) {
       length += COUNT_BYTES;
     }
   }
@@ -212,6 +212,12 @@ public final class ValueWriter {
 
   public void score(double score) {
     littleEndian(Double.doubleToLongBits(score));
+  }
+
+  void raw(byte[] from, int offset, int count) {
+    reserve(count + 1L + FOOTER); // so that the end of a long value does not double the array
+    System.arraycopy(from, offset, bytes, length, count);
+    length += count;
   }
 
   /** Writes eight bytes, the lowest first. */

@@ -29,6 +29,7 @@ public final class GroupSettings {
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
   private boolean extendedCommands = true;
+  private boolean moduleTypes = true;
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -59,6 +60,15 @@ public final class GroupSettings {
 
   public void extendedCommands(boolean allowed) {
     extendedCommands = allowed;
+  }
+
+  /** As {@link #extendedCommands}, for the payloads of module types and cluster version 8. */
+  public boolean moduleTypes() {
+    return moduleTypes;
+  }
+
+  public void moduleTypes(boolean allowed) {
+    moduleTypes = allowed;
   }
 
   /** Of the newest settings in the log. */

@@ -5,6 +5,7 @@ import io.pontoon.common.command.Effects;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.message.EventClass;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -160,6 +161,9 @@ public final class KeyspaceEvents {
   }
 
   private EventClass eventClass() {
+    if (ModuleType.ofCommandGroup(x.spec().group()).isPresent()) {
+      return EventClass.MODULE;
+    }
     return switch (x.spec().group()) {
       case "string", "bitmap", "hyperloglog" -> EventClass.STRING;
       case "list" -> EventClass.LIST;

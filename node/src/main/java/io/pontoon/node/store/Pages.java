@@ -9,6 +9,8 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -29,9 +31,15 @@ public final class Pages {
    * The first byte of a value that lies in pages, whatever its type; their id stands at {@link
    * #ID}.
    */
-  static final int PAGED = 2;
+  public static final int PAGED = 2;
 
   public static final int ID = 1;
+
+  /** Where a paged value of a module type has its {@link #bound}, as an int in native order. */
+  public static final int BOUND = ID + Long.BYTES;
+
+  /** The length of what {@link #writeHead} writes. */
+  public static final int HEAD = BOUND + Integer.BYTES;
 
   /** In place of a page's number: the entry of type {@link ValueType#LAZY_FREE}. */
   private static final int DETACHED = -1;
@@ -211,8 +219,21 @@ public final class Pages {
       case SET -> keyspace.sets().pages(entry);
       case SORTED_SET -> keyspace.sortedSets().pageBound(entry);
       case STREAM -> keyspace.streams().pageBound(entry);
-      default -> keyspace.hashes().pages(entry);
+      case HASH -> keyspace.hashes().pages(entry);
+      default -> NativeMemory.getInt(keyspace.valueAddress(entry) + BOUND);
     };
+  }
+
+  /**
+   * Writes the head of a paged value of a module type, from which the store learns all that it
+   * needs. The value must keep its page 0, because that reserves the id.
+   */
+  public static void writeHead(byte[] value, long id, int bound) {
+    ByteBuffer.wrap(value)
+        .order(ByteOrder.nativeOrder())
+        .put((byte) PAGED)
+        .putLong(id)
+        .putInt(bound);
   }
 
   /**

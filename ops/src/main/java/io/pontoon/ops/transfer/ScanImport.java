@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.ring.Database;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.SourceLayout;
@@ -112,7 +113,8 @@ final class ScanImport {
     List<String> types = source.types(database, page);
     for (int i = 0; i < page.size(); i++) {
       boolean isHigh = database >= Database.COUNT;
-      if ((isHigh || !TYPES.contains(types.get(i))) && reported.add(database, page.get(i))) {
+      boolean isKnown = TYPES.contains(types.get(i)) || ModuleType.named(types.get(i)).isPresent();
+      if ((isHigh || !isKnown) && reported.add(database, page.get(i))) {
         String what = isHigh ? Snapshots.HIGH_DATABASE : "keys of the type " + types.get(i);
         run.unsupported(new Key(database, page.get(i)), what);
       }

@@ -1,5 +1,7 @@
 package io.pontoon.tests.together;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
@@ -57,6 +59,11 @@ record StringsOfDump(Map<String, String> strings)
 
   @Override
   public void scored(byte[] member, double score) {}
+
+  @Override
+  public void module(ModuleType type, ModuleInput fields) {
+    // Only strings are collected.
+  }
 
   @Override
   public StreamVisitor stream() {

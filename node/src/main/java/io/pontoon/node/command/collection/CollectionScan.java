@@ -7,11 +7,18 @@ import io.pontoon.common.command.Glob;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.command.key.ScanCommands;
 import io.pontoon.node.store.index.ValueType;
 
 /** HSCAN, SSCAN and ZSCAN: the elements of a collection, some at each call. */
 public final class CollectionScan {
+  public static final int COUNT_DEFAULT = 10;
+
+  /**
+   * COUNT is a hint: beyond this much work the client must come again, so that no call holds up its
+   * lane.
+   */
+  public static final int COUNT_MAX = 1 << 20;
+
   /** Has elements from a cursor on written, about so many; returns the cursor to go on from. */
   @FunctionalInterface
   public interface Page {
@@ -20,7 +27,7 @@ public final class CollectionScan {
 
   private final Execution x;
   private int pattern = -1;
-  private long count = ScanCommands.COUNT_DEFAULT;
+  private long count = COUNT_DEFAULT;
   private int written;
   private boolean namesOnly;
 
@@ -29,7 +36,7 @@ public final class CollectionScan {
   }
 
   public static void run(Execution x, ValueType type, Page page) {
-    if (!ScanCommands.isCursor(x, 1)) {
+    if (!isCursor(x, 1)) {
       return;
     }
     long cursor = x.parser.number;
@@ -41,7 +48,7 @@ public final class CollectionScan {
     int begin = x.reply.length();
     long next = 0;
     if (collection != ABSENT) {
-      int most = (int) Math.min(scan.count, ScanCommands.COUNT_MAX);
+      int most = (int) Math.min(scan.count, COUNT_MAX);
       next = page.write(scan, collection, cursor, most);
     }
     if (scan.written >= 0) {
@@ -62,7 +69,7 @@ public final class CollectionScan {
         }
         count = x.parser.number;
       } else if (i + 1 < args.count() && args.is(i, "MATCH")) {
-        pattern = ScanCommands.isStar(args, i + 1) ? -1 : i + 1;
+        pattern = isStar(args, i + 1) ? -1 : i + 1;
       } else if (type != ValueType.SET
           && args.is(i, type == ValueType.HASH ? "NOVALUES" : "NOSCORES")
           && x.acceptsNewOptions()) {
@@ -100,5 +107,36 @@ public final class CollectionScan {
   public boolean wrote(int parts, boolean fitted) {
     written = fitted && written >= 0 ? written + parts : -1;
     return written >= 0;
+  }
+
+  public static boolean isStar(Args args, int i) {
+    return args.length(i) == 1 && args.array()[args.offset(i)] == '*';
+  }
+
+  /**
+   * Reads a cursor as C's strtoul does: a sign is allowed, no digits at all are 0, a zero byte ends
+   * it. False when the error is the reply.
+   */
+  public static boolean isCursor(Execution x, int i) {
+    byte[] from = x.args.array();
+    int at = x.args.offset(i);
+    int end = at + x.args.length(i);
+    boolean signed = at < end && (from[at] == '-' || from[at] == '+');
+    boolean negative = signed && from[at] == '-';
+    boolean sound = !signed || at + 1 < end;
+    long value = 0;
+    for (at = signed ? at + 1 : at; at < end && sound && from[at] != 0; at++) {
+      int digit = from[at] - '0';
+      sound =
+          digit >= 0
+              && digit <= 9
+              && Long.compareUnsigned(value, Long.divideUnsigned(-1L - digit, 10)) <= 0;
+      value = value * 10 + digit;
+    }
+    if (!sound) {
+      x.reply.error("ERR invalid cursor");
+    }
+    x.parser.number = negative ? -value : value;
+    return sound;
   }
 }

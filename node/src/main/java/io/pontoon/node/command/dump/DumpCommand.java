@@ -4,8 +4,10 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.key.DataTypes;
+import io.pontoon.node.command.type.DumpOutput;
 
-/** DUMP key: see {@link ValueDump}. */
+/** DUMP key. Redis packs short collections and long strings; these payloads are longer. */
 public final class DumpCommand {
   private DumpCommand() {}
 
@@ -17,13 +19,13 @@ public final class DumpCommand {
     }
     ValueWriter writer = new ValueWriter(256);
     // When it does not fit, the error is the reply.
-    ValueDump dump =
-        new ValueDump(
+    DumpOutput dump =
+        new DumpOutput(
             x.keyspace,
             writer,
             x.unixAhead(),
             more -> x.result.fits((long) writer.length() + more + ValueWriter.FOOTER));
-    if (dump.write(entry)) {
+    if (DataTypes.of(x.keyspace, entry).dump(entry, dump)) {
       writer.end();
       x.reply.bulk(writer.array(), 0, writer.length());
     }

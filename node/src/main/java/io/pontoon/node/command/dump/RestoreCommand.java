@@ -152,6 +152,9 @@ public final class RestoreCommand {
     if (!x.settings().extendedCommands()) {
       in.restrict();
     }
+    if (!x.settings().moduleTypes()) {
+      in.skipModules();
+    }
     try {
       String skipped = ValueReader.readPayload(in, version(), builder);
       if (skipped != null) {

@@ -3,12 +3,15 @@ package io.pontoon.node.command.dump;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;
@@ -35,6 +38,9 @@ final class ValueBuilder implements ValueVisitor {
   private long bytes;
   private StreamBuilder stream;
 
+  /** Stores a value of a module type; null for other types. */
+  private Runnable storeModuleValue;
+
   /** Fields that expire, in the order in which they came. */
   private final List<Expiring> expiring = new ArrayList<>();
 
@@ -53,7 +59,7 @@ final class ValueBuilder implements ValueVisitor {
       stream.end();
       draft = x.keyspace.streams().handle();
     }
-    return type != null;
+    return type != null || storeModuleValue != null;
   }
 
   /** Gives the key the value, whatever it held. */
@@ -61,6 +67,10 @@ final class ValueBuilder implements ValueVisitor {
     Args args = x.args;
     if (type == ValueType.STRING) {
       x.changes.put(0, string, 0, string.length, NO_EXPIRY);
+    } else if (storeModuleValue != null) {
+      x.keyspace.remove(args.array(), args.offset(0), args.length(0));
+      storeModuleValue.run();
+      x.changes.changed(0);
     } else {
       x.keyspace.give(draft, type, args.array(), args.offset(0), args.length(0));
       x.changes.changed(0);
@@ -179,5 +189,11 @@ final class ValueBuilder implements ValueVisitor {
     type = ValueType.STREAM;
     stream = new StreamBuilder(x, this::count);
     return stream;
+  }
+
+  @Override
+  public void module(ModuleType module, ModuleInput fields) {
+    storeModuleValue = DataTypes.of(module).restore(x, fields);
+    fields.expect(ModuleInput.Field.END);
   }
 }

@@ -31,6 +31,9 @@ public final class PreparedTransactions {
    */
   private static final int TRIED_EXTENDED = CommandCodec.ROUGHLY;
 
+  /** The same for {@code GroupSettings.moduleTypes}. */
+  private static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
+
   private static final String TOO_MANY =
       "BUSY too many transactions are under way in this group; not executed";
 
@@ -275,6 +278,7 @@ public final class PreparedTransactions {
   private static byte[] encoded(Execution x) {
     int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
     flags |= x.settings().extendedCommands() ? TRIED_EXTENDED : 0;
+    flags |= x.settings().moduleTypes() ? TRIED_WITH_MODULES : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -339,6 +343,10 @@ public final class PreparedTransactions {
     boolean extended = x.settings().extendedCommands();
     x.settings()
         .extendedCommands(wasUploaded || (CommandCodec.flags(command, 0) & TRIED_EXTENDED) != 0);
+    boolean modules = x.settings().moduleTypes();
+    x.settings()
+        .moduleTypes(
+            wasUploaded ? modules : (CommandCodec.flags(command, 0) & TRIED_WITH_MODULES) != 0);
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
@@ -346,6 +354,7 @@ public final class PreparedTransactions {
       runAll(x, part.id());
     }
     x.settings().extendedCommands(extended);
+    x.settings().moduleTypes(modules);
     x.events.invalidateInTrial(false);
     boolean same = wanted && x.result.isAlike();
     final byte[] replies =

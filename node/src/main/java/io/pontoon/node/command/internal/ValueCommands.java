@@ -142,6 +142,7 @@ public final class ValueCommands {
       FetchedKeys fetched = new FetchedKeys();
       on.on(fetched);
       on.settings().extendedCommands(x.settings().extendedCommands());
+      on.settings().moduleTypes(x.settings().moduleTypes());
       on.events(EventBuffer.recording());
       on.now = x.now;
       on.seed = x.seed;

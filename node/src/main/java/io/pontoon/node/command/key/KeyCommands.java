@@ -4,7 +4,6 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.index.ValueType;
 
 /** Keys as such: https://redis.io/docs/latest/commands/?group=generic. */
 public final class KeyCommands {
@@ -61,18 +60,6 @@ public final class KeyCommands {
 
   private static void type(Execution x) {
     long entry = x.find(0);
-    x.reply.simple(entry == ABSENT ? "none" : typeName(x.keyspace.type(entry)));
-  }
-
-  static String typeName(ValueType type) {
-    return switch (type) {
-      case STRING -> "string";
-      case HASH -> "hash";
-      case LIST -> "list";
-      case SET -> "set";
-      case SORTED_SET -> "zset";
-      case STREAM -> "stream";
-      case PAGE, LAZY_FREE -> throw new IllegalStateException("no key holds a " + type);
-    };
+    x.reply.simple(entry == ABSENT ? "none" : DataTypes.of(x.keyspace, entry).name());
   }
 }

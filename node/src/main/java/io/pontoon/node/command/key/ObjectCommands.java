@@ -7,10 +7,8 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.command.dump.ValueDump;
-import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.encoding.Numbers;
-import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.command.string.StringType;
+import io.pontoon.node.command.type.DumpOutput;
 import java.util.Locale;
 
 /**
@@ -19,7 +17,6 @@ import java.util.Locale;
  */
 public final class ObjectCommands {
   private static final int KEY = 1; // argument 0 is the subcommand
-  private static final int EMBEDDED_MAX = 44;
 
   /** Redis's default. */
   private static final int SAMPLES = 5;
@@ -56,19 +53,7 @@ public final class ObjectCommands {
   }
 
   private static String encoding(Execution x, long entry) {
-    Keyspace keys = x.keyspace;
-    return switch (keys.type(entry)) {
-      case HASH ->
-          !keys.hashes().isListpack(entry)
-              ? "hashtable"
-              : keys.hashes().hasExpiry(entry) ? "listpackex" : "listpack";
-      case LIST -> ListEncoding.isListpack(x, entry) ? "listpack" : "quicklist";
-      case SORTED_SET -> keys.sortedSets().isListpack(entry) ? "listpack" : "skiplist";
-      case SET -> keys.sets().encoding(entry);
-      case STREAM -> "stream";
-      default ->
-          isInteger(x, entry) ? "int" : keys.valueLength(entry) <= EMBEDDED_MAX ? "embstr" : "raw";
-    };
+    return DataTypes.of(x.keyspace, entry).encoding(x, entry);
   }
 
   /** DEBUG OBJECT. Of a large value the memory that it takes stands for its dumped length. */
@@ -79,9 +64,9 @@ public final class ObjectCommands {
       return;
     }
     ValueWriter dump = new ValueWriter(256);
-    boolean whole =
-        new ValueDump(x.keyspace, dump, x.unixAhead(), more -> dump.length() + more <= DUMPED_MAX)
-            .write(entry);
+    DumpOutput to =
+        new DumpOutput(x.keyspace, dump, x.unixAhead(), more -> dump.length() + more <= DUMPED_MAX);
+    boolean whole = DataTypes.of(x.keyspace, entry).dump(entry, to);
     long idle = x.keyspace.use().counts() ? 0 : x.keyspace.use().idleSeconds(entry, x.now);
     x.reply.simple(
         String.format(
@@ -101,7 +86,9 @@ public final class ObjectCommands {
       x.reply.nil();
     } else {
       boolean shared =
-          isInteger(x, entry) && x.parser.number >= 0 && x.parser.number < SHARED_INTEGERS;
+          StringType.isInteger(x, entry)
+              && x.parser.number >= 0
+              && x.parser.number < SHARED_INTEGERS;
       x.reply.integer(shared ? Integer.MAX_VALUE : 1);
     }
   }
@@ -152,17 +139,5 @@ public final class ObjectCommands {
     } else {
       x.reply.integer(x.keyspace.memory().usedBytes(entry, samples));
     }
-  }
-
-  /** The number is in {@link ArgumentParser#number} then. */
-  private static boolean isInteger(Execution x, long entry) {
-    int length = x.keyspace.valueLength(entry);
-    if (length > Numbers.DIGITS_MAX || x.keyspace.type(entry) != ValueType.STRING) {
-      return false;
-    }
-    byte[] digits = x.scratch.bytes(Numbers.DIGITS_MAX);
-    x.keyspace.readValue(entry, 0, digits, 0, length);
-    x.parser.number = Numbers.parse(digits, 0, length);
-    return Numbers.isNumber(digits, 0, length);
   }
 }

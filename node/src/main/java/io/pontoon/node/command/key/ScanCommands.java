@@ -10,6 +10,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.CollectionScan;
 import io.pontoon.node.store.encoding.Numbers;
 import java.util.Arrays;
 import java.util.Map;
@@ -20,13 +21,7 @@ import java.util.TreeMap;
  * groups together.
  */
 public final class ScanCommands {
-  /**
-   * COUNT is a hint: beyond this much work the client must come again, so that no call holds up its
-   * lane.
-   */
-  public static final int COUNT_MAX = 1 << 20;
 
-  public static final int COUNT_DEFAULT = 10;
   private static final long CURSOR_MASK = (1L << GroupCursor.BITS) - 1;
 
   private ScanCommands() {}
@@ -39,9 +34,12 @@ public final class ScanCommands {
 
   private static void keys(Execution x) {
     x.scratch.forgetFound();
-    int pattern = isStar(x.args, 0) ? -1 : 0;
+    int pattern = CollectionScan.isStar(x.args, 0) ? -1 : 0;
     for (long cursor = 0; ; ) {
-      cursor = x.keyspace.walk().scan(cursor, COUNT_MAX, entry -> addIfWanted(x, entry, pattern));
+      cursor =
+          x.keyspace
+              .walk()
+              .scan(cursor, CollectionScan.COUNT_MAX, entry -> addIfWanted(x, entry, pattern));
       if (cursor == 0) {
         break;
       }
@@ -69,11 +67,11 @@ public final class ScanCommands {
 
   private static void scan(Execution x) {
     ScanRange range = ScanRange.parse(x.args.text(0));
-    if (range == null && !isCursor(x, 0)) {
+    if (range == null && !CollectionScan.isCursor(x, 0)) {
       return;
     }
     long cursor = x.parser.number & CURSOR_MASK;
-    long count = COUNT_DEFAULT;
+    long count = CollectionScan.COUNT_DEFAULT;
     int pattern = -1;
     int type = -1;
     Args args = x.args;
@@ -89,7 +87,7 @@ public final class ScanCommands {
           return;
         }
       } else if (more && args.is(i, "MATCH")) {
-        pattern = isStar(args, i + 1) ? -1 : i + 1;
+        pattern = CollectionScan.isStar(args, i + 1) ? -1 : i + 1;
       } else if (more && args.is(i, "TYPE")) {
         type = i + 1;
       } else {
@@ -98,7 +96,7 @@ public final class ScanCommands {
       }
     }
     ScanPage page = page(x, pattern, type);
-    int most = (int) Math.min(count, COUNT_MAX);
+    int most = (int) Math.min(count, CollectionScan.COUNT_MAX);
     reply(x, range == null ? page.walk(cursor, most) : page.walk(range, most));
   }
 
@@ -109,7 +107,7 @@ public final class ScanCommands {
         x,
         entry -> {
           if (wantedType == null
-              || KeyCommands.typeName(x.keyspace.type(entry)).equalsIgnoreCase(wantedType)) {
+              || DataTypes.of(x.keyspace, entry).name().equalsIgnoreCase(wantedType)) {
             addIfWanted(x, entry, pattern);
           }
         });
@@ -145,37 +143,6 @@ public final class ScanCommands {
       }
     }
     x.scratch.addFound(entry);
-  }
-
-  public static boolean isStar(Args args, int i) {
-    return args.length(i) == 1 && args.array()[args.offset(i)] == '*';
-  }
-
-  /**
-   * Reads a cursor as C's strtoul does: a sign is allowed, no digits at all are 0, a zero byte ends
-   * it. False when the error is the reply.
-   */
-  public static boolean isCursor(Execution x, int i) {
-    byte[] from = x.args.array();
-    int at = x.args.offset(i);
-    int end = at + x.args.length(i);
-    boolean signed = at < end && (from[at] == '-' || from[at] == '+');
-    boolean negative = signed && from[at] == '-';
-    boolean sound = !signed || at + 1 < end;
-    long value = 0;
-    for (at = signed ? at + 1 : at; at < end && sound && from[at] != 0; at++) {
-      int digit = from[at] - '0';
-      sound =
-          digit >= 0
-              && digit <= 9
-              && Long.compareUnsigned(value, Long.divideUnsigned(-1L - digit, 10)) <= 0;
-      value = value * 10 + digit;
-    }
-    if (!sound) {
-      x.reply.error("ERR invalid cursor");
-    }
-    x.parser.number = negative ? -value : value;
-    return sound;
   }
 
   private static void randomKey(Execution x) {

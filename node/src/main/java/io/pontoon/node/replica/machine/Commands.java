@@ -25,6 +25,7 @@ import io.pontoon.node.command.internal.SessionCommands;
 import io.pontoon.node.command.internal.StagingCommands;
 import io.pontoon.node.command.internal.TransactionCommands;
 import io.pontoon.node.command.internal.ValueCommands;
+import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.command.key.DatabaseCommands;
 import io.pontoon.node.command.key.ExpiryCommands;
 import io.pontoon.node.command.key.KeyCommands;
@@ -83,6 +84,7 @@ public final class Commands implements CommandRunner {
     GeoCommands.bind(binder);
     StreamCommands.bind(binder);
     StreamReads.bind(binder, table);
+    DataTypes.modules().forEach(type -> type.bind(binder));
     KeyCommands.bind(binder);
     DatabaseCommands.bind(binder, table);
     SortCommand.bind(binder);

@@ -5,8 +5,9 @@ import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.node.command.dump.StreamDump;
-import io.pontoon.node.command.dump.ValueDump;
+import io.pontoon.node.command.key.DataTypes;
+import io.pontoon.node.command.stream.StreamDump;
+import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
@@ -93,19 +94,14 @@ public final class KeyExport {
       return;
     }
     keyWritten = false;
-    boolean inPieces = keyspace.type(entry) != ValueType.STREAM; // these begin with a number that
-    // is known at their end
-    new ValueDump(
-            keyspace,
-            value,
-            unixAhead,
-            more -> {
-              if (inPieces && value.length() > HANDED_ON) {
-                handOn(length);
-              }
-              return true;
-            })
-        .write(entry);
+    Runnable drain =
+        () -> {
+          if (value.length() > HANDED_ON) {
+            handOn(length);
+          }
+        };
+    DataTypes.of(keyspace, entry)
+        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain));
     handOn(length);
   }
 

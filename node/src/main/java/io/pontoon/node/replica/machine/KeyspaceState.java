@@ -61,6 +61,7 @@ final class KeyspaceState {
     stamp += elapsed;
     stableWaits = entry.stableWaits();
     settings.extendedCommands(entry.extendedCommands());
+    settings.moduleTypes(stableWaits); // one mark of the entry stands for cluster version 8
     watches.stable(stableWaits);
     blocked.stable(stableWaits);
     if (stableWaits) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.BackupPart;
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
@@ -249,6 +251,11 @@ class SnapshotExportTest {
     @Override
     public void scored(byte[] member, double score) {
       add(text(member) + ":" + score);
+    }
+
+    @Override
+    public void module(ModuleType type, ModuleInput fields) {
+      throw new AssertionError("no key holds a " + type);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer.key;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 
@@ -29,4 +31,7 @@ public class IgnoredValue implements ValueVisitor {
   public StreamVisitor stream() {
     return IgnoredStream.INSTANCE;
   }
+
+  @Override
+  public void module(ModuleType type, ModuleInput fields) {}
 }

@@ -1,5 +1,8 @@
 package io.pontoon.ops.transfer.key;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueVisitor;
@@ -57,6 +60,7 @@ public final class ValuePieces implements ValueVisitor {
   private boolean isBegun;
   private byte @Nullable [] string;
   private @Nullable StreamPieces stream;
+  private byte @Nullable [] modulePayload;
 
   public ValuePieces(byte[] key, Sink sink, Path tempDirectory) {
     this.key = key;
@@ -108,6 +112,17 @@ public final class ValuePieces implements ValueVisitor {
     return stream;
   }
 
+  /** A module's value is always one payload, because only its type knows its fields. */
+  @Override
+  public void module(ModuleType module, ModuleInput fields) {
+    type = module.typeName();
+    ValueWriter writer = new ValueWriter(256);
+    ModuleOutput value = new ModuleOutput(writer, module, fields.encoding());
+    value.copy(fields);
+    value.end();
+    modulePayload = finish(writer);
+  }
+
   private void add(String itsType, int itsForm, Element element) {
     type = itsType;
     form = itsForm;
@@ -125,6 +140,8 @@ public final class ValuePieces implements ValueVisitor {
       sendString(string);
     } else if (stream != null) {
       stream.end();
+    } else if (modulePayload != null) {
+      sink.whole(modulePayload);
     } else if (isBegun) {
       sendPiece();
     } else if (!elements.isEmpty()) {

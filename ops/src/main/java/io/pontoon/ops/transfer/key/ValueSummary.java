@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer.key;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueReader;
@@ -152,5 +154,17 @@ public final class ValueSummary implements ValueVisitor {
     type = "stream";
     stream = new StreamSummary(content);
     return stream;
+  }
+
+  @Override
+  public void module(ModuleType module, ModuleInput fields) {
+    type = module.typeName();
+    while (fields.next() != ModuleInput.Field.END) {
+      if (fields.next() == ModuleInput.Field.STRING) {
+        content.add(content.count(), fields.readString());
+      } else {
+        content.add(content.count(), fields.readBits());
+      }
+    }
   }
 }

@@ -204,7 +204,7 @@ final class AdminCommands {
       pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
       pair(to, "role", facts.replicaOf().get() == null ? "master" : "replica");
       to.bulk("modules");
-      to.array(0);
+      Modules.list(to);
     };
   }
 

@@ -118,7 +118,7 @@ final class InfoReply {
                 facts.statistics().history.offset(cluster),
                 facts.replicaOf().get()));
     section(text, sections, "cpu", InfoReply::cpu);
-    section(text, sections, "modules", to -> {});
+    section(text, sections, "modules", Modules::describe);
     section(text, sections, "commandstats", this::commandStats);
     section(text, sections, "errorstats", this::errorStats);
     section(text, sections, "latencystats", this::latencyStats);

@@ -70,7 +70,7 @@ final class ServerCommands {
     commands.bindWriting(
         "lastsave", (args, client, to) -> to.integer(facts.clock().wallMillis() / 1000));
     commands.bindWriting("lolwut", (args, client, to) -> lolwut(args, to));
-    commands.bindWriting("module|list", (args, client, to) -> to.array(0));
+    commands.bindWriting("module|list", (args, client, to) -> Modules.list(to));
     commands.bindWriting("replicaof", (args, client, to) -> replicaOf(args, to));
     commands.bindWriting("slaveof", (args, client, to) -> replicaOf(args, to));
     commands.bind(

@@ -1,4 +1,4 @@
-package io.pontoon.node.command.key;
+package io.pontoon.node.command.list;
 
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Lists;

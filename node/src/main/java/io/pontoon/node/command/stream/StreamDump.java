@@ -1,4 +1,4 @@
-package io.pontoon.node.command.dump;
+package io.pontoon.node.command.stream;
 
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamWriter;
@@ -20,7 +20,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/** Writes a stream as {@link ValueDump} does with other values. */
+/** Writes a stream in Redis's dump format. */
 public final class StreamDump {
   private final Streams stream;
   private final StreamWriter writer;

@@ -1,0 +1,62 @@
+package io.pontoon.node.command.key;
+
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.node.command.hash.HashType;
+import io.pontoon.node.command.list.ListType;
+import io.pontoon.node.command.set.SetType;
+import io.pontoon.node.command.stream.StreamType;
+import io.pontoon.node.command.string.StringType;
+import io.pontoon.node.command.type.DataType;
+import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.command.zset.SortedSetType;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** The {@link DataType} of each {@link ValueType} that a key can hold. */
+@NullMarked
+public final class DataTypes {
+  private static final Map<ValueType, DataType> ALL = new EnumMap<>(ValueType.class);
+
+  static {
+    for (ValueType type : ValueType.values()) {
+      if (type.isKey()) {
+        ALL.put(type, create(type));
+      }
+    }
+  }
+
+  private DataTypes() {}
+
+  private static DataType create(ValueType type) {
+    return switch (type) {
+      case STRING -> new StringType();
+      case HASH -> new HashType();
+      case LIST -> new ListType();
+      case SET -> new SetType();
+      case SORTED_SET -> new SortedSetType();
+      case STREAM -> new StreamType();
+      case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
+    };
+  }
+
+  /** The type of the value of a key's entry. */
+  public static DataType of(Keyspace keyspace, long entry) {
+    return Objects.requireNonNull(ALL.get(keyspace.type(entry)));
+  }
+
+  public static ModuleDataType of(ModuleType module) {
+    return modules().stream().filter(type -> type.module() == module).findFirst().orElseThrow();
+  }
+
+  public static List<ModuleDataType> modules() {
+    return ALL.values().stream()
+        .filter(ModuleDataType.class::isInstance)
+        .map(ModuleDataType.class::cast)
+        .toList();
+  }
+}

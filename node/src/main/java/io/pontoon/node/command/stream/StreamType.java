@@ -1,0 +1,27 @@
+package io.pontoon.node.command.stream;
+
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.DataType;
+import io.pontoon.node.command.type.DumpOutput;
+import org.jspecify.annotations.NullMarked;
+
+/** Streams. */
+@NullMarked
+public final class StreamType implements DataType {
+  @Override
+  public String name() {
+    return "stream";
+  }
+
+  @Override
+  public String encoding(Execution x, long entry) {
+    return "stream";
+  }
+
+  /** The writer is not drained, because the value begins with a count that is known at its end. */
+  @Override
+  public boolean dump(long entry, DumpOutput to) {
+    return StreamDump.write(
+        to.keyspace().streams().open(entry), to.writer(), to.unixAhead(), to.limit());
+  }
+}

@@ -1,0 +1,21 @@
+package io.pontoon.node.command.type;
+
+import io.pontoon.node.command.Execution;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One type of value, as seen by the commands that accept any type. A value lives entirely in its
+ * cell and its pages, so snapshots, slot moves, checksums, undo and memory accounting need no code
+ * for it. Implementations are stateless, because all lanes share them.
+ */
+@NullMarked
+public interface DataType {
+  /** The reply of TYPE. */
+  String name();
+
+  /** The reply of OBJECT ENCODING. */
+  String encoding(Execution x, long entry);
+
+  /** Writes a value in Redis's dump format. Returns false if it does not fit. */
+  boolean dump(long entry, DumpOutput to);
+}

@@ -1,0 +1,32 @@
+package io.pontoon.node.command.type;
+
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.node.store.Keyspace;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Where {@link DataType#dump} writes a value of a keyspace.
+ *
+ * @param unixAhead how far Unix time is ahead of the log's time, in ms
+ * @param limit tells whether so many more bytes may be written
+ * @param drain may take the bytes written so far from the writer, so that a large value needs
+ *     little heap
+ */
+@NullMarked
+public record DumpOutput(
+    Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit, Runnable drain) {
+  /** An output whose writer keeps the whole value. */
+  public DumpOutput(Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit) {
+    this(keyspace, writer, unixAhead, limit, () -> {});
+  }
+
+  /**
+   * Whether so many more bytes may be written. The writer may be drained, so a type that changes
+   * earlier bytes later must ask {@link #limit} instead.
+   */
+  public boolean fits(int bytes) {
+    drain.run();
+    return limit.test(bytes);
+  }
+}

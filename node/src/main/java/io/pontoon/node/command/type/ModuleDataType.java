@@ -1,0 +1,39 @@
+package io.pontoon.node.command.type;
+
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Pages;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A type that Redis implements in a module. Its value is never empty. It begins with {@link
+ * Pages#PAGED} exactly if it has pages, and then has the head that {@link Pages#writeHead} writes.
+ */
+@NullMarked
+public interface ModuleDataType extends DataType {
+  ModuleType module();
+
+  /** Binds the type's commands. */
+  void bind(Binder binder);
+
+  /**
+   * Reads and validates a dumped value without changing anything. The returned action stores it
+   * without an expiry under the key in argument 0, which is absent by then.
+   *
+   * @throws io.pontoon.common.rdb.RdbException if the value is damaged
+   */
+  Runnable restore(Execution x, ModuleInput in);
+
+  @Override
+  default String name() {
+    return module().typeName();
+  }
+
+  /** Redis reports every module value as raw. */
+  @Override
+  default String encoding(Execution x, long entry) {
+    return "raw";
+  }
+}

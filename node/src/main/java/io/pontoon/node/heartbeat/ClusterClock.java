@@ -130,7 +130,7 @@ public final class ClusterClock {
     peer.at = received;
   }
 
-  /** This node's logs hold timestamps up to this one. */
+  /** The logs of this node or of a peer hold timestamps up to this one. */
   public void onLogged(long stampMillis) {
     logged = Math.max(logged, stampMillis);
   }
@@ -189,9 +189,14 @@ public final class ClusterClock {
         sorted[count++] = Math.clamp(own, theirs - error, theirs + error);
       }
     }
-    double most = median(count);
-    double next = sorted[count / 2];
-    return !settled && most < logged && next >= logged ? next : most;
+    return settled ? median(count) : medianAfterLog(count);
+  }
+
+  /** The lower median, unless the logs prove it wrong and allow the upper one. */
+  private double medianAfterLog(int count) {
+    double lower = median(count);
+    double upper = sorted[count / 2];
+    return lower < logged && upper >= logged ? upper : lower;
   }
 
   /** What to begin with: what those have who have been here for longer, else the wall clocks. */
@@ -202,7 +207,7 @@ public final class ClusterClock {
         sorted[count++] = peer.time + now / MILLI;
       }
     }
-    return count == 0 ? wall : median(count);
+    return count == 0 ? wall : medianAfterLog(count);
   }
 
   /**

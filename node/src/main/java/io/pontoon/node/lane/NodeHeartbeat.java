@@ -74,6 +74,7 @@ public final class NodeHeartbeat {
    * @param demand what the sender needs evicted
    * @param samples of the groups that the sender leads and the receiver hosts
    * @param token see {@link HeartbeatLeases}
+   * @param logged the latest timestamp in the sender's logs; 0 from older builds
    */
   private record Message(
       Heartbeat heartbeat,
@@ -85,7 +86,8 @@ public final class NodeHeartbeat {
       int syncMaxMillis,
       EvictionDemand demand,
       List<EvictionBoard.Sample> samples,
-      long token) {}
+      long token,
+      long logged) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -247,7 +249,7 @@ public final class NodeHeartbeat {
   }
 
   /** A lane's logs hold timestamps up to this one, on any lane's thread. */
-  void onLogged(long stampMillis) {
+  public void onLogged(long stampMillis) {
     if (stampMillis > logged.get()) {
       logged.accumulateAndGet(stampMillis, Math::max);
     }
@@ -359,6 +361,7 @@ public final class NodeHeartbeat {
       roundTrip.record(way);
     }
     time.onHeartbeat(node, message.wallMillis, message.told, at, way);
+    time.onLogged(message.logged);
     if (fitness != null) {
       fitness.told(
           node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
@@ -424,7 +427,8 @@ public final class NodeHeartbeat {
               own.syncMaxMillis(),
               evictions.own(),
               samples.stream().filter(each -> isHostedBy(node, each.group())).toList(),
-              leases.give(node, heartbeat, view.isHeard(node)));
+              leases.give(node, heartbeat, view.isHeard(node)),
+              logged.get());
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }

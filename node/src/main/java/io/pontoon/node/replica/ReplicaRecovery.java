@@ -4,6 +4,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -188,6 +189,17 @@ public final class ReplicaRecovery {
   /** The index up to which {@link #machine} holds the group's state. */
   public long appliedIndex() {
     return appliedIndex;
+  }
+
+  /** The latest timestamp in the snapshot and the log, including entries that are not applied. */
+  public long lastStamp() {
+    long last = machine.stamp();
+    for (WalEntry entry : log.entries()) {
+      if (KINDS[entry.kind()] == Entry.Kind.COMMANDS) {
+        last = Math.max(last, LogPayload.stamp(entry.payload()));
+      }
+    }
+    return last;
   }
 
   long appliedTerm() {

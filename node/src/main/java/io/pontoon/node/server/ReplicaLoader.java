@@ -143,6 +143,7 @@ final class ReplicaLoader implements ReplicaOpener {
     for (ReplicaRecovery read : recoveries) {
       Lane lane = lanes.of(read.info().id());
       lane.add(factory.open(read, lane, raft(read.info()), randomness::nextLong));
+      lane.parts().heartbeat().onLogged(read.lastStamp());
     }
   }
 

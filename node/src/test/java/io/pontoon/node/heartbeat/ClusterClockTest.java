@@ -206,4 +206,15 @@ final class ClusterClockTest {
     assertEquals(0, clock.adjust(150 * MILLI, BEGAN + 200, 1));
     assertEquals(BEGAN + 150, clock.time().millis(150 * MILLI));
   }
+
+  @Test
+  void ofTwoSettledPeersThatDisagreeTheOneBehindTheLogIsWrong() {
+    Node node = nodes[0];
+    node.start();
+    node.clock.onLogged(BEGAN + now - 60_000);
+    node.clock.onHeartbeat(1, node.wall(), node.wall() - HOUR, node.monotonic(), 0);
+    node.clock.onHeartbeat(2, node.wall(), node.wall(), node.monotonic(), 0);
+    node.clock.adjust(node.monotonic(), node.wall(), 2);
+    assertTrue(Math.abs(node.off()) <= 3, "off by " + node.off());
+  }
 }

@@ -186,9 +186,11 @@ final class AdminRequests {
     if (PlacementOptions.hasAutoShards(map) && map.version() >= ClusterVersion.GROUPS_ON_DEMAND) {
       // The controller would merge the groups again.
       long total = map.groups().stream().filter(group -> !group.isLeaving()).count() - 1 + count;
-      SortedMap<String, String> least =
-          new TreeMap<>(Map.of(PlacementOptions.MIN_SHARDS, Long.toString(total)));
-      changes.add(new MapChange.Configured(map.settings().revision(), least));
+      if (total > map.settings().number(PlacementOptions.MIN_SHARDS)) {
+        SortedMap<String, String> least =
+            new TreeMap<>(Map.of(PlacementOptions.MIN_SHARDS, Long.toString(total)));
+        changes.add(new MapChange.Configured(map.settings().revision(), least));
+      }
     }
     return new AdminOutcome(null, changes, shown -> shown.nextGroup() > last, "");
   }

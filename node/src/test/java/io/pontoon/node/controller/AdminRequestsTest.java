@@ -14,6 +14,8 @@ import io.pontoon.node.meta.FourNodes;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.Load;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -283,5 +285,16 @@ class AdminRequestsTest {
     public long emptyMillis(int group) {
       return 0;
     }
+  }
+
+  @Test
+  void addingGroupsDoesNotLowerAHigherMinimum() {
+    change(new MapChange.Upgraded(ClusterVersion.CURRENT));
+    change(
+        new MapChange.Configured(
+            map.settings().revision(),
+            new TreeMap<>(Map.of("auto-shards", "yes", "min-shards", "9"))));
+    map = MapChange.applyAll(map, granted("SHARDS ADD 1").changes());
+    assertEquals(9, map.settings().number("min-shards"));
   }
 }

@@ -92,7 +92,7 @@ final class Redirects {
 
   /** The groups for commands without keys: those that this lane leads. */
   int[] groups() {
-    return Arrays.stream(clusterClient.table().groups())
+    return Arrays.stream(clusterClient.table().owners())
         .filter(id -> clusterClient.leader(id) == self && isHere(id))
         .toArray();
   }

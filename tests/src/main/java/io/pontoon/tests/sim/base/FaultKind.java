@@ -97,8 +97,8 @@ public enum FaultKind {
   /** One lane or router loop stands still, also in the middle of a tick; the others go on. */
   LANE_STALL,
   /**
-   * The controller adds, splits and merges groups and balances load by itself, at thresholds that a
-   * small world reaches. It moves thousands of slots, so it is asked for by name.
+   * The controller splits and merges groups and balances load by itself, at thresholds that a small
+   * world reaches. It moves thousands of slots, so it is asked for by name.
    */
   AUTO_SHARDS,
   /** A few slots hold most of the data, and {@code maxmemory} is only a quarter above it. */

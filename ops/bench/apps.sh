@@ -8,6 +8,7 @@
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
 #     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
 #     --rolling-restart   at the end, measure BullMQ while each node restarts
+#     --split             at the end, measure the rate limiter while the only group splits
 #     --seconds N         length of a measurement (3)
 #     --rounds N          measurements of each workload; the one with the median ratio is printed, and the range (1)
 #     --warm-up N         seconds after which the warm-up ends even if the JIT compilers are still busy (120); 0 skips it
@@ -24,12 +25,13 @@ while [ $# -gt 0 ]; do
     --list) list=yes; shift ;;
     --others) others=yes; shift ;;
     --rolling-restart) rolling=yes; shift ;;
+    --split) arguments+=("$1"); shift ;;
     --shards) shards=(--shards "$2"); shift 2 ;;
     --beside) beside=$2; shift 2 ;;
     --set) settings+=(--set "$2"); shift 2 ;;
     --dir) dir=$2; shift 2 ;;
     --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
-    -h | --help) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,16s/^# \{0,1\}//p' "$0"; exit 0 ;;
     -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
     *) arguments+=("$1"); shift ;;
   esac

@@ -9,6 +9,7 @@ import { WORKLOADS } from "./workloads.mjs";
 const COLD_SECONDS = 10;
 const WARM_UP_SLICE_SECONDS = 3;
 const COLOCATION_SECONDS = 20;
+const SPLIT_SECONDS_MAX = 180;
 /** The compilers rest when they use less than this share of the cluster's CPU time. */
 const RESTING_SHARE = 0.05;
 /** Their geometric mean is the figure for applications. */
@@ -19,7 +20,7 @@ const flag = { type: "boolean" };
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    ...{ list: flag, check: flag, cold: flag },
+    ...{ list: flag, check: flag, cold: flag, split: flag },
     ...{ "rolling-restart": text(), single: text(), "single-port": text(), "replicated-port": text(), "replicated-pids": text() },
     ...{ beside: text(), "beside-port": text() },
     ...{ work: text(), cluster: text(), port: text(), "redis-port": text(), "redis-pid": text() },
@@ -118,21 +119,39 @@ async function compare(name) {
 
 const median = (all, value) => all.toSorted((a, b) => value(a) - value(b))[Math.floor((all.length - 1) / 2)];
 
-/** Prints BullMQ's worst five seconds while each node restarts, against the five seconds before. */
-async function rollingRestart(launcher) {
+/** Prints a workload's worst five seconds during a disruption, against the five seconds before. */
+async function worstDuring(name, what, disrupt) {
   const perSecond = [];
   const trial = new Trial({ server: pontoon, seconds: 0.1 });
   trial.measure = async () => {
     await sleep(3000);
     const timer = setInterval(() => perSecond.push(trial.operations), 1000);
     await sleep(6100);
-    await promisify(execFile)(launcher, ["cluster", "rolling-restart", "--dir", options.cluster]);
-    await sleep(20_000); // The last node takes its leaderships back when it is warm.
+    await disrupt();
     clearInterval(timer);
   };
-  const { errors } = await trial.run(WORKLOADS.bullmq);
+  const { errors } = await trial.run(WORKLOADS[name]);
   const windows = perSecond.slice(5).map((count, index) => count - perSecond[index]);
-  console.log(`BullMQ's worst 5 s in a rolling restart against warm: ${(Math.min(...windows) / windows[0]).toFixed(2)}; ${errors.length} errors.`);
+  const share = (count) => (count / windows[0]).toFixed(2);
+  console.error(`${name} in ${what}, every 5 s: ${windows.filter((_, index) => index % 5 === 0).map(share).join(" ")}`);
+  console.log(`Worst 5 s of ${name} in ${what} against before: ${share(Math.min(...windows))}; ${errors.length} errors.`);
+}
+
+async function rollingRestart() {
+  await promisify(execFile)(options["rolling-restart"], ["cluster", "rolling-restart", "--dir", options.cluster]);
+  await sleep(20_000); // The last node takes its leaderships back when it is warm.
+}
+
+async function split() {
+  const isBalanced = async () => /^state:balanced/m.test(await pontoon.control.call("REBALANCE", "STATUS"));
+  const deadline = Date.now() + 1000 * SPLIT_SECONDS_MAX;
+  await pontoon.control.call("CONFIG", "SET", "min-shards", "2");
+  while ((await isBalanced()) && Date.now() < deadline) await sleep(200);
+  const began = Date.now();
+  while (!(await isBalanced()) && Date.now() < deadline) await sleep(500);
+  if (Date.now() >= deadline) quit(`the cluster has not split within ${SPLIT_SECONDS_MAX} s; --split needs one group and auto-shards`);
+  notes.push(`The split took ${Math.round((Date.now() - began) / 1000)} s.`);
+  await sleep(5000);
 }
 
 const printRow = (cells) => console.log(`| ${cells.join(" | ")} |`);
@@ -197,6 +216,7 @@ if (cold && results[first]) printResult(`${first}, first ${coldSeconds} s`, cold
 console.log();
 if (cold && results[first]) console.log(`Rate of ${first} in the first ${coldSeconds} s against warm: ${(cold.rate / results[first].ours.rate).toFixed(2)}.`);
 printComparisons(results);
-if (options["rolling-restart"]) await rollingRestart(options["rolling-restart"]);
+if (options.split) await worstDuring("rate-limiter", "a split", split);
+if (options["rolling-restart"]) await worstDuring("bullmq", "a rolling restart", rollingRestart);
 notes.forEach((note) => console.log(note));
 process.exit();

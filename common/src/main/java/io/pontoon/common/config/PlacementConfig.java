@@ -108,8 +108,8 @@ public final class PlacementConfig {
   public static final Setting<Integer> SLOT_MOVES_PER_GROUP =
       Setting.of(
           "rebalance.slots-per-group",
-          integer("slots", 1, 100),
-          "100",
+          integer("slots", 1, 1_000),
+          "256",
           "maximum concurrent slot moves out of one group");
   public static final Setting<Integer> SLOTS_PER_SECOND =
       Setting.of(

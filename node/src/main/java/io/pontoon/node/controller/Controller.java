@@ -103,6 +103,7 @@ public final class Controller {
   private final LoadTimers timers;
   private final SizingHistory sizings;
   private final MoveWindow moveWindow = new MoveWindow();
+  private final MoveWaves waves = new MoveWaves();
   private String outcomeKey = "";
   private ClusterMap planned;
   private long plannedAt;
@@ -211,9 +212,11 @@ public final class Controller {
     look(map);
     long active = map.nodes().stream().filter(NodeInfo::isActive).count();
     moveRateLimiter.rate(
-        slotsPerSecond > 0 ? slotsPerSecond : (int) active * SLOTS_PER_NODE_SECOND);
+        slotsPerSecond > 0 ? slotsPerSecond : (int) active * SLOTS_PER_NODE_SECOND,
+        reports.showClients());
     silentZones.postpone(map, deadSince, now);
     reports.tick(map, this::deadMillis, now);
+    followWave(map);
     moveWindow.tick(now, (int) active, map.moves().size(), reports.showClients());
     requestMissingValues(map);
     timers.tick(map, now);
@@ -298,9 +301,27 @@ public final class Controller {
   public void startMoves() {
     now = clock.monotonicNanos();
     moveRateLimiter.tick(now);
-    for (int n = moveRateLimiter.acquire(ready.size()); n > 0; n--) {
-      around.request(ready.poll());
+    boolean inWaves = reports.showClients();
+    if (inWaves && !waves.isDue(now)) {
+      return;
     }
+    List<MapChange.Depart> starting = new ArrayList<>();
+    for (int n = moveRateLimiter.acquire(ready.size()); n > 0; n--) {
+      starting.add(ready.poll());
+    }
+    if (inWaves) {
+      waves.started(starting, now);
+    }
+    starting.forEach(around::request);
+  }
+
+  /** Returns whether a wave has just ended; the next one then needs a new plan. */
+  private boolean followWave(ClusterMap map) {
+    boolean hasEnded = waves.follow(map, now);
+    if (hasEnded) {
+      moveWindow.waveTook(waves.lastNanos());
+    }
+    return hasEnded;
   }
 
   /**
@@ -316,7 +337,12 @@ public final class Controller {
     boolean room = map.moves().size() <= limits().slotMoves() / 2;
     // A plan is also empty when no more slots may leave their groups at a time.
     boolean arrivals = onlySlots && 2 * map.moves().size() < planned.moves().size();
-    if (!onlySlots || ready.isEmpty() && (!settled || arrivals) && room) {
+    now = clock.monotonicNanos();
+    boolean needsPlan =
+        reports.showClients()
+            ? followWave(map) || ready.isEmpty() && waves.isDue(now) && !settled
+            : ready.isEmpty() && (!settled || arrivals) && room;
+    if (!onlySlots || needsPlan) {
       tick();
     } else {
       startMoves();

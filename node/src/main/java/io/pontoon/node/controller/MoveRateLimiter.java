@@ -11,6 +11,9 @@ final class MoveRateLimiter {
   /** What was not used may be made up for, but only what so many seconds would have allowed. */
   private static final double SAVED_SECONDS = 0.1;
 
+  /** A wave may start the moves of so many seconds at once. */
+  private static final double WAVE_SECONDS = 1;
+
   private static final double NANOS = 1e9;
 
   private int perSecond;
@@ -18,14 +21,16 @@ final class MoveRateLimiter {
   private double saved;
   private long at;
   private boolean begun;
+  private int together;
 
   MoveRateLimiter(int perSecond) {
-    rate(perSecond);
+    rate(perSecond, false);
   }
 
-  void rate(int perSecond) {
+  void rate(int perSecond, boolean inWaves) {
     this.perSecond = perSecond;
-    this.savedMax = Math.max(TOGETHER, perSecond * SAVED_SECONDS);
+    this.savedMax = Math.max(TOGETHER, perSecond * (inWaves ? WAVE_SECONDS : SAVED_SECONDS));
+    this.together = inWaves ? (int) savedMax : TOGETHER;
   }
 
   /** Time has passed. */
@@ -37,7 +42,7 @@ final class MoveRateLimiter {
 
   /** How many of so many may set out; they count as those that have. */
   int acquire(int waiting) {
-    if (saved < Math.min(TOGETHER, waiting)) {
+    if (saved < Math.min(together, waiting)) {
       return 0;
     }
     int going = (int) Math.min(saved, waiting);

@@ -25,11 +25,17 @@ final class MoveWindow {
 
   private long periodStart;
   private int arrivals;
+  private long waveNanos;
   private int measured;
   private int size = PlacementLimits.UNLIMITED;
 
   void arrived() {
     arrivals++;
+  }
+
+  /** A wave has ended. The pauses between waves say nothing about the rate of moves. */
+  void waveTook(long nanos) {
+    waveNanos += nanos;
   }
 
   /** {@code moving} is the number of moves in progress. */
@@ -39,7 +45,8 @@ final class MoveWindow {
       measured =
           arrivals == 0
               ? (hasClients ? 2 * moving : moving)
-              : (int) (arrivals * MOVE_NANOS / (now - periodStart));
+              : (int) (arrivals * MOVE_NANOS / (waveNanos > 0 ? waveNanos : now - periodStart));
+      waveNanos = 0;
       periodStart = now;
       arrivals = 0;
     }

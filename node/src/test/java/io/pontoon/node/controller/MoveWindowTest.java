@@ -33,4 +33,10 @@ class MoveWindowTest {
   void isLargerWithoutClients() {
     assertEquals(300, afterOneSecond(800, 64, false));
   }
+
+  @Test
+  void leavesOutThePausesBetweenWaves() {
+    window.waveTook(250_000_000);
+    assertEquals(200, afterOneSecond(400, 0, true));
+  }
 }

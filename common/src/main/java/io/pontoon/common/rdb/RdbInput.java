@@ -41,6 +41,7 @@ public final class RdbInput {
   private long unpackedLeft;
   private int version = RdbVersion.REDIS_8_8;
   private StringTokenizer activeTimes;
+  private HashTemplates templates;
   private boolean isRestricted;
   private boolean skipsModules;
 
@@ -72,6 +73,13 @@ public final class RdbInput {
 
   void version(int ofDump) {
     version = ofDump;
+  }
+
+  HashTemplates templates() {
+    if (templates == null) {
+      templates = new HashTemplates(this);
+    }
+    return templates;
   }
 
   /** Accepts only what RESTORE accepts at cluster version 5, so that replicas agree. */

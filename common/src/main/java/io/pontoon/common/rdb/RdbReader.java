@@ -52,6 +52,12 @@ public final class RdbReader {
   /** In Redis's dumps; Valkey uses the number for {@link #SLOT_IMPORT}. */
   static final int KEY_METADATA = 243;
 
+  private static final int NO_EVICT = 241;
+
+  /** In Redis's dumps; Valkey uses the number for {@link #INLINE_UPDATE}. */
+  private static final int HASH_TEMPLATE = 242;
+
+  private static final int INLINE_UPDATE = 242;
   private static final int SLOT_IMPORT = 243;
   private static final int SLOT_INFO = 244;
   private static final int FUNCTION = 245;
@@ -75,6 +81,7 @@ public final class RdbReader {
   private final Content to;
   private long database;
   private long expireAt = -1;
+  private boolean hasNoEvictMark;
 
   private RdbReader(RdbInput in, Content to) {
     this.in = in;
@@ -90,6 +97,12 @@ public final class RdbReader {
     in.beginChecksum();
     byte[] head = in.readBytes(9);
     String text = new String(head, StandardCharsets.ISO_8859_1);
+    if (text.startsWith("VCS")) {
+      throw new RdbException(
+          "this is a compressed stream (VCS) of Valkey, which Pontoon does not read; save the dump"
+              + " again after CONFIG SET rdbcompression yes, or import from the server with"
+              + " --scan");
+    }
     if (!text.matches("REDIS[0-9]{4}|VALKEY[0-9]{3}")) {
       throw new RdbException(
           "this is no RDB file: it does not begin with REDIS or VALKEY and a version");
@@ -143,6 +156,15 @@ public final class RdbReader {
         } else if (code == KEY_METADATA) {
           UnsupportedValues.skipKeyMetadata(in);
           to.keyMetadataSkipped();
+        } else if (isNoEvictMark(code, in.version())) {
+          hasNoEvictMark = true;
+        } else if (code == HASH_TEMPLATE
+            && RdbVersion.isRedisFrom(RdbVersion.REDIS_8_10, in.version())) {
+          in.templates().define();
+        } else if (code == INLINE_UPDATE && in.version() > RdbVersion.VALKEY_9) {
+          throw new RdbException(
+              "it has the inline updates of Valkey's forkless save, which Pontoon does not read;"
+                  + " save the dump with a fork, or import from the server with --scan");
         } else if (code > LAST_TYPE) {
           throw ValueReader.unknown(code, in);
         } else {
@@ -150,6 +172,10 @@ public final class RdbReader {
         }
       }
     }
+  }
+
+  static boolean isNoEvictMark(int code, int version) {
+    return code == NO_EVICT && RdbVersion.isRedisFrom(RdbVersion.REDIS_8_10, version);
   }
 
   private void readSlotImport() {
@@ -162,6 +188,10 @@ public final class RdbReader {
   private void readKey(int form) {
     byte[] key = in.readString();
     ValueVisitor value = to.keyBegins(database, key, expireAt);
+    if (hasNoEvictMark) {
+      hasNoEvictMark = false;
+      value.noEvictMark();
+    }
     String skipped;
     try {
       skipped = ValueReader.readOrSkip(form, in, value);

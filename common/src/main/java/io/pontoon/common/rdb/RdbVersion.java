@@ -13,6 +13,7 @@ final class RdbVersion {
 
   static final int REDIS_7_4 = 12;
   static final int REDIS_8_8 = 14;
+  static final int REDIS_8_10 = 15;
   static final int VALKEY_9 = 80;
 
   private RdbVersion() {}
@@ -21,6 +22,11 @@ final class RdbVersion {
     return version >= VALKEY_9;
   }
 
+  static boolean isRedisFrom(int first, int version) {
+    return version >= first && !isValkey(version);
+  }
+
+  /** Whether RESTORE accepts the version. Replicas must agree on this, so it does not change. */
   static boolean isKnown(int version) {
     return version <= REDIS_8_8 || version == VALKEY_9;
   }

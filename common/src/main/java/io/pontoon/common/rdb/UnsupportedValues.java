@@ -1,6 +1,7 @@
 package io.pontoon.common.rdb;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Skips data that Pontoon has no type for, and names it: module values and arrays. */
 @NullMarked
@@ -15,6 +16,33 @@ final class UnsupportedValues {
       case "vectorset" -> "a vector set";
       case "ReJSON-RL" -> "a JSON document (module type ReJSON-RL)";
       default -> "a value of module " + name;
+    };
+  }
+
+  /**
+   * Names a type that was added after Redis 8.8 or Valkey 9.1, and that Pontoon does not read;
+   * returns null for any other. These are not skipped in a dump, because no real sample has
+   * confirmed their layouts.
+   */
+  static @Nullable String newerType(int type, int version) {
+    boolean isValkey = RdbVersion.isValkey(version);
+    int last = isValkey ? ValueForm.VALKEY_HASH_EXPIRING : ValueForm.ARRAY;
+    if (RdbVersion.isKnown(version) || type <= last || HashTemplates.isHash(type, version)) {
+      return null;
+    }
+    String unknown = "a value of type " + type + " in format version " + version;
+    if (isValkey) {
+      return switch (type) {
+        case 23 -> "a path hash";
+        case 24 -> "a set with expiring members";
+        default -> unknown;
+      };
+    }
+    return switch (type) {
+      case 33 -> version == RdbVersion.REDIS_8_10 ? "a rate limiter (GCRA)" : "a Roaring bitmap";
+      case 34, 35 -> "a set with expiring members";
+      case 36 -> "a rate limiter (GCRA)";
+      default -> unknown;
     };
   }
 

@@ -13,18 +13,12 @@ public final class ValueReader {
   private ValueReader() {}
 
   /**
-   * Reads the reply of DUMP, whose footer {@link ValueWriter#isSound} has checked.
+   * Reads the bytes before the footer of a payload, which {@link ValueWriter#isSound} has checked.
    *
+   * @param version the {@link ValueWriter#version} in the footer
    * @return null, or what kind of value was skipped because Pontoon has no such type
    * @throws RdbException when it is damaged, or its type is not known
    */
-  public static String readPayload(byte[] payload, ValueVisitor to) {
-    int count = payload.length - ValueWriter.FOOTER;
-    RdbInput in = new RdbInput(payload, 0, count, Integer.MAX_VALUE);
-    return readPayload(in, ValueWriter.version(payload, 0, payload.length), to);
-  }
-
-  /** The same for the bytes before the footer, given the {@link ValueWriter#version} in it. */
   public static String readPayload(RdbInput in, int version, ValueVisitor to) {
     in.version(version);
     int type = in.readByte();
@@ -46,6 +40,16 @@ public final class ValueReader {
     }
     if (type == ValueForm.ARRAY && !RdbVersion.isValkey(in.version())) {
       return UnsupportedValues.skipArray(in);
+    }
+    if (HashTemplates.isHash(type, in.version())) {
+      in.templates().readHash(type, to::field);
+      return null;
+    }
+    String newer = UnsupportedValues.newerType(type, in.version());
+    if (newer != null) {
+      throw new RdbException(
+          "it holds %s, which Pontoon does not have and cannot skip in a dump (format version %d is newer than those of Redis 8.8 and Valkey 9.1); delete such keys at the source, or import from the server with --scan --skip-unsupported"
+              .formatted(newer, in.version()));
     }
     read(type, in, to);
     return null;

@@ -5,6 +5,11 @@ package io.pontoon.common.rdb;
  * other, nor that there are any: who keeps them sees to that.
  */
 public interface ValueVisitor {
+  /** The source protects the key from eviction (BLESS in Redis 8.12); the value follows. */
+  default void noEvictMark() {
+    // The value is complete without the mark.
+  }
+
   /** The value is a string. */
   void string(byte[] value);
 

@@ -135,7 +135,21 @@ class ServerDumpsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "REDIS0015, 1d 016b 00, format version 15 is newer",
+    "REDIS0018, 25 016b 00, format version 18 is newer",
+    "REDIS0014, 1d 016b 00, type 29 is not known",
+    "REDIS0015, 21 016b 00, a rate limiter",
+    "REDIS0017, 21 016b 00, a Roaring bitmap",
+    "REDIS0017, 22 016b 00, a set with expiring members",
+    "REDIS0017, 23 016b 00, a set with expiring members",
+    "REDIS0017, 24 016b 00, a rate limiter",
+    "VALKEY081, 17 016b 00, a path hash",
+    "VALKEY082, 18 016b 00, a set with expiring members",
+    "VALKEY081, f2 00, inline updates",
+    "VCS, 01010000 04224d18, rdbcompression",
+    "REDIS0015, 20 016b 05 0161, hash template 5 is not defined",
+    "REDIS0015, f2 00 01 0161 f2 00 01 0162, defined twice",
+    "REDIS0015, f2 00 00, a hash template is damaged",
+    "REDIS0015, f2 00 01 0161 1e 016b 0d 0d000000 0300 0001 0101 0201 ff, template is damaged",
     "VALKEY081, 17 016b 00, format version 81 is newer",
     "VALKEY080, 18 016b 00, type 24 is not known",
     "REDIS0002, 09 016b 04 01 0561 ff, a zipmap is damaged",
@@ -144,6 +158,43 @@ class ServerDumpsTest {
     String thrown = assertThrows(RdbException.class, () -> made(header, hex)).getMessage();
 
     assertTrue(thrown.contains(message), thrown);
+  }
+
+  @Test
+  void templateHashesBecomePlainOnes() {
+    String template = "f2 07 02 0161 026262";
+    String values = "0e 0e000000 0300 0701 817802 0501 ff";
+    String names = "0e 0e000000 0200 816102 82626203 ff";
+    String hashes =
+        String.join(
+            " ",
+            "1e 0131 " + values,
+            "20 0132 07 0178 c005",
+            "1d 0133 00 " + names + values,
+            "f1 1f 0134 01 02 0161 026262 0178 0135");
+    String fields = "field a x;field bb 5;";
+
+    assertEquals(
+        Map.of("1", fields, "2", fields, "3", fields, "4", fields),
+        made("REDIS0017", template + hashes));
+  }
+
+  @Test
+  void theTemplateTableIsBounded() {
+    byte[] start = HexFormat.of().parseHex("524544495330303135" + "f200" + "817fffffffffffffff");
+    int[] served = {0};
+    RdbInput endlessNames =
+        new RdbInput(
+            (to, at, most) -> {
+              Arrays.fill(to, at, at + most, (byte) 63); // names of 63 bytes
+              System.arraycopy(start, 0, to, at, served[0]++ == 0 ? start.length : 0);
+              return most;
+            },
+            1 << 20);
+
+    String thrown =
+        assertThrows(RdbException.class, () -> RdbReader.read(endlessNames, null)).getMessage();
+    assertTrue(thrown.contains("--scan"), thrown);
   }
 
   @ParameterizedTest

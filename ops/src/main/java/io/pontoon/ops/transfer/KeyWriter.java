@@ -218,6 +218,9 @@ final class KeyWriter implements AutoCloseable {
 
     void end() {
       value.end();
+      if (value.hasNoEvictMark()) {
+        report.noEvictMark();
+      }
       if (!isCreated) {
         return;
       }

@@ -44,6 +44,9 @@ final class ScanImport {
   /** Keys that only Pontoon had at the beginning; they are never deleted. */
   private final KeySet foreign = new KeySet();
 
+  /** Keys that were reported as unsupported. */
+  private final KeySet reported = new KeySet();
+
   /** The function libraries that the last pass copied. */
   private Set<String> libraries = Set.of();
 
@@ -77,9 +80,8 @@ final class ScanImport {
     if (!report.isWhole()) {
       return false;
     }
-    KeySet unsupported = new KeySet();
     for (int database : source.databases()) {
-      source.scan(database, page -> survey(database, page, unsupported));
+      source.scan(database, page -> survey(database, page));
     }
     if (!report.isWhole()) {
       report.incomplete(Survey.REFUSED);
@@ -106,7 +108,7 @@ final class ScanImport {
     return true;
   }
 
-  private void survey(int database, List<byte[]> page, KeySet reported) {
+  private void survey(int database, List<byte[]> page) {
     if (seen == 0) {
       source.dump(database, page.subList(0, 1), (i, dump, expireAt) -> {}); // is it allowed?
     }
@@ -142,9 +144,9 @@ final class ScanImport {
     }
   }
 
-  /** If the user has asked to skip such keys, the survey has counted them. */
+  /** The survey misses new keys, and values that TYPE does not tell apart from supported ones. */
   private void lateUnsupported(Key key, String what) {
-    if (!run.has(ImportOptions.Flag.SKIP_UNSUPPORTED)) {
+    if (reported.add(key.database(), key.name())) {
       run.unsupported(key, what);
     }
   }

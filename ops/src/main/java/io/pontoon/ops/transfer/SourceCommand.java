@@ -3,10 +3,13 @@ package io.pontoon.ops.transfer;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.rdb.ImportedPayload;
+import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.ValuePieces;
 import io.pontoon.ops.transfer.key.Words;
 import java.util.ArrayList;
@@ -27,7 +30,7 @@ final class SourceCommand {
 
   /** These store nothing. A transaction's commands are executed one by one. */
   private static final Set<String> IGNORED =
-      Set.of("PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH");
+      Set.of("PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH", "BLESS");
 
   private static final Set<String> WITHOUT_DATABASE =
       Set.of("FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT");
@@ -46,7 +49,8 @@ final class SourceCommand {
       Set.of("NOMKSTREAM", "KEEPREF", "DELREF", "ACKED");
 
   private static final Pattern OF_UNSUPPORTED_TYPE =
-      Pattern.compile(".*\\..*|V(ADD|REM|SETATTR)|AR[A-Z]+");
+      Pattern.compile(
+          ".*\\..*|V(ADD|REM|SETATTR)|AR[A-Z]+|PH[A-Z]+|GCRA[A-Z]*|BITCONVERT|BITROAROP");
 
   private final String name;
   private final List<byte[]> words;
@@ -54,6 +58,11 @@ final class SourceCommand {
 
   /** An idempotent XADD that added nothing: Redis replicates it too, with the id left open. */
   private boolean isDuplicate;
+
+  private boolean setsNoEvictMark;
+
+  /** What a RESTORE's payload holds, if Pontoon has no such type. */
+  private @Nullable String unsupportedValue;
 
   /** Takes over the list. */
   SourceCommand(List<byte[]> words) {
@@ -68,7 +77,9 @@ final class SourceCommand {
       case "RESTORE-ASKING", "RESTORE" -> {
         words.set(0, CommandBytes.utf8("RESTORE"));
         words.add(CommandBytes.utf8("REPLACE")); // the source may have replaced an expired key
+        convertPayload(3);
       }
+      case "BLESS" -> setsNoEvictMark = is(1, "SET");
       case "XADD", "XTRIM" -> adaptStreamOptions();
       case "HPEXPIREAT" -> limitFieldDeadline(2);
       case "HSETEX", "HGETEX" -> {
@@ -81,9 +92,26 @@ final class SourceCommand {
       case "FUNCTION" -> {
         if (is(1, "LOAD") && words.size() == 3) { // each shard of a cluster sends it
           words.add(2, CommandBytes.utf8("REPLACE"));
+        } else if (is(1, "RESTORE")) {
+          convertPayload(2);
         }
       }
       default -> {}
+    }
+  }
+
+  /** A damaged payload stays as it is, so that Pontoon's refusal is reported. */
+  private void convertPayload(int i) {
+    if (i >= words.size() || !ImportedPayload.needsConversion(words.get(i))) {
+      return;
+    }
+    try {
+      ImportedPayload payload = new ImportedPayload(words.get(i));
+      setsNoEvictMark = payload.hasNoEvictMark();
+      unsupportedValue = name.equals("FUNCTION") ? null : payload.unsupported();
+      words.set(i, payload.converted());
+    } catch (RdbException damaged) {
+      setsNoEvictMark = false;
     }
   }
 
@@ -161,6 +189,15 @@ final class SourceCommand {
     return isDuplicate || IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
   }
 
+  boolean setsNoEvictMark() {
+    return setsNoEvictMark;
+  }
+
+  /** Whether its first key has another value or none afterwards, even if it is skipped. */
+  boolean removesFirstKey() {
+    return name.equals("MOVE") || unsupportedValue != null;
+  }
+
   boolean affectsAllKeys() {
     return OF_ALL_KEYS.contains(name);
   }
@@ -181,6 +218,8 @@ final class SourceCommand {
   @Nullable String unsupported(long database) {
     if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
       return name + " commands, whose data type Pontoon does not have";
+    } else if (unsupportedValue != null) {
+      return Snapshots.keysHolding(unsupportedValue);
     } else if (!isSkippable(database)) {
       return name + " commands that bring keys from a database above " + (Database.COUNT - 1);
     }

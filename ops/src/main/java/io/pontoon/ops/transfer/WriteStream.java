@@ -53,6 +53,9 @@ final class WriteStream implements AutoCloseable {
 
   /** Handles a command that writes nothing to Pontoon; returns false for any other. */
   boolean consumes(SourceCommand command) {
+    if (command.setsNoEvictMark()) {
+      report.noEvictMark();
+    }
     if (command.name().equals("SELECT") && command.number(1) >= 0) {
       database = command.number(1);
       return true;
@@ -69,7 +72,7 @@ final class WriteStream implements AutoCloseable {
       return false;
     }
     report.unsupported(unsupported, "", skipsUnsupported && command.isSkippable(database));
-    if (command.name().equals("MOVE") && database < Database.COUNT) {
+    if (command.removesFirstKey() && database < Database.COUNT) {
       execute(new SourceCommand(Words.of("DEL", command.words().get(1))));
     }
     return true;

@@ -1,9 +1,20 @@
 package io.pontoon.ops.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.ValueSummary;
 import io.pontoon.ops.transfer.key.Words;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,6 +39,65 @@ class SourceCommandTest {
   void formsThatOnlyReplicasAcceptAreAdapted(String sent, String executed) {
     assertEquals(
         executed, String.join(" ", parse(sent).words().stream().map(Words::shown).toList()));
+  }
+
+  /** A command whose last word is a payload without a checksum, as HIMPORT SET replicates it. */
+  private static SourceCommand withPayload(String line, String hex, int version) {
+    List<byte[]> words = Words.of((Object[]) line.split(" "));
+    words.add(payload(hex, version));
+    return new SourceCommand(words);
+  }
+
+  private static byte[] payload(String hex, int version) {
+    return HexFormat.of().parseHex(hex.replace(" ", "") + "%02x00%016x".formatted(version, 0));
+  }
+
+  private static ValueSummary summary(byte[] payload) {
+    return ValueSummary.of(Reply.of('$', payload), 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1f 01 01 0161 0178, 15, 04 01 0161 0178, false",
+    "f1 1d 01 01 0161 0c 0c000000 0200 0001 817802 ff, 17, 04 01 0161 0178, true",
+    "f1 00 0178, 17, 00 0178, true",
+    "00 0178, 9, 00 0178, false",
+    "16 01 0161 0178 ffffffffffffffff, 82, 04 01 0161 0178, false"
+  })
+  void newerPayloadsAreConverted(String hex, int version, String plain, boolean isMarked) {
+    SourceCommand command = withPayload("RESTORE k 0", hex, version);
+    byte[] converted = command.words().get(3);
+
+    assertNull(command.unsupported(0));
+    assertEquals(isMarked, command.setsNoEvictMark());
+    assertTrue(ValueWriter.isSound(converted, 0, converted.length));
+    assertTrue(summary(converted).isAlike(summary(payload(plain, 10))));
+    assertTrue(summary(converted).isAlike(summary(payload(hex, version))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "21 00, 17, a Roaring bitmap",
+    "f1 22 00, 17, a set with expiring members",
+    "17 00, 81, a path hash",
+    "40 00, 19, a value of type 64 in format version 19"
+  })
+  void newerTypesAreNamed(String hex, int version, String name) {
+    assertEquals("keys that hold " + name, withPayload("RESTORE k 0", hex, version).unsupported(0));
+    assertTrue(summary(payload(hex, version)).isUnsupported());
+  }
+
+  @Test
+  void newerFunctionPayloadsAreConvertedAndDamagedOnesKept() {
+    SourceCommand command = withPayload("FUNCTION RESTORE", "f5 0178", 17);
+    byte[] converted = command.words().get(2);
+    assertNull(command.unsupported(0));
+    assertTrue(ValueWriter.isSound(converted, 0, converted.length));
+
+    byte[] damaged = payload("00 0178", 17);
+    damaged[damaged.length - 1] = 1;
+    assertSame(damaged, new SourceCommand(Words.of("RESTORE", "k", 0, damaged)).words().get(3));
+    assertThrows(RdbException.class, () -> summary(damaged));
   }
 
   @ParameterizedTest

@@ -138,6 +138,12 @@ public final class TransferReport {
     count(Outcome.NOTE, sentence, 0, "");
   }
 
+  public void noEvictMark() {
+    note(
+        "the source protects some keys from eviction (BLESS); Pontoon has no such mark, so its"
+            + " maxmemory-policy applies to them too");
+  }
+
   /** Records why Pontoon is not known to equal the source. */
   public void incomplete(String sentence) {
     count(Outcome.INCOMPLETE, sentence, 0, "");

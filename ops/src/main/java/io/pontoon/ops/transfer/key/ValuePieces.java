@@ -58,6 +58,7 @@ public final class ValuePieces implements ValueVisitor {
   private String type = "";
   private long bytes;
   private boolean isBegun;
+  private boolean hasNoEvictMark;
   private byte @Nullable [] string;
   private @Nullable StreamPieces stream;
   private byte @Nullable [] modulePayload;
@@ -71,6 +72,15 @@ public final class ValuePieces implements ValueVisitor {
   /** As TYPE names it; empty if the value had no elements. */
   public String type() {
     return type;
+  }
+
+  public boolean hasNoEvictMark() {
+    return hasNoEvictMark;
+  }
+
+  @Override
+  public void noEvictMark() {
+    hasNoEvictMark = true;
   }
 
   @Override

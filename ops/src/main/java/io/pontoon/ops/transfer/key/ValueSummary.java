@@ -1,12 +1,10 @@
 package io.pontoon.ops.transfer.key;
 
+import io.pontoon.common.rdb.ImportedPayload;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleType;
-import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.StreamVisitor;
-import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueVisitor;
-import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Reply;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -64,11 +62,7 @@ public final class ValueSummary implements ValueVisitor {
 
   /** Reads what DUMP answers. Returns null, or what it holds if Pontoon has no such type. */
   public static String read(Reply dumped, ValueVisitor to) {
-    byte[] payload = dumped.bytes();
-    if (!ValueWriter.isSound(payload, 0, payload.length)) {
-      throw new RdbException("DUMP returns a damaged value, or one of an unknown version");
-    }
-    return ValueReader.readPayload(payload, to);
+    return new ImportedPayload(dumped.bytes()).read(to);
   }
 
   /** Whether it could not be dumped. */

@@ -143,7 +143,7 @@ async function rollingRestart() {
 }
 
 async function split() {
-  const isBalanced = async () => /^state:balanced/m.test(await pontoon.control.call("REBALANCE", "STATUS"));
+  const isBalanced = async () => (await pontoon.control.call("REBALANCE", "STATUS")).includes("balanced");
   const deadline = Date.now() + 1000 * SPLIT_SECONDS_MAX;
   await pontoon.control.call("CONFIG", "SET", "min-shards", "2");
   while ((await isBalanced()) && Date.now() < deadline) await sleep(200);

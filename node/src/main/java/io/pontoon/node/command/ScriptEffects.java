@@ -52,7 +52,10 @@ public final class ScriptEffects {
 
   private @Nullable ByteBuffer received;
 
-  /** The replicated scripts that have begun in this entry. */
+  /**
+   * The replicated scripts that have begun in this entry. It is reset before the entry, because
+   * recovery runs scripts outside any.
+   */
   private int ordinal;
 
   private int replayed;
@@ -60,11 +63,13 @@ public final class ScriptEffects {
   /** Records the scripts of the next entry. */
   public void record() {
     isRecording = true;
+    ordinal = 0;
   }
 
   /** Supplies the effects of the next entry, which have passed {@link #check}. */
   public void replay(byte[] effects) {
     received = ByteBuffer.wrap(effects);
+    ordinal = 0;
   }
 
   /** Ends an entry; returns its recorded effects, or null if there are none. */
@@ -73,7 +78,6 @@ public final class ScriptEffects {
     recorded.clear();
     isRecording = false;
     received = null;
-    ordinal = 0;
     return effects;
   }
 

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One loop's joint rounds whose fate is not known yet. They all go to the same lane, and each names
- * the one before it, so the lane refuses all that follow a refused one. Times are monotonic
- * nanoseconds.
+ * One loop's joint rounds that their lane has neither taken nor refused yet. They all go to the
+ * same lane, and each names the one before it, so the lane refuses all that follow a refused one.
+ * Times are monotonic nanoseconds.
  */
 @NullMarked
 final class JointRounds {
   /**
-   * After a refusal so many rounds ask for their keys first, and twice as many after each further
-   * one.
+   * After a refusal so many rounds reserve their keys in a separate message, and twice as many
+   * after each further one.
    */
   private static final int PAUSE_MIN = 2;
 
@@ -57,12 +57,12 @@ final class JointRounds {
     undecided.add(new Round(id, lane, now, links));
   }
 
-  /** Whether refusals have been so frequent that the next round should ask for its keys. */
+  /** Whether refusals have been so frequent that the next round should reserve its keys first. */
   boolean isPaused() {
     return paused > 0;
   }
 
-  /** A round has asked for its keys. */
+  /** A round has reserved its keys in a separate message. */
   void asked() {
     paused = Math.max(0, paused - 1);
   }

@@ -186,6 +186,12 @@ public final class GossipNetwork implements PeerNetwork {
     return open(member) != null;
   }
 
+  /** The same, if the other end uses this data directory. */
+  public boolean isConnected(String member, long store) {
+    PeerChannel channel = open(member);
+    return channel != null && channel.hello().store() == store;
+  }
+
   /** The names of all members with a connection, in order. */
   public List<String> connected() {
     return channels.keySet().stream().filter(this::isConnected).sorted().toList();

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,14 +11,7 @@ import org.junit.jupiter.api.Test;
 final class LastFounderTest extends Scenario {
   @Test
   void itRejoinsBySeedsWithAnEmptyDiskAtANewAddress() {
-    start(1);
-    check("SET k v", "+OK");
-    SimNode last = world.nodes().get(1);
-    for (int id : new int[] {1, 3}) {
-      SimNode joined = world.joins();
-      await("a new node", () -> joined.core() != null && joined.core().isInMap());
-      remove(world.machines().get(id - 1));
-    }
+    SimNode last = replaceTwoFounders();
 
     last.moves();
     last.wipe();
@@ -26,6 +20,43 @@ final class LastFounderTest extends Scenario {
 
     await("the rejoin", () -> last.core() != null && last.core().isInMap());
     check("GET k", "$v");
+  }
+
+  /** A node with an empty disk relays no gossip, so only the seeds bring the others together. */
+  @Test
+  void twoNodesWithNewAddressesFindEachOtherBesideOneWithAnEmptyDisk() {
+    SimNode founder = replaceTwoFounders();
+    SimNode joined = world.machines().get(3);
+    pass(2 * SECOND);
+    for (SimRouter router : world.routers()) {
+      world.nodes().forEach(node -> separate(router, node)); // Routers would relay the gossip.
+    }
+    for (SimNode node : List.of(founder, joined)) {
+      node.moves();
+      node.downFor(2 * SECOND);
+      node.die(SimProcess.End.KILLED);
+    }
+
+    world.machines().get(4).wipe();
+    pass(2 * SECOND);
+
+    await("a majority", () -> world.watch().leaderOf(0) != null);
+    await(
+        "the rejoin",
+        () ->
+            world.nodes().stream().allMatch(node -> node.core() != null && node.core().isInMap()));
+  }
+
+  /** Returns the founder that stays. */
+  private SimNode replaceTwoFounders() {
+    start(1);
+    check("SET k v", "+OK");
+    for (int id : new int[] {1, 3}) {
+      SimNode joined = world.joins();
+      await("a new node", () -> joined.core() != null && joined.core().isInMap());
+      remove(world.machines().get(id - 1));
+    }
+    return world.machines().get(1);
   }
 
   private void remove(SimNode node) {

@@ -13,6 +13,7 @@ import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
+import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.wire.NodeMessageHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -91,8 +92,16 @@ public final class Seeds {
   private boolean isAlone() {
     ClusterMap map = maps.map();
     BitSet neighbors = Neighbors.ofNode(map, (int) self.id(), true);
-    long there = neighbors.stream().filter(node -> node == self.id() || isConnected(node)).count();
+    long there =
+        neighbors.stream().filter(node -> node == self.id() || isConnected(map.node(node))).count();
     return there * 2 <= neighbors.cardinality();
+  }
+
+  /** A node that has lost its data directory does not count, because its gossip is ignored. */
+  private boolean isConnected(NodeInfo node) {
+    return node.store() == NodeInfo.UNKNOWN
+        ? isConnected(node.id())
+        : network.isConnected(Member.name(Hello.Role.NODE, node.id()), node.store());
   }
 
   private boolean isConnected(long node) {

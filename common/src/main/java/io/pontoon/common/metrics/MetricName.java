@@ -27,6 +27,54 @@ public enum MetricName {
       "Time for which a migrating slot is frozen"),
   SLOTS_MIGRATED(
       Of.NODE, "pontoon_slots_migrated_total", Kind.COUNT, "", "Slots migrated to other groups"),
+  ARCHIVE_ENABLED(
+      Of.NODE,
+      "pontoon_archive_enabled",
+      Kind.GAUGE,
+      "",
+      "1 from the first start of an archiver until archiving is stopped"),
+  ARCHIVE_LAG(
+      Of.NODE,
+      "pontoon_archive_lag_seconds",
+      Kind.GAUGE,
+      "",
+      "Age of the newest point that can be restored; 0 while archiving is off"),
+  ARCHIVE_BASE_AGE(
+      Of.NODE,
+      "pontoon_archive_base_age_seconds",
+      Kind.GAUGE,
+      "",
+      "Age of the archive's newest base; before the first, the time spent waiting for it"),
+  ARCHIVE_RETAINED(
+      Of.NODE,
+      "pontoon_archive_retained_bytes",
+      Kind.GAUGE,
+      "",
+      "Bytes of this node's log that are not archived yet"),
+  ARCHIVE_HOLD(
+      Of.NODE,
+      "pontoon_archive_hold_seconds",
+      Kind.NANOS,
+      "",
+      "Time for which a cut delayed writes"),
+  ARCHIVE_VOID_CUTS(
+      Of.NODE,
+      "pontoon_archive_void_cuts_total",
+      Kind.COUNT,
+      "",
+      "Cuts that failed, as during a failover"),
+  ARCHIVE_GAPS(
+      Of.NODE,
+      "pontoon_archive_gaps_total",
+      Kind.COUNT,
+      "",
+      "Gaps: log was truncated before it was archived"),
+  ARCHIVE_STORE_ERRORS(
+      Of.NODE,
+      "pontoon_archive_store_errors_total",
+      Kind.COUNT,
+      "",
+      "The archiver's failed calls to the object store"),
   PINNED_SLOTS(
       Of.NODE, "pontoon_pinned_slots", Kind.GAUGE, "", "Slots pinned to a group; the limit is 256"),
   SLOT_BYTES(

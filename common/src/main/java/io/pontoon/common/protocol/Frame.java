@@ -122,6 +122,12 @@ public final class Frame {
   /** What was asked for, or why there is nothing. Body: {@link BackupReply}. */
   public static final byte BACKUP_REPLY = 41;
 
+  /** For all lanes of a node. Body: {@code ArchiveRequest}. Since cluster version 8. */
+  public static final byte ARCHIVE_REQUEST = 42;
+
+  /** One lane's answer to {@link #ARCHIVE_REQUEST}. Body: {@code ArchiveReply}. */
+  public static final byte ARCHIVE_REPLY = 43;
+
   /** From a router to each node. No injected fault affects it. Body: {@link FaultRequest}. */
   public static final byte FAULT = 50;
 

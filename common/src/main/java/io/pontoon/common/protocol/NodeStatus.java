@@ -2,6 +2,7 @@ package io.pontoon.common.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.pontoon.common.protocol.archive.ArchiveStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
  * @param replicas one for each group that the node holds a replica of
  * @param progress of this node if it is behind, and of the peers that it knows to be loading
  * @param totals instead of {@code replicas}, if the request was for them
+ * @param archive what it knows about continuous backup
  */
 public record NodeStatus(
     int node,
@@ -26,7 +28,8 @@ public record NodeStatus(
     NodeData data,
     List<ReplicaStatus> replicas,
     List<NodeProgress> progress,
-    GroupTotals totals) {
+    GroupTotals totals,
+    ArchiveStatus archive) {
   /** So many replicas make a part: some hundred kilobytes. */
   private static final int PART_MAX = 512;
 
@@ -44,12 +47,27 @@ public record NodeStatus(
       NodeData data,
       List<ReplicaStatus> replicas,
       List<NodeProgress> progress) {
-    this(node, ageMillis, walBytes, walFiles, data, replicas, progress, GroupTotals.NONE);
+    this(
+        node,
+        ageMillis,
+        walBytes,
+        walFiles,
+        data,
+        replicas,
+        progress,
+        GroupTotals.NONE,
+        ArchiveStatus.OFF);
   }
 
   /** This status with totals instead of its replicas. */
   public NodeStatus with(GroupTotals sums) {
-    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, List.of(), progress, sums);
+    return new NodeStatus(
+        node, ageMillis, walBytes, walFiles, data, List.of(), progress, sums, archive);
+  }
+
+  public NodeStatus with(ArchiveStatus known) {
+    return new NodeStatus(
+        node, ageMillis, walBytes, walFiles, data, replicas, progress, totals, known);
   }
 
   /**
@@ -80,7 +98,8 @@ public record NodeStatus(
               data,
               replicas.subList(from, end),
               progress,
-              totals);
+              totals,
+              archive);
       boolean more = end < replicas.size();
       to.accept(Frame.of(allocator, Frame.STATUS, new Part(request, more, part)));
       from = end;
@@ -100,6 +119,6 @@ public record NodeStatus(
   public NodeStatus and(NodeStatus later) {
     List<ReplicaStatus> all = new ArrayList<>(replicas);
     all.addAll(later.replicas);
-    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, all, progress);
+    return new NodeStatus(node, ageMillis, walBytes, walFiles, data, all, progress).with(archive);
   }
 }

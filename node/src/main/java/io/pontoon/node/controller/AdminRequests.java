@@ -2,6 +2,7 @@ package io.pontoon.node.controller;
 
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
@@ -74,6 +75,7 @@ final class AdminRequests {
         case "UPGRADE FINISH" -> finishUpgrade();
         case "LOCALITY ADD" -> changeRules(words, map.rules().current().with(words.get(2)));
         case "LOCALITY REMOVE" -> changeRules(words, map.rules().current().without(words.get(2)));
+        case "ARCHIVE SET" -> archive(Long.parseLong(words.get(2)), words.get(3), words.get(4));
         case "CONFIG SET" ->
             configure(Long.parseLong(words.get(2)), words.subList(3, words.size()));
         default ->
@@ -250,6 +252,20 @@ final class AdminRequests {
         ? AdminOutcome.refused(UNKNOWN)
         : new AdminOutcome(
             null, List.of(change), change::isOver, Long.toString(map.settings().revision()));
+  }
+
+  /** Sets the archive's IDs, unless they have changed after the revision that was found. */
+  private AdminOutcome archive(long found, String timeline, String run) {
+    if (map.version() < ClusterVersion.ARCHIVE) {
+      return AdminOutcome.refused(UNKNOWN);
+    }
+    MapChange.Configured change =
+        new MapChange.Configured(
+            found,
+            new TreeMap<>(
+                Map.of(
+                    ClusterSettings.ARCHIVE_TIMELINE, timeline, ClusterSettings.ARCHIVE_RUN, run)));
+    return AdminOutcome.of(change, change::isOver);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.lane.archive.LaneArchive;
 import io.pontoon.node.lane.replicas.FollowerBacklogs;
 import io.pontoon.node.lane.replicas.LaneBuffers;
 import io.pontoon.node.lane.replicas.LaneReplicas;
@@ -23,6 +24,7 @@ import io.pontoon.node.migration.SlotReply;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.EntryEffects;
+import io.pontoon.node.replica.LogRetention;
 import io.pontoon.node.replica.NodeLeases;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaHost;
@@ -69,6 +71,7 @@ public final class Lane implements ReplicaHost {
   private final LaneLog log;
   private final LogFetches fetches;
   private final LaneBuffers buffers;
+  private final LaneArchive archive;
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
@@ -121,6 +124,7 @@ public final class Lane implements ReplicaHost {
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
     this.replicaLifecycle = new ReplicaLifecycle(this, snapshots, map);
+    this.archive = new LaneArchive(new LaneForArchive(this), parts.meters().archiveHold(), map);
     this.frames = new LaneFrames(this, snapshots);
   }
 
@@ -214,6 +218,11 @@ public final class Lane implements ReplicaHost {
     return frames;
   }
 
+  /** This lane's share of continuous backup. */
+  public LaneArchive archive() {
+    return archive;
+  }
+
   /** The replies of this lane's replicas to routers. */
   public ReplyOutbox replies() {
     return replies;
@@ -265,6 +274,7 @@ public final class Lane implements ReplicaHost {
     readClock();
     laneTicker.tick(now, wallMillis);
     buffers.tick(now, wallMillis);
+    archive.tick(now);
     peers.releaseEffects();
     cycle();
   }
@@ -297,6 +307,7 @@ public final class Lane implements ReplicaHost {
       backlogs.track(replica);
       batchTimer.track(replica);
     }
+    archive.pump();
     fetches.pump(now);
     snapshots.pump(now);
     log.submit();
@@ -411,6 +422,7 @@ public final class Lane implements ReplicaHost {
 
   private void onMapChanged(LaneMessage.MapChanged changed) {
     settings = changed.map().settings().ofGroups();
+    archive.follow(changed.map());
 
     replicaLifecycle.follow(changed.map(), changed.mayHost());
     parts.links().follow(changed.map(), neighbors(changed));
@@ -506,6 +518,11 @@ public final class Lane implements ReplicaHost {
   @Override
   public void truncateLog(SnapshotId id) {
     log.mark(id);
+  }
+
+  @Override
+  public LogRetention.Archiver archiver() {
+    return archive.archiver(now);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.archive.ArchiveRequest;
 import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.lane.replicas.Quarantine;
 import io.pontoon.node.lane.wire.ArrivingAppend;
@@ -85,6 +86,14 @@ public final class LaneFrames {
           throw new IllegalArgumentException("only routers take backups");
         }
         onBackupRequest(body, router);
+      }
+      case Frame.ARCHIVE_REQUEST -> {
+        if (router == null) {
+          throw new IllegalArgumentException("only routers read the log");
+        }
+        lane.readClock();
+        lane.archive().onRequest(Frame.message(ArchiveRequest.class, body), router.channel());
+        lane.wake();
       }
       case Frame.REPLY_FETCH -> {
         if (router == null) {

@@ -3,7 +3,8 @@ package io.pontoon.node.lane;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.node.wal.WalEntry;
+import io.pontoon.node.wal.Wal;
+import io.pontoon.node.wal.WalReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -103,14 +104,19 @@ final class LogFetches {
     Ready.Fetch fetch = request.fetch;
     List<Entry> entries = new ArrayList<>();
     try {
-      for (WalEntry each :
-          parts.wal().reader().read(group, fetch.first(), fetch.last(), fetch.bytes())) {
-        entries.add(new Entry(each.term(), each.index(), KINDS[each.kind()], each.payload()));
-      }
+      entries.addAll(read(parts.wal(), group, fetch.first(), fetch.last(), fetch.bytes()));
     } catch (IOException failed) {
       log.warn("group {}: {}; replica {} gets a snapshot", group, failed.getMessage(), fetch.to());
     }
     lane.call(() -> onRead(request, entries));
+  }
+
+  /** See {@link WalReader#read}; on the disk thread. */
+  static List<Entry> read(Wal wal, int group, long first, long last, long bytes)
+      throws IOException {
+    return wal.reader().read(group, first, last, bytes).stream()
+        .map(each -> new Entry(each.term(), each.index(), KINDS[each.kind()], each.payload()))
+        .toList();
   }
 
   private void onRead(Request request, List<Entry> entries) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.raft.config.GroupConfig;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Decides when a replica's part of the WAL is truncated behind a snapshot. Truncation waits for
  * followers that still need the entries, so that a short outage needs no snapshot and a follower
- * that has received one can continue from it. Owned by the replica's lane.
+ * that has received one can continue from it. It waits for the archiver too. Owned by the replica's
+ * lane.
  */
 @NullMarked
 public final class LogRetention {
@@ -49,11 +51,25 @@ public final class LogRetention {
     URGENT
   }
 
+  /** The state of the archiver, which counts as a follower. */
+  public enum Archiver {
+    NONE,
+    /** It counts as a follower that is catching up. */
+    KEEPING_UP,
+    /** It keeps its entries only while the WAL is within its bound. */
+    BEHIND
+  }
+
   private final Replica replica;
   private final ReplicaHost host;
   private final RaftCore raft;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private long truncated;
+
+  /** The last entry that the archiver has stored, or that it can no longer get here. */
+  private long archived;
+
+  private long unarchivedBytes;
 
   /** Whether the log was truncated although an absent member needed it. */
   private boolean abandoned;
@@ -72,7 +88,33 @@ public final class LogRetention {
   void restart(SnapshotId id) {
     pending.clear();
     truncated = id.index();
+    archived = id.index();
+    unarchivedBytes = 0;
     raft.storedAfter(id.index(), id.term());
+  }
+
+  /** An entry of so many bytes was applied. */
+  void logged(int bytes) {
+    unarchivedBytes += bytes;
+  }
+
+  /** The archive has this group's entries up to {@code index}. */
+  public void archived(long index) {
+    if (index > archived) {
+      long left = Math.max(0, replica.appliedIndex() - index);
+      unarchivedBytes = (long) ((double) unarchivedBytes * left / (left + index - archived));
+      archived = index;
+    }
+  }
+
+  /** The size of the entries that are kept for the archive, estimated from their mean size. */
+  public long unarchivedBytes() {
+    return replica.group() == GroupInfo.META ? 0 : unarchivedBytes;
+  }
+
+  /** The state of the archiver if it needs an entry up to this index; otherwise {@code NONE}. */
+  private Archiver archiverBefore(long index) {
+    return archived >= index || replica.group() == GroupInfo.META ? Archiver.NONE : host.archiver();
   }
 
   /** A snapshot is durable. {@code cost}: see {@link ReplayCost#relative}. */
@@ -85,8 +127,11 @@ public final class LogRetention {
   void tick() {
     observeMembers();
     while (!pending.isEmpty()) {
-      Holder holder = holder(pending.element().id().index());
-      if (holder == Holder.CATCHING_UP || (holder == Holder.ABSENT && isWorthKeeping())) {
+      long end = pending.element().id().index();
+      Holder holder = holder(end);
+      if (holder == Holder.CATCHING_UP
+          || (holder == Holder.ABSENT && isWorthKeeping())
+          || archiverBefore(end) != Archiver.NONE) {
         return;
       }
       truncate(holder);
@@ -102,9 +147,11 @@ public final class LogRetention {
       raft.rewriteUncommitted(); // No snapshot covers them while the group has no majority.
     }
     while (truncated < index && !pending.isEmpty()) {
-      Holder holder = holder(pending.element().id().index());
-      if (pressure == Pressure.WORTHWHILE
-          || (holder == Holder.CATCHING_UP && pressure == Pressure.BOUND)) {
+      long end = pending.element().id().index();
+      Holder holder = holder(end);
+      boolean isAwaited =
+          holder == Holder.CATCHING_UP || archiverBefore(end) == Archiver.KEEPING_UP;
+      if (pressure == Pressure.WORTHWHILE || (isAwaited && pressure == Pressure.BOUND)) {
         return;
       }
       truncate(holder);
@@ -127,6 +174,7 @@ public final class LogRetention {
     if (id.index() > truncated) {
       truncated = id.index();
       raft.storedAfter(id.index(), id.term());
+      archived(id.index());
       host.truncateLog(id);
     }
   }

@@ -264,6 +264,7 @@ final class Proposals {
   boolean mayPropose() {
     return underWay.size() < config.underWayMax()
         && readsBefore.settled(after)
+        && !replica.hold().stopsProposals()
         && !isThrottled()
         && !awaitsRoom();
   }

@@ -54,6 +54,7 @@ public final class Replica {
   private final LocalReads reads;
   private final Proposals proposals;
   private final RunOrder runs;
+  private final CutHold hold;
   private final ReplicaLeases leases;
   private final SlotMigrations slots;
   private final ReplicaRules rules;
@@ -92,6 +93,7 @@ public final class Replica {
     this.proposals = new Proposals(this, config, host, raft, seeds);
     this.leases = new ReplicaLeases(this, raft, host.leases());
     this.runs = new RunOrder(this, config, host, raft, proposals);
+    this.hold = new CutHold(this, raft);
     this.reads = new LocalReads(this, config, host, raft, proposals);
     this.slots = new SlotMigrations(this, host, proposals);
     slots.follow(machine);
@@ -191,6 +193,11 @@ public final class Replica {
   /** The last index of the log. */
   public long lastIndex() {
     return raft.lastIndex();
+  }
+
+  /** The index of the first entry in memory. */
+  public long firstIndex() {
+    return raft.firstIndex();
   }
 
   /** An entry of the log in memory; null where there is none. */
@@ -309,6 +316,11 @@ public final class Replica {
   /** The order of runs over several groups. */
   public RunOrder runs() {
     return runs;
+  }
+
+  /** This leader's part in a cut of the archive. */
+  public CutHold hold() {
+    return hold;
   }
 
   /** Where the reply to a batch goes, with this replica's position. */
@@ -508,6 +520,7 @@ public final class Replica {
         proposals.propose();
       }
     }
+    hold.advance();
     leases.withdrawIfDoubted();
     reads.count();
     host.meters().keys().add(machine.counts(), leads());
@@ -546,10 +559,18 @@ public final class Replica {
       catchUp();
     }
     for (long ticket : ready.reads()) {
-      reads.granted(ticket);
+      if (ticket < 0) {
+        hold.onRead(ticket, true);
+      } else {
+        reads.granted(ticket);
+      }
     }
     for (Ready.Refused refused : ready.refusedReads()) {
-      reads.refused(refused);
+      if (refused.ticket() < 0) {
+        hold.onRead(refused.ticket(), false);
+      } else {
+        reads.refused(refused);
+      }
     }
     for (Ready.Transfer transfer : ready.transfers()) {
       snapshots.transfer(transfer);

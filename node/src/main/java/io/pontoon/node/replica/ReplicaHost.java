@@ -61,6 +61,11 @@ public interface ReplicaHost {
     // A host without a WAL keeps none.
   }
 
+  /** Whether an archiver needs the log. */
+  default LogRetention.Archiver archiver() {
+    return LogRetention.Archiver.NONE;
+  }
+
   /**
    * Whether it is this replica's turn for a snapshot of so many bytes, which then counts as begun.
    * A {@code required} one does not wait, but delays the others.

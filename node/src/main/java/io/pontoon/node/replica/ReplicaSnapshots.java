@@ -95,6 +95,7 @@ public final class ReplicaSnapshots {
   /** An entry of so many bytes was applied since {@link #applyClock} showed {@code began}. */
   void logged(int bytes, long began) {
     cost.applied(bytes, applyClock() - began);
+    retention.logged(bytes);
     if (postponed && replica.machine().maySnapshot()) {
       tick(); // by the next tick it may be too late again
     }

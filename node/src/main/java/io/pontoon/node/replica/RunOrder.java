@@ -145,6 +145,7 @@ public final class RunOrder {
   /** A new leader first applies the entries of earlier terms, which may freeze a slot. */
   private boolean mayReserve(ReserveRequest request) {
     return transfers == 0
+        && !replica.hold().refusesReservations()
         && !raft.isTransferring()
         && replica.appliedTerm() == replica.softState().term()
         && !isParked(request.session());
@@ -250,6 +251,12 @@ public final class RunOrder {
   boolean hasGathered() {
     KeyspaceStateMachine machine = machine();
     return machine != null && machine.runs().reservations().hasGathered(replica.now());
+  }
+
+  /** Whether a reserved run may have written to other groups, and is not in this log yet. */
+  boolean hasUnproposed() {
+    KeyspaceStateMachine machine = machine();
+    return machine != null && machine.runs().reservations().hasUnproposed();
   }
 
   /** The gathered batches were proposed or refused. */

@@ -146,6 +146,11 @@ public final class Reservations {
     return open > 0;
   }
 
+  /** Whether the batch of any reservation has no place in the log yet. */
+  public boolean hasUnproposed() {
+    return all.stream().anyMatch(each -> each.index == OPEN || each.index == GATHERED);
+  }
+
   /** The serial number of the newest reservation so far. */
   public long newest() {
     return serials;

@@ -6,12 +6,14 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.NodeProgress;
+import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.lane.archive.LaneArchive;
 import io.pontoon.node.lane.capacity.SyncTimes;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneReport;
@@ -60,6 +62,7 @@ final class NodeMeters {
   static void gauges(Metrics metrics, Lanes lanes, Wal wal) {
     metrics.gauge(MetricName.NODE_UNFIT, () -> lanes.fitness().isUnfit() ? 1 : 0);
     progress(metrics, lanes::progress);
+    archive(metrics, lanes);
     metrics.gauge(MetricName.WAL_QUEUE, wal::waiting);
     metrics.gauge(MetricName.WAL_SEGMENTS, () -> wal.status().segments());
     metrics.gauge(MetricName.WAL_DISK_BYTES, () -> wal.status().bytes());
@@ -84,6 +87,23 @@ final class NodeMeters {
       Lane lane = lanes.all().get(i);
       metrics.gauge(MetricName.LANE_INBOX, Integer.toString(i), lane::inboxSize);
     }
+  }
+
+  private static void archive(Metrics metrics, Lanes lanes) {
+    metrics.gauge(MetricName.ARCHIVE_ENABLED, () -> lanes.archive().enabled() ? 1 : 0);
+    metrics.gauge(MetricName.ARCHIVE_RETAINED, () -> lanes.archive().retainedBytes());
+    metrics.reading(MetricName.ARCHIVE_LAG, "", () -> lanes.archive().lagMillis() / 1e3);
+    metrics.reading(
+        MetricName.ARCHIVE_BASE_AGE,
+        "",
+        () -> {
+          ArchiveStatus status = lanes.archive();
+          return (status.baseAgeMillis() < 0 ? status.lagMillis() : status.baseAgeMillis()) / 1e3;
+        });
+    LaneArchive first = lanes.all().getFirst().archive();
+    metrics.reading(MetricName.ARCHIVE_GAPS, "", () -> first.failures().gaps());
+    metrics.reading(MetricName.ARCHIVE_STORE_ERRORS, "", () -> first.failures().storeErrors());
+    metrics.reading(MetricName.ARCHIVE_VOID_CUTS, "", () -> first.failures().voidCuts());
   }
 
   /** Each phase reads 1 while it is not in progress. */

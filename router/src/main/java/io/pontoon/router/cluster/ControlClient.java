@@ -11,6 +11,7 @@ import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.LinkFault;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.archive.ArchiveReply;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.ClientSettings;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -35,6 +36,7 @@ public final class ControlClient {
   private final StatusCollector totalsCollector;
   private final BackupRequests backups = new BackupRequests(STATUS_NANOS_MAX);
   private final FaultRequests faults;
+  private final ArchiveRequests archive;
 
   ControlClient(
       RoutingMap current, NodeLinks nodes, ClientSettings settings, Clock clock, Runnable wake) {
@@ -46,6 +48,7 @@ public final class ControlClient {
     this.statusCollector = new StatusCollector(patience, false);
     this.totalsCollector = new StatusCollector(patience, true);
     this.faults = new FaultRequests(nodes, clock, settings.deadline());
+    this.archive = new ArchiveRequests(nodes, wake);
     this.changes =
         new AdminClient(
             (id, request) -> nodes.find(id) != null && nodes.find(id).ask(request), settings);
@@ -107,6 +110,11 @@ public final class ControlClient {
     wake.run();
   }
 
+  /** The requests of continuous backup. */
+  public ArchiveRequests archive() {
+    return archive;
+  }
+
   /** Sends a request of {@code FAULT} to all nodes of the map. */
   public void askForFaults(
       FaultRequest.Action action, List<LinkFault> injected, Consumer<FaultRequests.Result> then) {
@@ -139,6 +147,7 @@ public final class ControlClient {
       case Frame.CHANGE_REPLY ->
           changes.onReply(node, Frame.message(AdminReply.class, body), clock.monotonicNanos());
       case Frame.FAULT_REPLY -> faults.onReply(node, Frame.message(FaultReply.class, body));
+      case Frame.ARCHIVE_REPLY -> archive.onReply(Frame.message(ArchiveReply.class, body));
       case Frame.BACKUP_REPLY -> backups.onReply(node, Frame.message(BackupReply.class, body));
       default ->
           throw new IllegalArgumentException("a frame of kind " + kind + " is not for routers");

@@ -23,6 +23,7 @@ import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReserveRequest;
+import io.pontoon.common.protocol.archive.ArchiveRequest;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.cluster.group.Batch;
 import io.pontoon.router.cluster.group.NodeSender;
@@ -234,6 +235,11 @@ final class NodeLink implements PeerHandler {
   boolean ask(FaultRequest request) {
     peer.use();
     return isReachable() && peer.send(Frame.of(allocator, Frame.FAULT, request));
+  }
+
+  /** Returns false when the node cannot be reached now. */
+  boolean ask(ArchiveRequest request) {
+    return takesRequest() && peer.send(Frame.of(allocator, Frame.ARCHIVE_REQUEST, request));
   }
 
   /** Returns false when the node cannot be reached now. */

@@ -10,6 +10,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.command.backup.ArchiveCommands;
 import io.pontoon.router.command.backup.BackupCommands;
 import io.pontoon.router.command.blocking.BlockingCommands;
 import io.pontoon.router.command.multi.Transactions;
@@ -100,6 +101,7 @@ public final class Dispatcher implements CommandDispatcher {
     this.transactions = new Transactions(table, routing, numberedWrites, randomness);
 
     backups.register(handlers);
+    new ArchiveCommands(loop, facts.clock(), randomness).register(handlers);
     outcomes.register(handlers);
     levels.register(handlers);
     blocking.register(handlers);

@@ -25,6 +25,8 @@ import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodesDown;
 import io.pontoon.common.protocol.ReplyBatch;
+import io.pontoon.common.protocol.archive.ArchiveReply;
+import io.pontoon.common.protocol.archive.ArchiveRequest;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.MapPatch;
@@ -99,6 +101,8 @@ final class FrameBodies {
     all.put(Frame.RULE_REPORT, message(MapChange.RulesReported.class));
     all.put(Frame.BACKUP_REQUEST, behind(4, message(BackupRequest.class)));
     all.put(Frame.BACKUP_REPLY, message(BackupReply.class));
+    all.put(Frame.ARCHIVE_REQUEST, message(ArchiveRequest.class));
+    all.put(Frame.ARCHIVE_REPLY, message(ArchiveReply.class));
     all.put(Frame.FAULT, message(FaultRequest.class));
     all.put(Frame.FAULT_REPLY, message(FaultReply.class));
     all.put(Frame.REPLY_FETCH, LongReply.Fetch::read);

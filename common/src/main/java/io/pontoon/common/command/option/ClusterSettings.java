@@ -25,6 +25,15 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** The name under which the controller records that one node leads all groups; no option. */
   public static final String LEADERS_PACKED = "leaders-packed";
 
+  /** The name of the ID under which this cluster's history is archived; no option. */
+  public static final String ARCHIVE_TIMELINE = "archive-timeline";
+
+  /** The name of the ID of the one archiver that may work; no option. */
+  public static final String ARCHIVE_RUN = "archive-run";
+
+  private static final Set<String> NO_OPTIONS =
+      Set.of(OUTCOME_KEY, LEADERS_PACKED, ARCHIVE_TIMELINE, ARCHIVE_RUN);
+
   /** What an option was set to, normalized, and in which revision. */
   public record Value(String name, String text, long revision) {}
 
@@ -49,7 +58,7 @@ public record ClusterSettings(long revision, List<Value> values) {
   public ClusterSettings ofGroups() {
     List<Value> part =
         values.stream()
-            .filter(value -> !value.name.equals(OUTCOME_KEY) && !value.name.equals(LEADERS_PACKED))
+            .filter(value -> !NO_OPTIONS.contains(value.name))
             .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
             .toList();
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
@@ -73,6 +82,16 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** Whether the controller keeps the leaders of all groups on one node. */
   public boolean hasPackedLeaders() {
     return find(LEADERS_PACKED).orElse("").equals("yes");
+  }
+
+  /** Empty until an archiver has started. */
+  public String archiveTimeline() {
+    return find(ARCHIVE_TIMELINE).orElse("");
+  }
+
+  /** Empty while archiving is off. */
+  public String archiveRun() {
+    return find(ARCHIVE_RUN).orElse("");
   }
 
   /** The secret that signs outcome tokens; empty until the controller has drawn one. */

@@ -121,6 +121,11 @@ final class LaneConnection implements PeerHandler {
           own.parts().memory().sizes().told(Frame.message(GroupSizes.Announcement.class, body));
         }
       }
+      case Frame.ARCHIVE_REQUEST -> {
+        for (int lane = 0; lane < lanes.length; lane++) {
+          toLane(lane, from, kind, body.slice());
+        }
+      }
       case Frame.PROGRESS -> onProgress(from, body);
       case Frame.FAULT -> { // with fault.command on, these do not get here
         long id = Frame.message(FaultRequest.class, body).id();
@@ -150,13 +155,16 @@ final class LaneConnection implements PeerHandler {
       do {
         skipNext(kind, body);
       } while (body.isReadable() && laneOfNext(kind, body) == lane);
-      ByteBuf part = body.slice(start, body.readerIndex() - start);
-      ReplyOutbox.Router outbox = replies == null ? null : replies[lane];
-      if (lanes[lane] == own) {
-        own.frames().take(kind, part, outbox);
-      } else {
-        passOn(lanes[lane], new LaneMessage.FrameArrived(from, outbox, kind, part.retain()));
-      }
+      toLane(lane, from, kind, body.slice(start, body.readerIndex() - start));
+    }
+  }
+
+  private void toLane(int lane, PeerChannel from, byte kind, ByteBuf part) {
+    ReplyOutbox.Router outbox = replies == null ? null : replies[lane];
+    if (lanes[lane] == own) {
+      own.frames().take(kind, part, outbox);
+    } else {
+      passOn(lanes[lane], new LaneMessage.FrameArrived(from, outbox, kind, part.retain()));
     }
   }
 

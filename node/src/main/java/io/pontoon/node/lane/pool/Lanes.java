@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -147,13 +148,22 @@ public final class Lanes {
     replicas.sort(Comparator.comparingInt(ReplicaStatus::group));
     int age = (int) Math.min(Integer.MAX_VALUE, (now - oldest) / 1_000_000);
     return new NodeStatus(
-        node,
-        age,
-        log.bytes(),
-        log.segments(),
-        data,
-        replicas,
-        array[0].parts().progress().all(now));
+            node,
+            age,
+            log.bytes(),
+            log.segments(),
+            data,
+            replicas,
+            array[0].parts().progress().all(now))
+        .with(archive());
+  }
+
+  /** What this node knows about the archive. Any thread. */
+  public ArchiveStatus archive() {
+    long now = array[0].monotonicNanos();
+    long retained =
+        lanes.stream().mapToLong(lane -> lane.archive().status(now).retainedBytes()).sum();
+    return array[0].archive().status(now).withRetained(retained);
   }
 
   /** On the thread of the lane that received the request. */

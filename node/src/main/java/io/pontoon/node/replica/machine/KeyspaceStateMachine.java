@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
@@ -83,6 +84,10 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   public Keyspace keyspace() {
     return keyspace;
+  }
+
+  public ReplaySettings replaySettings() {
+    return new ReplaySettings(sessionMax, sessionExpiryMillis, keyspace.use().counts());
   }
 
   /** A digest of the slots' state; for tests. */

@@ -5,6 +5,7 @@ import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
+import io.pontoon.router.status.ArchiveView;
 import io.pontoon.router.status.CommandCounters;
 import io.pontoon.router.status.CommandStats;
 import io.pontoon.router.status.RouterFacts;
@@ -74,6 +75,7 @@ final class InfoReply {
       if (name.equals("everything")) {
         sections.add("raft");
         sections.add("reads");
+        sections.add("archive");
       }
       sections.add(name);
     }
@@ -89,6 +91,7 @@ final class InfoReply {
   static boolean needsStatus(Set<String> sections) {
     return sections.contains("replication")
         || needsReplicas(sections)
+        || sections.contains("archive")
         || sections.contains("memory")
         || sections.contains("stats");
   }
@@ -139,6 +142,12 @@ final class InfoReply {
     section(text, sections, "node", to -> lines(to, new StatsReply(facts).node(cluster)));
     section(text, sections, "storage", to -> lines(to, new StatsReply(facts).storage(cluster)));
     section(text, sections, "migration", to -> lines(to, migration));
+    boolean showsArchive = sections.containsAll(DEFAULT) && ArchiveView.isEnabled(cluster);
+    section(
+        text,
+        showsArchive ? Set.of("archive") : sections,
+        "archive",
+        to -> lines(to, ArchiveView.of(cluster)));
     return text.toString();
   }
 

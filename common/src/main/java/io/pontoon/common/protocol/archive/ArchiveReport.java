@@ -1,0 +1,45 @@
+package io.pontoon.common.protocol.archive;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the archiver tells the nodes about once a second. Times are ages in ms, so that no two
+ * clocks are compared; {@link #NEVER} stands for what has not happened.
+ *
+ * @param stored how far each group's log is in the store
+ * @param logAge of the newest cut whose entries are stored
+ * @param pointAge of the newest point that can be restored
+ * @param baseAge of the newest base
+ * @param gaps of the whole timeline
+ * @param error the failure that persists now; empty when there is none
+ */
+@NullMarked
+public record ArchiveReport(
+    String run,
+    List<LogMark> stored,
+    long logAge,
+    long pointAge,
+    long baseAge,
+    int gaps,
+    Counts counts,
+    String error) {
+  public static final long NEVER = -1;
+
+  /** Before the first report, and in a request that carries none. */
+  public static final ArchiveReport NONE =
+      new ArchiveReport("", List.of(), NEVER, NEVER, NEVER, 0, Counts.ZERO, "");
+
+  /** The failures of one run of the archiver. */
+  public record Counts(long gaps, long storeErrors, long voidCuts) {
+    public static final Counts ZERO = new Counts(0, 0, 0);
+  }
+
+  public ArchiveReport {
+    stored = List.copyOf(stored);
+  }
+
+  public ArchiveReport withStored(List<LogMark> marks) {
+    return new ArchiveReport(run, marks, logAge, pointAge, baseAge, gaps, counts, error);
+  }
+}

@@ -1,0 +1,203 @@
+package io.pontoon.router.command.backup;
+
+import io.pontoon.common.acl.Users;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.protocol.archive.ArchiveReport;
+import io.pontoon.common.protocol.archive.ArchiveRequest;
+import io.pontoon.common.protocol.archive.ArchiveRun;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.common.protocol.archive.LogRange;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.request.Handlers;
+import io.pontoon.router.request.RouterLoop;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * {@code ARCHIVE}: the commands by which the archiver follows the groups' logs. One for each loop.
+ */
+@NullMarked
+public final class ArchiveCommands {
+  private static final long HOLD_NANOS_MIN = 25_000_000;
+  private static final Failure SYNTAX = Failure.of("ERR syntax error");
+
+  private final RouterLoop loop;
+  private final Clock clock;
+  private final Randomness randomness;
+  private long holdNanos = HOLD_NANOS_MIN;
+
+  public ArchiveCommands(RouterLoop loop, Clock clock, Randomness randomness) {
+    this.loop = loop;
+    this.clock = clock;
+    this.randomness = randomness;
+  }
+
+  public void register(Handlers handlers) {
+    handlers.bind("archive|start", request -> start(request.args(), request.reply()));
+    handlers.bind("archive|stop", request -> stop(request.reply()));
+    bindForRun(handlers, "archive|cut", (_, sink) -> cut(sink));
+    bindForRun(handlers, "archive|read", this::read);
+    bindForRun(handlers, "archive|stored", this::stored);
+  }
+
+  /** Binds a command whose first argument must be the current run. */
+  private void bindForRun(Handlers handlers, String name, BiConsumer<Args, ReplySink> command) {
+    handlers.bind(
+        name,
+        request -> {
+          String run = request.args().text(1);
+          String refusal =
+              ArchiveRun.isId(run)
+                  ? ArchiveRun.refusal(run, map().settings())
+                  : "ERR invalid run ID; ARCHIVE START returns one";
+          if (refusal == null) {
+            command.accept(request.args(), request.reply());
+          } else {
+            request.reply().onError(Failure.of(refusal));
+          }
+        });
+  }
+
+  private ClusterMap map() {
+    return loop.clusterClient().table().map();
+  }
+
+  private void start(Args args, ReplySink sink) {
+    boolean isNew = args.count() == 2 && args.is(1, "NEW");
+    if (args.count() > 1 && !isNew) {
+      sink.onError(SYNTAX);
+      return;
+    }
+    Function<ClusterSettings, List<String>> ids =
+        before ->
+            List.of(
+                isNew || before.archiveTimeline().isEmpty()
+                    ? HexFormat.of().toHexDigits(randomness.nextLong())
+                    : before.archiveTimeline(),
+                ArchiveRun.newId(before, randomness.nextLong()));
+    new RunChange(loop, ids, () -> reply(sink, this::writeRun), sink).request();
+  }
+
+  private void writeRun(RespWriter to) {
+    to.array(3);
+    to.bulk(map().settings().archiveTimeline());
+    to.bulk(map().settings().archiveRun());
+    to.bulk(MessageCodec.encode(map().configured(ClusterSettings.DEFAULTS).withUsers(Users.NONE)));
+  }
+
+  private void stop(ReplySink sink) {
+    new RunChange(
+            loop,
+            before -> List.of(before.archiveTimeline(), ""),
+            () -> reply(sink, RespWriter::ok),
+            sink)
+        .request();
+  }
+
+  private void cut(ReplySink sink) {
+    new CutRound(
+            loop,
+            clock,
+            holdNanos,
+            result -> {
+              holdNanos =
+                  Math.clamp(
+                      result.holdExpired() ? 2 * holdNanos : holdNanos - holdNanos / 8,
+                      HOLD_NANOS_MIN,
+                      ArchiveRequest.HOLD_NANOS_MAX);
+              reply(
+                  sink,
+                  to -> {
+                    to.array(3);
+                    to.bulk(MessageCodec.encode(result.cut()));
+                    to.bulk(MessageCodec.encode(result.settings()));
+                    to.bulk(result.failure());
+                  });
+            })
+        .begin();
+  }
+
+  private void read(Args args, ReplySink sink) {
+    LogRange range;
+    try {
+      range =
+          new LogRange(
+              Integer.parseInt(args.text(2)),
+              Long.parseLong(args.text(3)),
+              Long.parseLong(args.text(4)),
+              Integer.parseInt(args.text(5)));
+    } catch (NumberFormatException notNumber) {
+      range = LogRange.NONE;
+    }
+    if (range.group() <= GroupInfo.META
+        || range.first() < 1
+        || range.last() < range.first()
+        || range.offset() < 0) {
+      sink.onError(SYNTAX);
+      return;
+    }
+    GroupInfo group = map().group(range.group());
+    if (group != null) {
+      new LogRead(loop, group, range, sink).askNext();
+    } else if (range.group() < map().nextGroup()) {
+      sink.onError(Failure.of(ArchiveRun.GROUP_GONE + ": " + range.group()));
+    } else {
+      sink.onError(
+          Failure.of("TRYAGAIN this router does not know group " + range.group() + " yet"));
+    }
+  }
+
+  /** Each node gets the report with the marks of its own groups. */
+  private void stored(Args args, ReplySink sink) {
+    ArchiveReport report;
+    try {
+      report = MessageCodec.decode(ArchiveReport.class, Base64.getDecoder().decode(args.bytes(2)));
+    } catch (IllegalArgumentException damaged) {
+      sink.onError(SYNTAX);
+      return;
+    }
+    Map<Integer, List<LogMark>> byNode = new HashMap<>();
+    for (LogMark mark : report.stored()) {
+      GroupInfo group = map().group(mark.group());
+      if (group != null) {
+        group
+            .replicas()
+            .forEach(
+                replica ->
+                    byNode.computeIfAbsent(replica.node(), _ -> new ArrayList<>()).add(mark));
+      }
+    }
+    for (NodeInfo node : map().nodes()) {
+      ArchiveReport own = report.withStored(byNode.getOrDefault(node.id(), List.of()));
+      loop.clusterClient()
+          .admin()
+          .archive()
+          .send(
+              node.id(), new ArchiveRequest(0, ArchiveRequest.Kind.STORED, 0, LogRange.NONE, own));
+    }
+    reply(sink, RespWriter::ok);
+  }
+
+  private static void reply(ReplySink sink, Consumer<RespWriter> content) {
+    RespWriter to = new RespWriter(256);
+    content.accept(to);
+    sink.onReply(to.array(), 0, to.length());
+  }
+}

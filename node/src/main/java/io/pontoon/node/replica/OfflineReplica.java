@@ -12,8 +12,11 @@ import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.KeyExport;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.machine.TransactionEnd;
+import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.node.wal.WalEntry;
 import io.pontoon.node.wal.WalGroup;
@@ -25,9 +28,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A data group's state, built from the files of one stopped replica. Every entry of its log is
- * applied, as if it had been elected: one that is not known to be committed may have been
- * acknowledged all the same (Raft thesis 3.6.2). Owned by one thread.
+ * A data group's state, built from an archive or from the files of one stopped replica. Every entry
+ * of that replica's log is applied, as if it had been elected: one that is not known to be
+ * committed may have been acknowledged all the same (Raft thesis 3.6.2). Owned by one thread.
  */
 public final class OfflineReplica implements AutoCloseable {
   private final KeyspaceStateMachine machine;
@@ -69,6 +72,41 @@ public final class OfflineReplica implements AutoCloseable {
       }
     }
     index = recovery.appliedIndex();
+  }
+
+  /** Reads a snapshot into the empty state; Unix time was so many ms ahead of its time. */
+  public void load(SnapshotReader snapshot, long ahead) throws IOException {
+    machine.reset();
+    for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {
+      machine.load(block);
+    }
+    machine.loaded();
+    index = snapshot.id().index();
+    unixAhead = ahead;
+  }
+
+  /** Applies the next entry; the payload of one of Raft's own is empty. */
+  public void apply(byte[] payload) {
+    index++;
+    if (payload.length > 0) {
+      machine.apply(index, payload, null);
+      reader.reset(payload);
+      unixAhead = reader.unixAhead();
+    }
+  }
+
+  /** The index of the last applied entry. */
+  public long index() {
+    return index;
+  }
+
+  /** The digest that replicas compare. */
+  public Digest digest() {
+    StateMachine.DigestSource source = machine.digest();
+    while (!source.complete()) {
+      source.go(Integer.MAX_VALUE);
+    }
+    return source.digest();
   }
 
   private void apply(WalEntry entry, ReplicaRecovery recovery) throws IOException {
@@ -126,6 +164,11 @@ public final class OfflineReplica implements AutoCloseable {
     if (!entry.isEmpty()) {
       machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
     }
+    // A script that waited for these keys has now begun to change them in place.
+    while (transactions().open() != null) {
+      entry.addTransaction(TransactionEnd.encode(transactions().open().id(), TransactionEnd.ABORT));
+      machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
+    }
   }
 
   /** The prefix rules that it has switched to. */
@@ -152,7 +195,12 @@ public final class OfflineReplica implements AutoCloseable {
 
   /** Writes the keys of these slots; returns how many. */
   public long export(BitSet slots, RdbWriter to) {
-    KeyExport keys = new KeyExport(to, machine.stamp(), unixAhead);
+    return export(slots, to, 0);
+  }
+
+  /** The same, with all their times later by so many ms. */
+  public long export(BitSet slots, RdbWriter to, long shiftMillis) {
+    KeyExport keys = new KeyExport(to, machine.stamp(), unixAhead + shiftMillis);
     slots.stream().forEach(slot -> keys.writeSlot(machine.keyspace(), slot));
     return keys.count();
   }

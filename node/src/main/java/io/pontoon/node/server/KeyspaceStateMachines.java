@@ -2,6 +2,7 @@ package io.pontoon.node.server;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.replica.machine.Commands;
@@ -16,23 +17,36 @@ public final class KeyspaceStateMachines {
    */
   private static final Limits LIMITS = new Limits(64 << 20, 64 << 20, 66 << 20);
 
-  private final NodeConfig config;
+  private final ReplaySettings settings;
   private final CommandTable table = CommandTable.standard();
   private final Commands commands = new Commands(table);
 
   public KeyspaceStateMachines(NodeConfig config) {
-    this.config = config;
+    this(
+        new ReplaySettings(
+            config.get(NodeConfig.SESSION_MAX),
+            config.get(NodeConfig.SESSION_EXPIRY),
+            config.get(NodeConfig.MEMORY_POLICY).countsUse()));
+  }
+
+  public KeyspaceStateMachines(ReplaySettings settings) {
+    this.settings = settings;
   }
 
   /** {@code seed}: of the index of keys; each replica may have another. */
   public KeyspaceStateMachine create(GroupInfo info, long seed) {
+    return create(info.slotsAtFirst(), seed);
+  }
+
+  /** See {@link GroupInfo#slotsAtFirst}. */
+  public KeyspaceStateMachine create(boolean slotsAtFirst, long seed) {
     return new KeyspaceStateMachine(
         table,
         commands,
-        new Keyspace(seed, config.get(NodeConfig.MEMORY_POLICY).countsUse()),
+        new Keyspace(seed, settings.countsUse()),
         LIMITS,
-        config.get(NodeConfig.SESSION_MAX),
-        config.get(NodeConfig.SESSION_EXPIRY),
-        info.slotsAtFirst());
+        settings.sessionMax(),
+        settings.sessionExpiryMillis(),
+        slotsAtFirst);
   }
 }

@@ -66,6 +66,7 @@ public final class CommandTree implements Runnable {
     COMMANDS.put("check", CheckCommand::new);
     COMMANDS.put("import", ImportCommand::new);
     COMMANDS.put("backup", BackupCommand::new);
+    COMMANDS.put("archive", ArchiveCommand::new);
     COMMANDS.put("restore", RestoreCommand::new);
     COMMANDS.put("recover", RecoverCommand::new);
     COMMANDS.put("migrate", MigrateCommand::new);

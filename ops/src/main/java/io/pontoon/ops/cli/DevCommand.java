@@ -1,5 +1,7 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
@@ -8,7 +10,9 @@ import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.tls.Tls;
+import io.pontoon.ops.archive.run.ArchiverThreads;
 import io.pontoon.ops.client.Access;
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Probe;
 import io.pontoon.ops.local.Layout;
 import io.pontoon.ops.local.Ports;
@@ -16,6 +20,9 @@ import io.pontoon.ops.local.ProcessLocation;
 import io.pontoon.ops.local.SecretFile;
 import io.pontoon.ops.local.Settings;
 import io.pontoon.ops.local.TestAuthority;
+import io.pontoon.ops.objectstore.ArchiveOptions;
+import io.pontoon.ops.objectstore.ObjectStore;
+import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.ops.process.ClusterLogLevel;
 import io.pontoon.ops.process.Components;
 import io.pontoon.ops.process.IdleMemory;
@@ -37,6 +44,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -49,7 +57,8 @@ import picocli.CommandLine.Spec;
     name = "dev",
     description = "Run a cluster and its router in one process, on disk under DIR.",
     mixinStandardHelpOptions = true,
-    sortOptions = false)
+    sortOptions = false,
+    abbreviateSynopsis = true)
 final class DevCommand implements Callable<Integer> {
   private static final int SENTINEL_PORT = 26_379;
 
@@ -104,6 +113,15 @@ final class DevCommand implements Callable<Integer> {
   private boolean withTls;
 
   /** Of all nodes and the router. */
+  @Option(
+      names = "--archive",
+      paramLabel = "DIR",
+      description =
+          "Archive continuously to this directory or URL; unencrypted unless a key file is given.")
+  private String archiveUrl;
+
+  @Mixin private ArchiveOptions archive;
+
   private Tls tls;
 
   @Override
@@ -131,6 +149,9 @@ final class DevCommand implements Callable<Integer> {
       tls = Tls.open(tlsConfig).watch();
       int routerPort = start(shutdown, out);
       awaitReady(shutdown, routerPort);
+      if (archiveUrl != null) {
+        startArchiver(shutdown, routerPort, out);
+      }
       out.println(
           "ready: redis-cli -p "
               + routerPort
@@ -244,6 +265,33 @@ final class DevCommand implements Callable<Integer> {
     return router.port();
   }
 
+  private Access access() {
+    return Access.fromEnvironment(
+        ProcessText.environment(), tls.clients() == null ? null : tls.clients().self());
+  }
+
+  /** Waits for the first base, so that every write after the ready line can be restored. */
+  private void startArchiver(Shutdown shutdown, int routerPort, PrintWriter out)
+      throws StartupException {
+    ObjectStore store = archive.open(archiveUrl);
+    Sealer sealer =
+        archive.config().has(ArchiveConfig.KEY_FILE) ? archive.writer() : Sealer.unencrypted();
+    Endpoint router = new Endpoint(new HostPort("127.0.0.1", routerPort), access());
+    ArchiverThreads archiver =
+        ArchiveCommand.start(
+            router,
+            store,
+            sealer,
+            archive.config(),
+            line -> out.printf("archive: %s%n", line).flush(),
+            shutdown,
+            () -> {});
+    boolean waits = true;
+    for (int i = 0; waits && i < READY_TRIES; i++) {
+      waits = !archiver.isRestorable() && !shutdown.askedWithin(READY_WAIT_MILLIS);
+    }
+  }
+
   private static String doorText(List<Integer> doors) {
     return doors.getFirst() == 0
         ? "none"
@@ -251,9 +299,7 @@ final class DevCommand implements Callable<Integer> {
   }
 
   private void awaitReady(Shutdown shutdown, int clientPort) throws StartupException {
-    Access access =
-        Access.fromEnvironment(
-            ProcessText.environment(), tls.clients() == null ? null : tls.clients().self());
+    Access access = access();
     for (int i = 0; i < READY_TRIES; i++) {
       if (Probe.isReady(new InetSocketAddress("127.0.0.1", clientPort), access)) {
         return;

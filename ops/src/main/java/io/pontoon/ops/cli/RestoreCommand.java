@@ -1,13 +1,15 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
-import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.S3Dump;
+import io.pontoon.ops.backup.Scratch;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.objectstore.ArchiveOptions;
+import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.ObjectStores;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
@@ -15,6 +17,7 @@ import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -23,6 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -30,8 +34,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Restore a backup into an empty cluster with any number of nodes and groups.",
-      "The file is verified first: nothing is written if it is damaged."
+      "Restore a dump, or a point of an archive, into an empty cluster of any size.",
+      "The backup is verified first: nothing is written if it is damaged."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -39,14 +43,19 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:all keys that have not expired were restored",
-      "1:the cluster is not empty, or rejected some keys; the output says which",
+      "1:the archive has no such point, or the cluster is not empty or rejected some keys",
       "2:asked wrongly",
-      "10:the file is damaged or cannot be read"
+      "10:the backup is damaged or cannot be read"
     })
 final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The backup: a file, or s3://bucket/name.")
+  @Parameters(
+      paramLabel = "BACKUP",
+      arity = "0..1",
+      description =
+          "A dump (FILE or s3://bucket/name), or an archive (file:///path or s3://bucket/prefix;"
+              + " default: archive.url).")
   private String source;
 
   @Option(
@@ -70,6 +79,14 @@ final class RestoreCommand implements Callable<Integer> {
           "Where downloads and a large stream's entries are buffered" + TempDirectory.DEFAULT)
   private Path tempDirectory;
 
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Write the point of an archive to this new dump file, and use no cluster.")
+  private Path dump;
+
+  @Mixin private RestorePoint point;
+
   @Mixin private AccessOptions access;
   @Mixin private ArchiveOptions archive;
 
@@ -78,42 +95,130 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException {
     CountRange.check("--connections", connections, 1, 64);
-    Endpoint router = access.endpoint("--server", to);
+    checkUsage();
+    Endpoint router = dump == null ? access.endpoint("--server", to) : null;
     PrintWriter out = spec.commandLine().getOut();
     CountDownLatch done = new CountDownLatch(1);
     Thread.ofVirtual().start(() -> Progress.showUntil(done, () -> progress.get(), out));
     TransferReport report = new TransferReport();
-    try (S3Dump remote =
-        ObjectStores.isS3(source) ? new S3Dump(source, archive.config(), System.getenv()) : null) {
-      long there = router.keys();
-      if (there > 0) {
-        throw new StartupException(
-            "restore: the cluster at "
-                + router.place()
-                + " holds "
-                + there
-                + " keys already; restore needs an empty cluster ('pontoon import' adds keys)");
+    try {
+      if (router == null) {
+        writeDump(out);
+        return 0;
       }
-      Path file = remote == null ? ObjectStores.path(source) : download(remote);
-      out.println("the file is intact: " + BackupSummary.read(file));
-      out.flush();
-      FileImport reading = new FileImport(file, report);
-      progress = reading::progress;
-      ImportOptions options =
-          ImportOptions.of().withTempDirectory(TempDirectory.choose(tempDirectory));
-      reading.run(new Destination(router, connections), options, line -> {});
+      checkEmpty(router);
+      if (isArchive()) {
+        restoreArchive(router, report, out);
+      } else {
+        restoreDump(router, report, out);
+      }
     } catch (IllegalStateException | ServerException refused) {
       if (report.keys() > 0) {
         report.print(out); // what is there already
       }
       throw new StartupException("restore: " + refused.getMessage(), refused);
     } catch (IOException damaged) {
-      throw StartupException.storage("restore: " + ErrorText.of(damaged), damaged);
+      throw ArchiveCommand.failure("restore", damaged);
     } finally {
       done.countDown();
     }
     report.print(out);
     return report.isWhole() ? 0 : 1;
+  }
+
+  private void checkUsage() throws StartupException {
+    try {
+      point.time();
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+    }
+    if (source == null && !archive.config().has(ArchiveConfig.URL)) {
+      throw new ParameterException(spec.commandLine(), "Missing required parameter: 'BACKUP'");
+    }
+    source = archive.url(source);
+    if (dump != null && spec.commandLine().getParseResult().hasMatchedOption("--to")) {
+      throw new ParameterException(spec.commandLine(), "give --to or --out, but not both");
+    }
+    if ((dump != null || point.isChosen())
+        && !ObjectStores.isS3(source)
+        && Files.isRegularFile(ObjectStores.path(source))) {
+      throw new ParameterException(
+          spec.commandLine(),
+          source + " is a dump, which has one point only; these options need an archive");
+    }
+  }
+
+  private static void checkEmpty(Endpoint router) throws StartupException {
+    long there = router.keys();
+    if (there > 0) {
+      throw new StartupException(
+          "restore: the cluster at "
+              + router.place()
+              + " holds "
+              + there
+              + " keys already; restore needs an empty cluster ('pontoon import' adds keys)");
+    }
+  }
+
+  /** A dump's usual suffix spares the listing, for which a reader of dumps may have no right. */
+  private boolean isArchive() throws IOException, StartupException {
+    if (point.isChosen() || !ObjectStores.isS3(source)) {
+      return point.isChosen() || Files.isDirectory(ObjectStores.path(source));
+    }
+    try (ObjectStore store = archive.open(source)) {
+      return !source.endsWith(".rdb")
+          && store.directories("").stream().anyMatch(name -> name.matches("v\\d+"));
+    }
+  }
+
+  private void writeDump(PrintWriter out) throws IOException, StartupException {
+    if (Files.exists(dump)) {
+      throw new StartupException(
+          "restore: " + dump + " already exists; name a new file with --out");
+    }
+    try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory))) {
+      long keys = replay(scratch, dump, out);
+      out.println("wrote " + TransferReport.shown(keys) + " keys to " + dump + ", verified");
+      out.flush();
+    }
+  }
+
+  private long replay(Scratch scratch, Path file, PrintWriter out)
+      throws IOException, StartupException {
+    try (ObjectStore store = archive.open(source)) {
+      return point.writeDump(
+          store, archive.reader(), scratch, file, text -> progress = () -> text, out);
+    }
+  }
+
+  private void restoreArchive(Endpoint router, TransferReport report, PrintWriter out)
+      throws IOException, StartupException {
+    try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory))) {
+      Path file = scratch.resolve("dump.rdb");
+      out.println("the point has " + TransferReport.shown(replay(scratch, file, out)) + " keys");
+      checkEmpty(router); // The replay may have taken minutes.
+      load(file, router, report, out);
+    }
+  }
+
+  private void restoreDump(Endpoint router, TransferReport report, PrintWriter out)
+      throws IOException, StartupException {
+    try (S3Dump remote =
+        ObjectStores.isS3(source) ? new S3Dump(source, archive.config(), System.getenv()) : null) {
+      Path file = remote == null ? ObjectStores.path(source) : download(remote);
+      out.println("the file is intact: " + BackupSummary.read(file));
+      load(file, router, report, out);
+    }
+  }
+
+  private void load(Path file, Endpoint router, TransferReport report, PrintWriter out)
+      throws IOException {
+    out.flush();
+    FileImport reading = new FileImport(file, report);
+    progress = reading::progress;
+    ImportOptions options =
+        ImportOptions.of().withTempDirectory(TempDirectory.choose(tempDirectory));
+    reading.run(new Destination(router, connections), options, line -> {});
   }
 
   private Path download(S3Dump remote) throws IOException {

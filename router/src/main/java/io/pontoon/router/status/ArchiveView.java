@@ -63,7 +63,7 @@ public final class ArchiveView {
         "archive_last_error",
         newest.silentMillis() > SILENT_MILLIS
             ? "the archiver is silent; start 'pontoon archive run', or end archiving with 'pontoon"
-                  + " archive stop'"
+                + " archive stop'"
             : last.error().replaceAll("\\R", " "));
     return fields;
   }

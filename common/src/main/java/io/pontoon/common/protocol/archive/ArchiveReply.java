@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param entries {@link EntryFragment}s, after a read
  */
 @NullMarked
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public record ArchiveReply(
     long id,
     ArchiveRequest.Kind kind,

@@ -3,6 +3,8 @@ package io.pontoon.node.replica.batch;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import java.lang.invoke.MethodHandles;
@@ -85,6 +87,28 @@ public final class LogPayload {
   /** The timestamp of a payload. */
   public static long stamp(byte[] payload) {
     return (long) LONG.get(payload, 2);
+  }
+
+  /** A payload's sections and commands that precede the command at {@code offset}. */
+  public static byte[] before(byte[] payload, int offset) {
+    Reader reader = new Reader();
+    reader.reset(payload);
+    do {
+      if (!reader.next()) {
+        throw new IllegalArgumentException("a log entry has no command at " + offset);
+      }
+    } while (reader.end <= offset);
+    int count = 0;
+    Args args = new Args();
+    for (int at = reader.start; at < offset; count++) {
+      at = CommandCodec.readArgs(payload, at, reader.end, args);
+    }
+    int trailer = payload.length - reader.last;
+    byte[] prefix = Arrays.copyOf(payload, offset + trailer);
+    System.arraycopy(payload, reader.last, prefix, offset, trailer);
+    INT.set(prefix, reader.start - 2 * Integer.BYTES, count);
+    INT.set(prefix, reader.start - Integer.BYTES, offset - reader.start);
+    return prefix;
   }
 
   /** Builds a payload section by section; owned by one replica and reused for each entry. */

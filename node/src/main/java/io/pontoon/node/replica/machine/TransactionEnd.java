@@ -24,11 +24,11 @@ public final class TransactionEnd {
     return to.put(how).putLong(id.loop()).putLong(id.number()).array();
   }
 
-  static byte how(ByteBuffer from) {
+  public static byte how(ByteBuffer from) {
     return from.get(from.position());
   }
 
-  static Id id(ByteBuffer from) {
+  public static Id id(ByteBuffer from) {
     int at = from.position() + 1;
     return new Id(from.getLong(at), from.getLong(at + Long.BYTES));
   }

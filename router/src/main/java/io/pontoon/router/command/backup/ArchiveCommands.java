@@ -125,10 +125,11 @@ public final class ArchiveCommands {
               reply(
                   sink,
                   to -> {
-                    to.array(3);
+                    to.array(4);
                     to.bulk(MessageCodec.encode(result.cut()));
                     to.bulk(MessageCodec.encode(result.settings()));
                     to.bulk(result.failure());
+                    to.integer(map().version());
                   });
             })
         .begin();

@@ -1,0 +1,50 @@
+package io.pontoon.ops.archive;
+
+import io.pontoon.ops.objectstore.SealException;
+import io.pontoon.ops.objectstore.StoreException;
+import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** An archive cannot do what was asked. The message names the cause and the remedy. */
+@NullMarked
+public final class ArchiveException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean isDamage;
+
+  private ArchiveException(String message, boolean isDamage, @Nullable Throwable cause) {
+    super(message, cause);
+    this.isDamage = isDamage;
+  }
+
+  /** The archive is intact, but does not have what was asked for. */
+  public static ArchiveException refused(String message) {
+    return new ArchiveException(message, false, null);
+  }
+
+  /** {@code what} names an object and its fault. */
+  public static ArchiveException damaged(String what) {
+    return damaged(what, null);
+  }
+
+  public static ArchiveException damaged(String what, @Nullable Throwable cause) {
+    return new ArchiveException(
+        what
+            + "; bring the object back from a copy or an older version, or restore a point that"
+            + " does not need it",
+        true,
+        cause);
+  }
+
+  /** Whether an object is missing, damaged or foreign, as opposed to unreachable or locked. */
+  public static boolean isDamage(IOException failure) {
+    return switch (failure) {
+      case ArchiveException archive -> archive.isDamage;
+      case StoreException store -> store.kind() == StoreException.Kind.MISSING;
+      case SealException seal ->
+          seal.kind() == SealException.Kind.DAMAGED || seal.kind() == SealException.Kind.FOREIGN;
+      default -> false;
+    };
+  }
+}

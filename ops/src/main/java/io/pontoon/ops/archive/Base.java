@@ -1,0 +1,25 @@
+package io.pontoon.ops.archive;
+
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.LogMark;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+
+/** A snapshot of every group, all from one instant. Later points are replayed from it. */
+@NullMarked
+public record Base(BaseName name, Manifest manifest) {
+  /** The point that the base is by itself. */
+  public Cut cut() {
+    return new Cut(
+        name.time(),
+        true,
+        manifest.parts().stream().map(part -> new LogMark(part.group(), part.index())).toList());
+  }
+
+  /** Whether the cut can be replayed from here. A group that is not in the base was added later. */
+  public boolean precedes(Cut later) {
+    SortedMap<Integer, Long> indexes = cut().indexes();
+    return later.marks().stream()
+        .allMatch(mark -> mark.index() >= indexes.getOrDefault(mark.group(), 0L));
+  }
+}

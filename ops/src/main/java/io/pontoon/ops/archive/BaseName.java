@@ -1,0 +1,46 @@
+package io.pontoon.ops.archive;
+
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory of a base within its timeline: {@code base/SEQUENCE-TIME-RUN/}.
+ *
+ * @param sequence of its anchor, the last log object that was stored before the base was taken
+ * @param time no write that was sent later is in the base
+ */
+@NullMarked
+public record BaseName(long sequence, long time, String run) {
+  private static final Pattern OBJECT =
+      Pattern.compile("base/(\\d{12})-(" + Times.IN_NAME + ")-([0-9a-f]{16})/(manifest|\\d+-\\d+)");
+
+  /** The base that a manifest or piece belongs to; null if the text names neither. */
+  static @Nullable BaseName ofObject(String text) {
+    Matcher parts = OBJECT.matcher(text);
+    try {
+      return parts.matches()
+          ? new BaseName(
+              Long.parseLong(parts.group(1)), Times.ofName(parts.group(2)), parts.group(3))
+          : null;
+    } catch (DateTimeParseException noTime) {
+      return null;
+    }
+  }
+
+  public String manifest() {
+    return this + "manifest";
+  }
+
+  public String piece(int group, int number) {
+    return this + (group + "-" + number);
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "base/%012d-%s-%s/", sequence, Times.inName(time), run);
+  }
+}

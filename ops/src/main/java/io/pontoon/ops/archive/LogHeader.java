@@ -1,0 +1,34 @@
+package io.pontoon.ops.archive;
+
+import io.pontoon.common.protocol.archive.Cut;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a log object says besides its entries. It is durable: components may only be added, at the
+ * end.
+ *
+ * @param previous the name of the object before it; empty in the first of a timeline
+ * @param previousHash the SHA-256 of that object's content; empty if it could not be read
+ * @param loggedBytes of all entries of the timeline so far
+ * @param positions the last whole entry of each group, up to the end of this object
+ * @param cuts whose entries are all in this object or before it, the oldest first
+ * @param pending lets another archiver continue the index of flushes
+ */
+@NullMarked
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+public record LogHeader(
+    String previous,
+    byte[] previousHash,
+    long loggedBytes,
+    List<Position> positions,
+    List<Cut> cuts,
+    List<Flush> flushes,
+    List<Flush.Pending> pending) {
+  /**
+   * A group's last archived entry.
+   *
+   * @param checksum see {@link LogEntry#checksum}; 0 at the beginning of a range
+   */
+  public record Position(int group, long index, long checksum) {}
+}

@@ -1,0 +1,45 @@
+package io.pontoon.ops.archive;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Log objects that follow one another without a gap or a missing one, and the bases among them.
+ * Every cut from the first base on can be restored.
+ *
+ * @param logs at least one
+ * @param bases the oldest first
+ */
+@NullMarked
+public record Range(List<LogName> logs, List<Base> bases) {
+  /** The time of the last point. */
+  public long end() {
+    long logged = logs.getLast().time();
+    return bases.isEmpty() ? logged : Math.max(logged, bases.getLast().name().time());
+  }
+
+  /** The anchor of a base, and the log objects after it. */
+  public List<LogName> logsFrom(Base base) {
+    return logs.subList((int) (base.name().sequence() - logs.getFirst().sequence()), logs.size());
+  }
+
+  /** The newest base from which the point before this flush can be replayed. */
+  public Optional<Base> baseFor(Flush flush) {
+    return bases.reversed().stream().filter(base -> base.precedes(flush.cut())).findFirst();
+  }
+
+  /** The log objects that are absent between this range and the next; empty if there are none. */
+  public String missingBefore(Range next) {
+    long first = logs.getLast().sequence() + 1;
+    long last = next.logs.getFirst().sequence() - 1;
+    if (first > last) {
+      return "";
+    }
+    return first == last
+        ? String.format(Locale.ROOT, "the object log/%012d-* is missing", first)
+        : String.format(
+            Locale.ROOT, "the objects log/%012d-* to log/%012d-* are missing", first, last);
+  }
+}

@@ -1,0 +1,171 @@
+package io.pontoon.ops.archive;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.ops.objectstore.ObjectStore;
+import io.pontoon.ops.objectstore.Sealer;
+import io.pontoon.ops.objectstore.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of one history of one cluster, under {@code v1/ID/}. The content of a log object or a
+ * manifest is, before it is sealed:
+ *
+ * <pre>format 4 | cluster version 4 | length 4 | LogHeader or Manifest | entry fragments</pre>
+ */
+@NullMarked
+public record Timeline(ObjectStore store, Sealer sealer, String id) {
+  private static final int FORMAT = 1;
+  private static final String ROOT = "v" + FORMAT + "/";
+  private static final int PREFIX_BYTES = 3 * Integer.BYTES;
+
+  /** All timelines in the store, in the order of their IDs. */
+  public static List<Timeline> all(ObjectStore store, Sealer sealer) throws IOException {
+    return store.directories(ROOT).stream()
+        .filter(id -> id.matches("[0-9a-f]{16}"))
+        .map(id -> new Timeline(store, sealer, id))
+        .toList();
+  }
+
+  /** The timeline with this ID, or all if it is null; at least one. */
+  public static List<Timeline> named(ObjectStore store, Sealer sealer, @Nullable String id)
+      throws IOException {
+    List<Timeline> all = all(store, sealer);
+    if (all.isEmpty()) {
+      throw ArchiveException.refused(
+          store.directories("").stream().anyMatch(name -> name.matches("v([2-9]|[1-9]\\d+)"))
+              ? store.url("") + " has a format that this release does not know; use a newer release"
+              : "there is no archive at "
+                  + store.url("")
+                  + "; check the URL, or begin one with 'pontoon archive run'");
+    }
+    List<Timeline> found = all.stream().filter(each -> id == null || each.id.equals(id)).toList();
+    if (found.isEmpty()) {
+      throw ArchiveException.refused(
+          store.url("") + " has no timeline '" + id + "'; --timeline takes one of " + ids(all));
+    }
+    return found;
+  }
+
+  /** As {@link #named}, where several are not allowed. */
+  public static Timeline only(List<Timeline> found) throws ArchiveException {
+    if (found.size() > 1) {
+      throw ArchiveException.refused(
+          "the archive has several timelines: "
+              + ids(found)
+              + "; choose one with --timeline ('pontoon archive list' describes them)");
+    }
+    return found.getFirst();
+  }
+
+  private static String ids(List<Timeline> timelines) {
+    return timelines.stream().map(Timeline::id).collect(Collectors.joining(", "));
+  }
+
+  private String path(Object name) {
+    return ROOT + id + "/" + name;
+  }
+
+  /** An object's location, for messages. */
+  public String url(Object name) {
+    return store.url(path(name));
+  }
+
+  /** The names of all objects, relative to the timeline. */
+  Stream<String> names() throws StoreException {
+    int prefix = path("").length();
+    return store.listAll(path("")).stream().map(entry -> entry.name().substring(prefix));
+  }
+
+  public void put(String name, byte[] content) throws StoreException {
+    store.put(path(name), sealer.seal(path(name), content));
+  }
+
+  void delete(String name) throws StoreException {
+    store.delete(path(name));
+  }
+
+  private byte[] get(String name) throws IOException {
+    return sealer.open(path(name), store.get(path(name)));
+  }
+
+  /** The content of a log object or a manifest. */
+  public static byte[] content(int clusterVersion, Record header, ByteWriter fragments) {
+    byte[] encoded = MessageCodec.encode(header);
+    return ByteBuffer.allocate(PREFIX_BYTES + encoded.length + fragments.length())
+        .putInt(FORMAT)
+        .putInt(clusterVersion)
+        .putInt(encoded.length)
+        .put(encoded)
+        .put(fragments.array(), 0, fragments.length())
+        .array();
+  }
+
+  /** Returns the header's bytes, and leaves {@code content} behind them. */
+  private ByteBuffer header(String name, ByteBuffer content) throws ArchiveException {
+    if (content.remaining() < PREFIX_BYTES) {
+      throw ArchiveException.damaged(url(name) + " is not an object of an archive");
+    }
+    int format = content.getInt();
+    int version = content.getInt();
+    if (format != FORMAT || version > ClusterVersion.CURRENT) {
+      throw ArchiveException.refused(
+          "%s has format %d and cluster version %d, and this release knows %d and %d; use a newer release"
+              .formatted(url(name), format, version, FORMAT, ClusterVersion.CURRENT));
+    }
+    int length = Math.clamp(content.getInt(), 0, content.remaining());
+    ByteBuffer header = content.slice(content.position(), length);
+    content.position(content.position() + length);
+    return header;
+  }
+
+  public LogObject log(LogName name) throws IOException {
+    ByteBuffer content = ByteBuffer.wrap(get(name.toString()));
+    try {
+      LogHeader header = MessageCodec.decode(LogHeader.class, header(name.toString(), content));
+      return new LogObject(name, header, content.slice(), hash(content.array()));
+    } catch (IllegalArgumentException unreadable) {
+      throw ArchiveException.damaged(
+          url(name) + " is damaged: " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  Base base(BaseName name) throws IOException {
+    ByteBuffer content = ByteBuffer.wrap(get(name.manifest()));
+    try {
+      return new Base(name, MessageCodec.decode(Manifest.class, header(name.manifest(), content)));
+    } catch (IllegalArgumentException unreadable) {
+      throw ArchiveException.damaged(
+          url(name.manifest()) + " is damaged: " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** A piece of a snapshot, checked against the manifest. */
+  public byte[] piece(Base base, Manifest.Part part, int number) throws IOException {
+    String name = base.name().piece(part.group(), number);
+    byte[] piece = get(name);
+    if (!Arrays.equals(hash(piece), part.hashes().get(number))) {
+      throw ArchiveException.damaged(
+          url(name) + " is damaged: its hash is not the one in the manifest");
+    }
+    return piece;
+  }
+
+  public static byte[] hash(byte[] content) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(content);
+    } catch (NoSuchAlgorithmException everyJdkHasIt) {
+      throw new IllegalStateException(everyJdkHasIt);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package io.pontoon.ops.archive.restore;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.recover.RecoveryPlan;
+import io.pontoon.node.recover.SurvivingGroup;
+import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.server.KeyspaceStateMachines;
+import io.pontoon.node.snapshot.SnapshotReader;
+import io.pontoon.node.transaction.Transactions;
+import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.Flush;
+import io.pontoon.ops.archive.Manifest;
+import io.pontoon.ops.archive.Times;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of all groups at one cut. Each group is replayed twice, for the plan and for its keys,
+ * so that memory for one group is enough; the last one is kept from the first pass.
+ */
+@NullMarked
+public final class Replay implements AutoCloseable {
+  private final Spool spool;
+  private final Cut cut;
+  private final @Nullable Flush flush;
+  private final ClusterMap map;
+  private final KeyspaceStateMachines machines;
+  private final Consumer<String> progress;
+  private final Map<Integer, Manifest.Part> parts = new TreeMap<>();
+  private @Nullable RecoveryPlan plan;
+  private @Nullable OfflineReplica kept;
+
+  /** {@code flush}: the one that the cut precedes, if any. */
+  Replay(Spool spool, Cut cut, @Nullable Flush flush, Consumer<String> progress) {
+    this.spool = spool;
+    this.cut = cut;
+    this.flush = flush;
+    this.progress = progress;
+    Manifest manifest = spool.base().manifest();
+    this.map = MessageCodec.decode(ClusterMap.class, manifest.map());
+    this.machines = new KeyspaceStateMachines(manifest.settings());
+    manifest.parts().forEach(part -> parts.put(part.group(), part));
+  }
+
+  public Cut cut() {
+    return cut;
+  }
+
+  public String cluster() {
+    return spool.base().manifest().cluster();
+  }
+
+  /** Decides where each slot comes from, and how open transactions end. */
+  public RecoveryPlan plan() throws IOException {
+    if (plan != null) {
+      return plan;
+    }
+    List<SurvivingGroup> groups = new ArrayList<>();
+    for (LogMark mark : cut.marks()) {
+      close();
+      kept = load(mark, "replaying");
+      groups.add(SurvivingGroup.of(mark.group(), 0, kept, _ -> true));
+    }
+    RecoveryPlan made = new RecoveryPlan(map, groups);
+    if (cut.consistent() && !made.lostSlots().isEmpty()) {
+      throw ArchiveException.refused(
+          "no group has %d of the slots at %s, so that point is incomplete; choose another with --at"
+              .formatted(made.lostSlots().cardinality(), Times.shown(cut.time())));
+    }
+    plan = made;
+    return made;
+  }
+
+  /** Writes the keys, with their deadlines later by {@code shiftMillis}; returns how many. */
+  public long export(RdbWriter to, long shiftMillis) throws IOException {
+    RecoveryPlan decided = plan();
+    Transactions.Id dropped =
+        flush == null ? null : new Transactions.Id(flush.loop(), flush.number());
+    long keys = 0;
+    for (LogMark mark : cut.marks().reversed()) {
+      try (OfflineReplica replica = kept != null ? kept : load(mark, "replaying again")) {
+        kept = null;
+        progress.accept("writing the keys of group " + mark.group());
+        replica.commit(id -> !id.equals(dropped) && decided.transactions().getOrDefault(id, false));
+        replica.commit(decided.rules());
+        keys += replica.export(decided.slots(mark.group()), to, shiftMillis);
+      }
+    }
+    progress.accept("verifying the dump");
+    return keys;
+  }
+
+  /** One group at its mark. The caller closes it. */
+  OfflineReplica load(LogMark mark, String verb) throws IOException {
+    GroupInfo info = map.group(mark.group());
+    OfflineReplica replica =
+        new OfflineReplica(machines.create(info != null && info.slotsAtFirst(), map.clusterId()));
+    boolean loaded = false;
+    try {
+      Manifest.Part part = parts.get(mark.group());
+      if (part != null) {
+        progress.accept("loading the base of group " + mark.group());
+        try (SnapshotReader snapshot = spool.snapshot(part)) {
+          replica.load(snapshot, part.unixAhead());
+        }
+      }
+      apply(replica, mark, verb);
+      loaded = true;
+      return replica;
+    } catch (IllegalArgumentException | IllegalStateException unknown) {
+      throw new IOException(
+          "group "
+              + mark.group()
+              + " cannot be replayed: "
+              + unknown.getMessage()
+              + "; use the release that the cluster ran, or a newer one",
+          unknown);
+    } finally {
+      if (!loaded) {
+        replica.close();
+      }
+    }
+  }
+
+  private void apply(OfflineReplica replica, LogMark mark, String verb) throws IOException {
+    int offset = flush == null ? 0 : flush.offset();
+    long first = replica.index();
+    long last = offset > 0 ? mark.index() + 1 : mark.index();
+    if (first < last) {
+      spool.read(
+          mark.group(),
+          (index, payload) -> {
+            if (index == replica.index() + 1) {
+              replica.apply(index > mark.index() ? LogPayload.before(payload, offset) : payload);
+            }
+            if (index % 1024 == 0) {
+              progress.accept(
+                  String.format(
+                      Locale.ROOT,
+                      "%s group %d: %,d of %,d entries",
+                      verb,
+                      mark.group(),
+                      index - first,
+                      last - first));
+            }
+            return index < last;
+          });
+    }
+    if (replica.index() != last) {
+      throw ArchiveException.damaged(
+          "the log objects lack entry " + (replica.index() + 1) + " of group " + mark.group());
+    }
+  }
+
+  @Override
+  public void close() {
+    if (kept != null) {
+      kept.close();
+      kept = null;
+    }
+  }
+}

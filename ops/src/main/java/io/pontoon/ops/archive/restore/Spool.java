@@ -1,0 +1,124 @@
+package io.pontoon.ops.archive.restore;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.DiskFile;
+import io.pontoon.node.server.directory.NodeFiles;
+import io.pontoon.node.snapshot.SnapshotId;
+import io.pontoon.node.snapshot.SnapshotReader;
+import io.pontoon.node.snapshot.SnapshotReceiver;
+import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.LogEntry;
+import io.pontoon.ops.archive.Manifest;
+import io.pontoon.ops.archive.Timeline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** A base and the entries after it on a scratch disk, split by group. */
+@NullMarked
+final class Spool {
+  private static final int ENTRY_HEADER = Long.BYTES + Integer.BYTES;
+  private static final int READ_BYTES = 1 << 20;
+
+  /** Takes the entries of a group in order; returns whether it wants the next. */
+  interface Receiver {
+    boolean take(long index, byte[] payload);
+  }
+
+  private final Disk disk;
+  private final Base base;
+  private final SnapshotStore snapshots;
+  private final Map<Integer, Long> baseIndexes;
+  private final Map<Integer, ByteWriter> unwritten = new TreeMap<>();
+
+  /** Downloads the base into an empty directory. */
+  Spool(Timeline timeline, Base base, Disk disk, Consumer<String> progress) throws IOException {
+    this.disk = disk;
+    this.base = base;
+    this.baseIndexes = base.cut().indexes();
+    this.snapshots = SnapshotStore.open(disk, NodeFiles.clusterId(base.manifest().cluster()));
+    long done = 0;
+    for (Manifest.Part part : base.manifest().parts()) {
+      try (SnapshotReceiver file = snapshots.receive(id(part), part.fingerprint(), part.size())) {
+        for (int number = 0; number < part.hashes().size(); number++) {
+          progress.accept(
+              String.format(
+                  Locale.ROOT,
+                  "downloading the base: %,d of %,d bytes",
+                  done + file.position(),
+                  base.manifest().bytes()));
+          file.chunk(file.position(), timeline.piece(base, part, number));
+        }
+        file.publish();
+      }
+      done += part.size();
+    }
+  }
+
+  private static SnapshotId id(Manifest.Part part) {
+    return new SnapshotId(part.group(), part.index(), part.term());
+  }
+
+  Base base() {
+    return base;
+  }
+
+  SnapshotReader snapshot(Manifest.Part part) throws IOException {
+    return snapshots.open(id(part));
+  }
+
+  /** Keeps an entry that the base lacks, until {@link #write}. */
+  void add(LogEntry entry) {
+    if (entry.index() > baseIndexes.getOrDefault(entry.group(), 0L)) {
+      ByteWriter to = unwritten.computeIfAbsent(entry.group(), _ -> new ByteWriter(1 << 10));
+      int size = ENTRY_HEADER + entry.payload().length;
+      int at = to.extend(size);
+      ByteBuffer.wrap(to.array(), at, size)
+          .putLong(entry.index())
+          .putInt(entry.payload().length)
+          .put(entry.payload());
+    }
+  }
+
+  void write() throws IOException {
+    for (Map.Entry<Integer, ByteWriter> group : unwritten.entrySet()) {
+      try (DiskFile file = disk.open(group.getKey() + ".log")) {
+        file.write(
+            ByteBuffer.wrap(group.getValue().array(), 0, group.getValue().length()), file.size());
+      }
+    }
+    unwritten.clear();
+  }
+
+  void read(int group, Receiver receiver) throws IOException {
+    try (DiskFile file = disk.open(group + ".log")) {
+      ByteBuffer window = ByteBuffer.allocate(READ_BYTES).limit(0);
+      long size = file.size();
+      for (long at = 0; at < size; ) {
+        if (window.remaining() < ENTRY_HEADER) {
+          file.read(window.clear(), at);
+          window.flip();
+        }
+        long index = window.getLong();
+        byte[] payload = new byte[window.getInt()];
+        int buffered = Math.min(payload.length, window.remaining());
+        window.get(payload, 0, buffered);
+        if (buffered < payload.length) {
+          file.read(
+              ByteBuffer.wrap(payload, buffered, payload.length - buffered),
+              at + ENTRY_HEADER + buffered);
+        }
+        at += ENTRY_HEADER + payload.length;
+        if (!receiver.take(index, payload)) {
+          return;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package io.pontoon.ops.archive.restore;
+
+import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.Catalog;
+import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.LogObject;
+import io.pontoon.ops.archive.Manifest;
+import io.pontoon.ops.archive.Range;
+import io.pontoon.ops.archive.Timeline;
+import io.pontoon.ops.archive.Times;
+import io.pontoon.ops.objectstore.SealException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a timeline without a cluster: every object that a point needs, and optionally the replay.
+ */
+@NullMarked
+public final class Verification {
+  private static final int PROBLEMS_MAX = 100;
+
+  private final Catalog catalog;
+  private final Timeline timeline;
+  private final Consumer<String> progress;
+  private final List<String> problems = new ArrayList<>();
+  private long objects;
+  private int compared;
+
+  public Verification(Catalog catalog, Consumer<String> progress) {
+    this.catalog = catalog;
+    this.timeline = catalog.timeline();
+    this.progress = progress;
+  }
+
+  /** The first things that are wrong; each names an object or a group, and the remedy. */
+  public List<String> problems() {
+    return problems;
+  }
+
+  public long objects() {
+    return objects;
+  }
+
+  /** How many groups' replayed states were compared with a later base. */
+  public int compared() {
+    return compared;
+  }
+
+  private void add(String problem) {
+    if (problems.size() < PROBLEMS_MAX && !problems.contains(problem)) {
+      problems.add(problem);
+    }
+  }
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  /** Records what is wrong with the archive. An unreachable store ends the verification. */
+  private boolean passes(Check check) throws IOException {
+    try {
+      check.run();
+      return true;
+    } catch (IOException failed) {
+      if (!ArchiveException.isDamage(failed)
+          && !(failed instanceof SealException)
+          && !(failed instanceof ArchiveException)) {
+        throw failed;
+      }
+      add(ErrorText.of(failed));
+      return false;
+    }
+  }
+
+  /**
+   * Checks decryption, hashes, the chain and the indexes. What precedes the first base is unused.
+   */
+  public void checkObjects() throws IOException {
+    catalog.unusableBases().forEach(failure -> add(ErrorText.of(failure)));
+    catalog
+        .foreign()
+        .forEach(
+            name ->
+                add(
+                    timeline.url(name)
+                        + " is foreign: no archiver has written it; move it out of the archive"));
+    passes(catalog::checkHasBase);
+    Range before = null;
+    for (Range range : catalog.ranges()) {
+      if (before != null && !before.missingBefore(range).isEmpty()) {
+        add(
+            ErrorText.of(
+                ArchiveException.damaged(
+                    before.missingBefore(range) + " from " + timeline.url(""))));
+      }
+      if (before != null || !range.bases().isEmpty()) {
+        checkLogs(range, before == null ? range.logsFrom(range.bases().getFirst()) : range.logs());
+        before = range;
+      }
+    }
+    for (Base base : catalog.bases()) {
+      for (Manifest.Part part : base.manifest().parts()) {
+        for (int i = 0; i < part.hashes().size(); i++) {
+          int number = i;
+          passes(() -> timeline.piece(base, part, number));
+          count();
+        }
+      }
+      count();
+    }
+  }
+
+  private void count() {
+    progress.accept(String.format(Locale.ROOT, "checked %,d objects", ++objects));
+  }
+
+  private void checkLogs(Range range, List<LogName> logs) throws IOException {
+    AtomicReference<@Nullable LogReader> reader = new AtomicReference<>();
+    for (LogName name : logs) {
+      passes(
+          () -> {
+            // After a bad object, the chain is checked again from the next good one.
+            LogReader known = reader.getAndSet(null);
+            LogObject object = known == null ? timeline.log(name) : known.read(name, _ -> {});
+            reader.set(known == null ? new LogReader(timeline, object) : known);
+            for (Base base : range.bases()) {
+              if (base.name().sequence() == name.sequence()) {
+                LogReader.checkAnchor(timeline, base, object);
+              }
+            }
+          });
+      count();
+    }
+  }
+
+  /** Replays each base up to the next and compares their digests, and the last up to the end. */
+  public void checkReplay(Disk scratch) throws IOException {
+    for (Range range : catalog.ranges()) {
+      List<Base> bases = range.bases();
+      for (int i = 1; i < bases.size(); i++) {
+        Base base = bases.get(i - 1);
+        Base next = bases.get(i);
+        passes(() -> compare(range, base, next, scratch));
+      }
+      if (!bases.isEmpty()) {
+        passes(() -> replayToEnd(range, scratch));
+      }
+    }
+  }
+
+  private void compare(Range range, Base base, Base next, Disk scratch) throws IOException {
+    Spool earlier = new Spool(timeline, base, emptied(scratch, "earlier"), progress);
+    Spool later = new Spool(timeline, next, emptied(scratch, "later"), progress);
+    try (Replay replayed =
+            new Restore(catalog, scratch, progress).between(range, base, next, earlier);
+        Replay stored = new Replay(later, next.cut(), null, progress)) {
+      for (LogMark mark : replayed.cut().marks()) {
+        compared++;
+        if (!digest(replayed, mark).equals(digest(stored, mark))) {
+          add(
+              "group %d: replaying the base of %s does not give the base of %s; restore from the later base on, and report this as a bug"
+                  .formatted(
+                      mark.group(),
+                      Times.shown(base.name().time()),
+                      Times.shown(next.name().time())));
+        }
+      }
+    }
+  }
+
+  private static Digest digest(Replay replay, LogMark mark) throws IOException {
+    try (OfflineReplica replica = replay.load(mark, "replaying")) {
+      return replica.digest();
+    }
+  }
+
+  private void replayToEnd(Range range, Disk scratch) throws IOException {
+    emptied(scratch, "later");
+    try (Replay replay =
+        new Restore(catalog, emptied(scratch, "earlier"), progress).at(range.end(), false)) {
+      replay.plan();
+    }
+  }
+
+  private static Disk emptied(Disk scratch, String name) throws IOException {
+    Disk directory = scratch.directory(name);
+    for (String file : directory.list()) {
+      directory.delete(file);
+    }
+    return directory;
+  }
+}

@@ -1,0 +1,147 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.ops.client.ServerException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the archiver's tasks on threads, and begins a new run when the cluster needs one. */
+@NullMarked
+public final class ArchiverThreads {
+  private static final long CHECK_MILLIS = 50;
+  private static final long RESTART_MILLIS = 1_000;
+  private static final Duration JOIN = Duration.ofSeconds(3);
+
+  private final Archiver.Ports ports;
+  private final Consumer<Archiver.Ending> onEnd;
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private final Thread supervisor =
+      Thread.ofPlatform().daemon().name("archiver").unstarted(this::supervise);
+  private volatile Archiver archiver;
+
+  private ArchiverThreads(Archiver.Ports ports, Archiver first, Consumer<Archiver.Ending> onEnd) {
+    this.ports = ports;
+    this.archiver = first;
+    this.onEnd = onEnd;
+  }
+
+  /** {@code onEnd} is told if the archiver ends before {@link #close}. */
+  public static ArchiverThreads start(Archiver.Ports ports, Consumer<Archiver.Ending> onEnd)
+      throws IOException {
+    ArchiverThreads threads = new ArchiverThreads(ports, Archiver.start(ports, false), onEnd);
+    threads.supervisor.start();
+    return threads;
+  }
+
+  public boolean isRestorable() {
+    return archiver.isRestorable();
+  }
+
+  private void supervise() {
+    for (Archiver.Ending ending = run(); ending != null; ending = run()) {
+      if (ending.reason() != Archiver.Reason.DIVERGED
+          && ending.reason() != Archiver.Reason.FORGOTTEN) {
+        onEnd.accept(ending);
+        return;
+      }
+      ports.events().accept(ending.cause().getMessage() + "; starting again");
+      if (!restart(ending.reason() == Archiver.Reason.DIVERGED)) {
+        return;
+      }
+    }
+  }
+
+  /** Returns how the run has ended; null if it was closed. */
+  private Archiver.@Nullable Ending run() {
+    Archiver current = archiver;
+    ports
+        .events()
+        .accept("archiving to " + ports.store().url("") + ", timeline " + current.timeline().id());
+    CountDownLatch over = new CountDownLatch(1);
+    List<Thread> threads =
+        current.tasks().stream().map(task -> begin(task, current, over)).toList();
+    boolean closed = false;
+    while (!closed && current.ending() == null) {
+      closed = await(closing, CHECK_MILLIS);
+    }
+    over.countDown();
+    if (closed && join(threads.get(0)) && join(threads.get(1))) {
+      drain(current);
+    }
+    if (threads.stream().allMatch(ArchiverThreads::join)) {
+      current.close();
+    }
+    return closed ? null : current.ending();
+  }
+
+  private Thread begin(LongSupplier task, Archiver of, CountDownLatch over) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name("archiver task")
+        .uncaughtExceptionHandler(
+            (_, fault) ->
+                onEnd.accept(
+                    new Archiver.Ending(
+                        Archiver.Reason.DENIED,
+                        new IllegalStateException("the archiver has failed: " + fault, fault))))
+        .start(
+            () -> {
+              boolean stops = false;
+              while (!stops && of.ending() == null) {
+                stops = await(over, task.getAsLong());
+              }
+            });
+  }
+
+  private void drain(Archiver current) {
+    try {
+      current.drain();
+    } catch (IOException | ServerException failed) {
+      ports.events().accept("the last writes are left for the next start: " + failed.getMessage());
+    }
+  }
+
+  private boolean restart(boolean newTimeline) {
+    do {
+      try {
+        archiver = Archiver.start(ports, newTimeline);
+        return true;
+      } catch (IOException | ServerException failed) {
+        ports.events().accept(failed.getMessage() + " (retrying)");
+      }
+    } while (!await(closing, RESTART_MILLIS));
+    return false;
+  }
+
+  private static boolean await(CountDownLatch latch, long millis) {
+    try {
+      return latch.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  private static boolean join(Thread thread) {
+    try {
+      return thread.join(JOIN);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Stores the last writes if the store and the cluster answer soon, and stops. */
+  public void close() {
+    closing.countDown();
+    if (!join(supervisor)) {
+      join(supervisor);
+    }
+  }
+}

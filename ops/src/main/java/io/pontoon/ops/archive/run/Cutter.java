@@ -1,0 +1,82 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.ReplaySettings;
+import io.pontoon.ops.client.Reply;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Takes a cut in every interval. It never waits for the store, so an outage that the nodes' logs
+ * outlast costs no restorable point, and its errors still reach the nodes.
+ */
+@NullMarked
+final class Cutter implements Task {
+  private static final long AFTER_VOID_MILLIS = 250;
+  private static final long REPORT_MILLIS = 1_000;
+
+  /** A failover voids cuts for a shorter time than this, and is no error. */
+  private static final long TROUBLE_MILLIS = 5_000;
+
+  private static final String TROUBLE = "cuts";
+
+  private final RunState state;
+  private final ClusterPort cluster;
+  private long dueAt;
+  private long succeededAt;
+  private long lastTime;
+
+  Cutter(RunState state, ClusterPort cluster) {
+    this.state = state;
+    this.cluster = cluster;
+    this.dueAt = state.millis();
+    this.succeededAt = dueAt;
+    this.lastTime = state.loggedTime;
+  }
+
+  @Override
+  public long step() {
+    long began = state.millis();
+    if (state.millisSinceReport() >= REPORT_MILLIS) {
+      state.report(cluster);
+    }
+    if (began >= dueAt) {
+      long interval = state.schedule.interval();
+      dueAt = cut() ? began + interval : state.millis() + Math.min(interval, AFTER_VOID_MILLIS);
+    }
+    return Math.clamp(dueAt - state.millis(), 0, REPORT_MILLIS);
+  }
+
+  /** Returns whether the cut is consistent. */
+  boolean cut() {
+    List<Reply> reply = cluster.ask("ARCHIVE", "CUT", state.run).parts();
+    Cut cut = MessageCodec.decode(Cut.class, reply.get(0).bytes());
+    if (cut.consistent()) {
+      state.facts =
+          new RunState.Facts(
+              (int) reply.get(3).number(),
+              MessageCodec.decode(ReplaySettings.class, reply.get(1).bytes()),
+              cut.time() - state.clock.wallMillis());
+      succeededAt = state.millis();
+      state.errors.remove(TROUBLE);
+    } else {
+      onVoid("no cut can be taken: " + reply.get(2).utf8());
+    }
+    // Times never fall, although routers' clocks differ or are set back.
+    lastTime = Math.max(lastTime, cut.time());
+    Cut queued = new Cut(lastTime, cut.consistent(), cut.marks());
+    while (!state.cuts.offer(queued)) {
+      state.cuts.poll();
+    }
+    return cut.consistent();
+  }
+
+  private void onVoid(String why) {
+    state.voidCuts.incrementAndGet();
+    state.disturbed.set(true);
+    if (state.millis() - succeededAt > TROUBLE_MILLIS && state.errors.put(TROUBLE, why) == null) {
+      state.events.accept(why);
+    }
+  }
+}

@@ -1,0 +1,234 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.machine.TransactionEnd;
+import io.pontoon.node.transaction.Transactions;
+import io.pontoon.ops.archive.Flush;
+import io.pontoon.ops.archive.LogEntry;
+import io.pontoon.ops.archive.Timeline;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds FLUSHALL, FLUSHDB and SWAPDB in the entries, except inside scripts. Such a command locks
+ * all keys of all groups, so the entries before its commits are a cut.
+ */
+@NullMarked
+final class FlushIndex {
+  /** The bound on the groups of all flushes between two cuts. Further ones are not indexed. */
+  private static final int MARKS_MAX = 50_000;
+
+  /** Transactions that have not ended after this time were aborted unseen. */
+  private static final long PENDING_MILLIS = 3_600_000;
+
+  private final CommandTable table = CommandTable.standard();
+  private final CompoundCommand compound = new CompoundCommand(table);
+  private final CommandSpec flushDb = table.find("flushdb");
+  private final CommandSpec flushAll = table.find("flushall");
+  private final CommandSpec swapDb = table.find("swapdb");
+  private final CommandSpec commit = table.internal("commit");
+  private final CommandSpec abort = table.internal("abort");
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+  private final Args args = new Args();
+  private final Map<Transactions.Id, Flush.Pending> pending = new LinkedHashMap<>();
+  private final List<Flush> found = new ArrayList<>();
+
+  FlushIndex(List<Flush.Pending> before) {
+    before.forEach(each -> pending.put(new Transactions.Id(each.loop(), each.number()), each));
+  }
+
+  void scan(LogEntry entry) {
+    if (entry.payload().length == 0) {
+      return;
+    }
+    reader.reset(entry.payload());
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.BATCH) {
+        for (int at = reader.start(); at < reader.end(); ) {
+          int next = CommandCodec.readArgs(entry.payload(), at, reader.end(), args);
+          onCommand(entry, at);
+          at = next;
+        }
+      } else if (reader.kind() == LogPayload.TRANSACTION
+          && TransactionEnd.how(reader.content()) == TransactionEnd.COMMIT) {
+        onCommit(TransactionEnd.id(reader.content()), entry);
+      }
+    }
+    reader.forget();
+  }
+
+  private void onCommand(LogEntry entry, int at) {
+    CommandSpec spec = table.byId(CommandCodec.id(entry.payload(), at));
+    if (commit.equals(spec)) {
+      onCommit(transaction(), entry);
+    } else if (abort.equals(spec)) {
+      pending.remove(transaction());
+    } else {
+      String command = flushIn(spec, CommandCodec.flags(entry.payload(), at), args);
+      if (command == null) {
+        return;
+      }
+      if (!compound.isPart(spec)) {
+        onDirect(entry, at, command);
+      } else if (!compound.isInPlace(spec, args) && !compound.isPlanned(args)) {
+        onPart(PartHeader.read(args), entry.group(), command);
+      }
+    }
+  }
+
+  private Transactions.Id transaction() {
+    ByteBuffer id = ByteBuffer.wrap(args.array(), args.offset(0), args.length(0));
+    return new Transactions.Id(id.getLong(), id.getLong());
+  }
+
+  /** The text of the first flush that a command is or holds; null if there is none. */
+  private @Nullable String flushIn(@Nullable CommandSpec spec, int flags, Args of) {
+    if (flushAll.equals(spec)) {
+      return "FLUSHALL";
+    } else if (flushDb.equals(spec)) {
+      return "FLUSHDB of database " + (flags >>> CommandCodec.DATABASE_SHIFT);
+    } else if (swapDb.equals(spec)) {
+      return "SWAPDB";
+    } else if (spec == null || !compound.is(spec)) {
+      return null;
+    }
+    String command = null;
+    for (int i = compound.firstCommand(of); command == null && i < of.count(); i++) {
+      CommandSpec held = compound.command(of, i);
+      if (held != null && (!held.hasKeys() || compound.is(held))) {
+        command =
+            flushIn(
+                held, CommandCodec.flags(of.array(), of.offset(i)), CompoundCommand.held(of, i));
+      }
+    }
+    return command;
+  }
+
+  private long time() {
+    return reader.stamp() + reader.unixAhead();
+  }
+
+  /** The only group of a cluster executes a flush without a transaction. */
+  private void onDirect(LogEntry entry, int at, String command) {
+    if (found.size() < MARKS_MAX) {
+      Cut before = new Cut(time(), true, List.of(new LogMark(entry.group(), entry.index() - 1)));
+      // A batch that was sent twice gives the same ID twice, and readers take the first.
+      found.add(
+          new Flush(
+              id(reader.session(), reader.seq(), at - reader.start()), command, before, 0, 0, at));
+    }
+  }
+
+  private void onPart(PartHeader header, int group, String command) {
+    Transactions.Id id = new Transactions.Id(header.loop(), header.number());
+    Flush.Pending known = pending.get(id);
+    if (known == null && (pending.size() + 1L) * header.groups().size() > MARKS_MAX) {
+      return;
+    }
+    List<Integer> prepared = with(known == null ? List.of() : known.prepared(), group);
+    pending.put(
+        id,
+        new Flush.Pending(
+            id.loop(),
+            id.number(),
+            command,
+            time(),
+            header.groups(),
+            prepared,
+            known == null ? List.of() : known.beforeCommit()));
+  }
+
+  private void onCommit(Transactions.Id id, LogEntry entry) {
+    Flush.Pending known = pending.get(id);
+    if (known != null
+        && known.beforeCommit().stream().noneMatch(mark -> mark.group() == entry.group())) {
+      pending.put(
+          id,
+          new Flush.Pending(
+              id.loop(),
+              id.number(),
+              known.command(),
+              known.time(),
+              known.groups(),
+              known.prepared(),
+              with(known.beforeCommit(), new LogMark(entry.group(), entry.index() - 1))));
+    }
+  }
+
+  private static <T> List<T> with(List<T> list, T added) {
+    return Stream.concat(list.stream(), Stream.of(added)).distinct().toList();
+  }
+
+  /**
+   * All entries up to this consistent cut were scanned. A group that has not committed a flush
+   * which another has still holds its lock, so its index in the cut will do.
+   */
+  void onCut(Cut cut) {
+    SortedMap<Integer, Long> indexes = cut.indexes();
+    for (Flush.Pending flush : pending.values()) {
+      if (!flush.beforeCommit().isEmpty()
+          && Set.copyOf(flush.prepared()).containsAll(flush.groups())) {
+        SortedMap<Integer, Long> before = new TreeMap<>(indexes);
+        before.keySet().retainAll(Set.copyOf(flush.groups()));
+        flush.beforeCommit().forEach(mark -> before.put(mark.group(), mark.index()));
+        found.add(
+            new Flush(
+                id(flush.loop(), flush.number(), -1),
+                flush.command(),
+                Cut.of(flush.time(), true, before),
+                flush.loop(),
+                flush.number(),
+                0));
+      }
+    }
+    pending
+        .values()
+        .removeIf(
+            flush -> !flush.beforeCommit().isEmpty() || cut.time() - flush.time() > PENDING_MILLIS);
+  }
+
+  private static String id(long first, long second, long third) {
+    byte[] hash =
+        Timeline.hash(
+            ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(first)
+                .putLong(second)
+                .putLong(third)
+                .array());
+    return HexFormat.of().formatHex(hash, 0, 6);
+  }
+
+  /** The marks of the flushes that {@link #take} would return. */
+  int marks() {
+    return found.stream().mapToInt(flush -> flush.cut().marks().size()).sum();
+  }
+
+  /** The flushes that were found since the last call. */
+  List<Flush> take() {
+    List<Flush> taken = List.copyOf(found);
+    found.clear();
+    return taken;
+  }
+
+  List<Flush.Pending> pending() {
+    return List.copyOf(pending.values());
+  }
+}

@@ -1,0 +1,160 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.EntryFragment;
+import io.pontoon.ops.archive.LogEntry;
+import io.pontoon.ops.archive.LogHeader;
+import io.pontoon.ops.archive.LogHeader.Position;
+import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.Timeline;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Collects entries and cuts into log objects, each of which names its predecessor. */
+@NullMarked
+final class LogBuffer {
+  private static final int ENTRY_BYTES_MAX = 16 << 20;
+
+  /** Keeps a header far below the limit of a message. */
+  private static final int MARKS_MAX = 30_000;
+
+  /** A finished object that is not known to be stored. */
+  @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+  record Finished(RunState.Head head, byte[] content) {}
+
+  private final RunState state;
+  private final SortedMap<Integer, Position> positions = new TreeMap<>();
+  private final List<Cut> cuts = new ArrayList<>();
+  private final ArrayDeque<Finished> finished = new ArrayDeque<>();
+  private final ByteWriter fragments = new ByteWriter(1 << 10);
+  private FlushIndex flushes = new FlushIndex(List.of());
+  private @Nullable LogName previous;
+  private byte[] previousHash = {};
+  private int range;
+  private long loggedBytes;
+  private long cutTime;
+  private int cutMarks;
+
+  /** Continues after the head, if the timeline has one. */
+  LogBuffer(RunState state) {
+    this.state = state;
+    RunState.Head head = state.head;
+    if (head != null) {
+      previous = head.name();
+      previousHash = head.hash();
+      range = head.name().range();
+      cutTime = head.name().time();
+      loggedBytes = head.header().loggedBytes();
+      head.header().positions().forEach(position -> positions.put(position.group(), position));
+      flushes = new FlushIndex(head.header().pending());
+    }
+  }
+
+  /** Whether entries can follow; otherwise the next cut must begin a range. */
+  boolean hasRange() {
+    return !positions.isEmpty();
+  }
+
+  void beginRange(Cut cut) {
+    range++;
+    cut.marks()
+        .forEach(mark -> positions.put(mark.group(), new Position(mark.group(), mark.index(), 0)));
+    flushes = new FlushIndex(List.of());
+    add(cut);
+    finish();
+  }
+
+  void endRange() {
+    if (!isEmpty()) {
+      finish();
+    }
+    positions.clear();
+  }
+
+  /** A group that was added since the range began is archived from its first entry. */
+  Position position(int group) {
+    return positions.getOrDefault(group, new Position(group, 0, 0));
+  }
+
+  Set<Integer> groups() {
+    return positions.keySet();
+  }
+
+  void add(LogEntry entry) {
+    int offset = 0;
+    do {
+      if (fragments.length() >= ENTRY_BYTES_MAX) {
+        finish();
+      }
+      EntryFragment fragment =
+          EntryFragment.of(
+              entry.group(),
+              entry.index(),
+              entry.term(),
+              entry.payload(),
+              offset,
+              ENTRY_BYTES_MAX - fragments.length());
+      fragment.write(fragments);
+      offset = fragment.end();
+    } while (offset < entry.payload().length);
+    loggedBytes += entry.payload().length;
+    positions.put(entry.group(), new Position(entry.group(), entry.index(), entry.checksum()));
+    flushes.scan(entry);
+  }
+
+  /** Adds a cut whose entries have all been added. */
+  void add(Cut cut) {
+    cuts.add(cut);
+    cutMarks += cut.marks().size() + 1;
+    if (cut.consistent()) {
+      cutTime = cut.time();
+      positions.keySet().retainAll(cut.indexes().keySet());
+      flushes.onCut(cut);
+    }
+    if (cutMarks + flushes.marks() > MARKS_MAX) {
+      finish();
+    }
+  }
+
+  boolean isEmpty() {
+    return cuts.isEmpty() && fragments.length() == 0;
+  }
+
+  /** Makes an object of what has been added. */
+  void finish() {
+    LogHeader header =
+        new LogHeader(
+            previous == null ? "" : previous.toString(),
+            previousHash,
+            loggedBytes,
+            List.copyOf(positions.values()),
+            List.copyOf(cuts),
+            flushes.take(),
+            flushes.pending());
+    byte[] content = Timeline.content(state.facts.clusterVersion(), header, fragments);
+    previous =
+        new LogName(
+            previous == null ? 1 : previous.sequence() + 1,
+            cutTime,
+            state.run,
+            range,
+            !header.flushes().isEmpty());
+    previousHash = Timeline.hash(content);
+    finished.add(new Finished(new RunState.Head(previous, previousHash, header), content));
+    cuts.clear();
+    cutMarks = 0;
+    fragments.clear();
+  }
+
+  /** The objects to store, the oldest first; the caller removes them. */
+  ArrayDeque<Finished> finished() {
+    return finished;
+  }
+}

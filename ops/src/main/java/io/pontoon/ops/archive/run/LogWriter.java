@@ -1,0 +1,201 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.common.protocol.archive.ArchiveRun;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.EntryFragment;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.ops.archive.LogEntry;
+import io.pontoon.ops.archive.LogHeader.Position;
+import io.pontoon.ops.client.ServerException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the entries up to each cut, and stores them. It reads no further while an object waits for
+ * the store: the nodes' logs are the buffer, so its memory does not depend on the backlog.
+ */
+@NullMarked
+final class LogWriter implements Task {
+  private static final long POLL_MILLIS = 20;
+  private static final long IDLE_MILLIS = 60_000;
+
+  /** A replica that was briefly unreachable may still have the entries, so a gap is confirmed. */
+  private static final int GONE_TRIES = 3;
+
+  private final RunState state;
+  private final ClusterPort cluster;
+  private final LogBuffer buffer;
+
+  /** The groups whose last archived entry must be compared with the cluster's. */
+  private final Set<Integer> unverified = new TreeSet<>();
+
+  private @Nullable Cut current;
+  private @Nullable Cut lastRecorded;
+  private int goneTries;
+
+  LogWriter(RunState state, ClusterPort cluster) {
+    this.state = state;
+    this.cluster = cluster;
+    this.buffer = new LogBuffer(state);
+  }
+
+  /** Whether everything up to the latest cut is stored. */
+  boolean isDone() {
+    return current == null
+        && state.cuts.isEmpty()
+        && buffer.isEmpty()
+        && buffer.finished().isEmpty();
+  }
+
+  @Override
+  public long step() throws IOException {
+    store();
+    Cut cut = current != null ? current : state.cuts.poll();
+    if (cut == null) {
+      return POLL_MILLIS;
+    }
+    current = cut;
+    if (state.disturbed.getAndSet(false)) {
+      unverified.addAll(buffer.groups());
+    }
+    if (follow(cut)) {
+      current = null;
+      if (state.cuts.isEmpty() && !buffer.isEmpty()) {
+        buffer.finish();
+      }
+    }
+    store();
+    if (isDone()) {
+      state.report(cluster);
+    }
+    return 0;
+  }
+
+  private void store() throws IOException {
+    while (!buffer.finished().isEmpty()) {
+      LogBuffer.Finished next = buffer.finished().element();
+      state.timeline.put(next.head().name().toString(), next.content());
+      buffer.finished().remove();
+      state.head = next.head();
+      state.loggedTime = Math.max(state.loggedTime, next.head().name().time());
+    }
+  }
+
+  /** Returns whether it has done with the cut; otherwise an object must be stored first. */
+  private boolean follow(Cut cut) throws DivergedException {
+    if (!buffer.hasRange()) {
+      if (cut.consistent()) {
+        buffer.beginRange(cut);
+        lastRecorded = cut;
+      }
+      return true;
+    }
+    for (LogMark mark : cut.marks()) {
+      compare(mark, cut.consistent());
+    }
+    try {
+      for (LogMark mark : cut.marks()) {
+        while (buffer.position(mark.group()).index() < mark.index()) {
+          read(mark.group(), buffer.position(mark.group()).index() + 1, mark.index())
+              .forEach(buffer::add);
+          goneTries = 0;
+          if (!buffer.finished().isEmpty()) {
+            return false;
+          }
+        }
+      }
+      record(cut);
+    } catch (ServerException failed) {
+      if (failed.error().startsWith(ArchiveRun.LOG_GONE) && ++goneTries >= GONE_TRIES) {
+        beginGap(failed.error());
+      } else if (!failed.error().startsWith(ArchiveRun.GROUP_GONE)) {
+        throw failed; // A cut with a removed group is skipped: later cuts do not need that group.
+      }
+    }
+    return true;
+  }
+
+  private void record(Cut cut) {
+    Cut last = lastRecorded;
+    if (!cut.consistent()) {
+      if (!buffer.isEmpty()) {
+        buffer.add(cut);
+      }
+    } else if (last != null
+        && last.marks().equals(cut.marks())
+        && cut.time() - last.time() < IDLE_MILLIS) {
+      if (buffer.isEmpty()) {
+        state.loggedTime = cut.time();
+      }
+    } else {
+      buffer.add(cut);
+      lastRecorded = cut;
+    }
+  }
+
+  private void beginGap(String cause) {
+    buffer.endRange();
+    state.cuts.clear();
+    state.gaps.incrementAndGet();
+    goneTries = 0;
+    state.events.accept(
+        "gap: "
+            + cause.substring(cause.indexOf(' ') + 1)
+            + ". A new range begins, with a new base");
+  }
+
+  private void compare(LogMark mark, boolean isCurrent) throws DivergedException {
+    Position archived = buffer.position(mark.group());
+    if (mark.index() < archived.index()) {
+      if (isCurrent) {
+        throw new DivergedException(mark.group(), archived.index());
+      }
+      return;
+    }
+    try {
+      if (unverified.contains(mark.group())
+          && archived.checksum() != 0
+          && read(mark.group(), archived.index(), archived.index()).getFirst().checksum()
+              != archived.checksum()) {
+        throw new DivergedException(mark.group(), archived.index());
+      }
+    } catch (ServerException failed) {
+      // The nodes may truncate what is archived.
+      if (!failed.error().startsWith(ArchiveRun.LOG_GONE)
+          && !failed.error().startsWith(ArchiveRun.GROUP_GONE)) {
+        throw failed;
+      }
+    }
+    unverified.remove(mark.group());
+  }
+
+  /** At least the first of these entries. */
+  private List<LogEntry> read(int group, long first, long last) {
+    LogEntry.Assembler assembler = new LogEntry.Assembler();
+    List<LogEntry> entries = new ArrayList<>();
+    while (entries.isEmpty()) {
+      ByteBuffer reply =
+          ByteBuffer.wrap(
+              cluster
+                  .ask(
+                      "ARCHIVE",
+                      "READ",
+                      state.run,
+                      Integer.toString(group),
+                      Long.toString(first),
+                      Long.toString(last),
+                      Integer.toString(assembler.offset()))
+                  .bytes());
+      while (reply.hasRemaining()) {
+        assembler.add(EntryFragment.read(reply), entries::add);
+      }
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,139 @@
+package io.pontoon.ops.archive.run;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.protocol.archive.ArchiveReport;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.common.protocol.archive.ReplaySettings;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.LogHeader;
+import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.Timeline;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What the tasks of one run share. Each mutable field has one writer, or is atomic. */
+@NullMarked
+final class RunState {
+  /** No time is known. */
+  static final long NEVER = 0;
+
+  private static final int ERROR_LENGTH_MAX = 500;
+
+  /** The newest log object in the store. */
+  @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+  record Head(LogName name, byte[] hash, LogHeader header) {}
+
+  /** What the latest cut has told about the cluster. {@code clockAhead}: of the router, ms. */
+  record Facts(int clusterVersion, ReplaySettings settings, long clockAhead) {}
+
+  final Timeline timeline;
+  final String run;
+  final byte[] map;
+  final Schedule schedule;
+  final Consumer<String> events;
+  final Clock clock;
+
+  /** The cuts that wait for the log writer. */
+  final BlockingQueue<Cut> cuts;
+
+  /** Whether the cluster may have been replaced since the log writer last compared it. */
+  final AtomicBoolean disturbed = new AtomicBoolean(true);
+
+  final AtomicLong gaps = new AtomicLong();
+  final AtomicLong storeErrors = new AtomicLong();
+  final AtomicLong voidCuts = new AtomicLong();
+
+  /** The failure that persists, by task. */
+  final Map<String, String> errors = new ConcurrentSkipListMap<>();
+
+  volatile Facts facts = new Facts(ClusterVersion.ARCHIVE, ReplaySettings.NONE, 0);
+  volatile @Nullable Head head;
+
+  /** The time of the newest cut whose entries are stored. */
+  volatile long loggedTime = NEVER;
+
+  /** The newest base, and the range that it makes restorable. */
+  volatile @Nullable Base base;
+
+  volatile int rangeWithBase;
+  private final AtomicLong pointTime = new AtomicLong(NEVER);
+  private volatile long reportedAt;
+
+  RunState(Timeline timeline, String run, byte[] map, int cutsMax, Archiver.Ports ports) {
+    this.timeline = timeline;
+    this.run = run;
+    this.map = map;
+    this.schedule = ports.schedule();
+    this.events = ports.events();
+    this.clock = ports.clock();
+    this.cuts = new LinkedBlockingQueue<>(cutsMax);
+    this.reportedAt = millis();
+  }
+
+  /** Monotonic. */
+  long millis() {
+    return clock.monotonicNanos() / 1_000_000;
+  }
+
+  /** The time by the router's clock, which is that of all times in the archive. */
+  long clusterTime() {
+    return clock.wallMillis() + facts.clockAhead();
+  }
+
+  void restorableAt(long time) {
+    pointTime.accumulateAndGet(time, Math::max);
+  }
+
+  boolean isRestorable() {
+    Head stored = head;
+    return stored != null && stored.name().range() == rangeWithBase;
+  }
+
+  long millisSinceReport() {
+    return millis() - reportedAt;
+  }
+
+  /** Tells the nodes what they may truncate, and how the archive stands. */
+  void report(ClusterPort cluster) {
+    long logged = loggedTime; // Read first, so that it is not of a later range than the head.
+    Head stored = head;
+    Base newest = base;
+    if (isRestorable()) {
+      restorableAt(logged);
+    }
+    String error = errors.values().stream().findFirst().orElse("");
+    ArchiveReport report =
+        new ArchiveReport(
+            run,
+            stored == null
+                ? List.of()
+                : stored.header().positions().stream()
+                    .map(at -> new LogMark(at.group(), at.index()))
+                    .toList(),
+            age(logged == NEVER ? NEVER : logged + schedule.interval()),
+            age(pointTime.get()),
+            age(newest == null ? NEVER : newest.name().time()),
+            stored == null ? 0 : stored.name().range() - 1,
+            new ArchiveReport.Counts(gaps.get(), storeErrors.get(), voidCuts.get()),
+            error.substring(0, Math.min(ERROR_LENGTH_MAX, error.length())));
+    reportedAt = millis();
+    cluster.ask(
+        "ARCHIVE", "STORED", run, Base64.getEncoder().encodeToString(MessageCodec.encode(report)));
+  }
+
+  private long age(long time) {
+    return time == NEVER ? ArchiveReport.NEVER : Math.max(0, clusterTime() - time);
+  }
+}

@@ -1,0 +1,403 @@
+package io.pontoon.ops.cli;
+
+import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.Catalog;
+import io.pontoon.ops.archive.Listing;
+import io.pontoon.ops.archive.Pruning;
+import io.pontoon.ops.archive.Timeline;
+import io.pontoon.ops.archive.Times;
+import io.pontoon.ops.archive.restore.Verification;
+import io.pontoon.ops.archive.run.Archiver;
+import io.pontoon.ops.archive.run.ArchiverThreads;
+import io.pontoon.ops.archive.run.ClusterPort;
+import io.pontoon.ops.archive.run.RouterPort;
+import io.pontoon.ops.archive.run.Schedule;
+import io.pontoon.ops.backup.Scratch;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.client.ServerUrl;
+import io.pontoon.ops.objectstore.ArchiveOptions;
+import io.pontoon.ops.objectstore.ObjectStore;
+import io.pontoon.ops.objectstore.Sealer;
+import io.pontoon.ops.process.Components;
+import io.pontoon.ops.process.Shutdown;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code pontoon archive}: continuous backup to an object store. */
+@NullMarked
+@Command(
+    name = "archive",
+    description =
+        "Back up a cluster continuously to S3 or a directory, for point-in-time restores.",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      ArchiveCommand.Run.class,
+      ArchiveCommand.Show.class,
+      ArchiveCommand.Verify.class,
+      ArchiveCommand.Prune.class,
+      ArchiveCommand.Stop.class
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields.
+final class ArchiveCommand implements Runnable {
+  private static final String URL =
+      "The archive: s3://bucket/prefix or file:///path (default: archive.url).";
+  private static final String SERVER = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.";
+  private static final String CODES = "%nExit codes:%n";
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /** Exit code 1 if an intact archive lacks what was asked for, and 10 if it cannot be read. */
+  static StartupException failure(String verb, IOException failed) {
+    String message = verb + ": " + ErrorText.of(failed);
+    return failed instanceof ArchiveException && !ArchiveException.isDamage(failed)
+        ? new StartupException(message, failed)
+        : StartupException.storage(message, failed);
+  }
+
+  private static StartupException failure(ServerException failed) {
+    String remedy =
+        failed.error().startsWith("NOPERM")
+            ? "; the archiver's user needs +archive +backup +info +time"
+            : "";
+    return new StartupException("archive: " + failed.withRemedy() + remedy, failed);
+  }
+
+  /** Starts an archiver that lasts until the process stops; its own end stops the process. */
+  static ArchiverThreads start(
+      Endpoint router,
+      ObjectStore store,
+      Sealer sealer,
+      ArchiveConfig config,
+      Consumer<String> events,
+      Shutdown shutdown,
+      Runnable onStop)
+      throws StartupException {
+    Archiver.Ports ports =
+        new Archiver.Ports(
+            () -> new RouterPort(router),
+            store,
+            sealer,
+            Clock.system(),
+            Schedule.of(config),
+            events);
+    try {
+      ArchiverThreads archiver =
+          ArchiverThreads.start(
+              ports,
+              ending -> {
+                if (ending.reason() == Archiver.Reason.STOPPED) {
+                  events.accept("archiving was stopped");
+                  onStop.run();
+                } else {
+                  shutdown.fail(
+                      switch (ending.cause()) {
+                        case IOException failed -> failure("archive", failed);
+                        case ServerException failed -> failure(failed);
+                        default ->
+                            new StartupException(
+                                "archive: " + ending.cause().getMessage(), ending.cause());
+                      });
+                }
+              });
+      shutdown.closing(
+          new Components.Running() {
+            @Override
+            public int port() {
+              return 0;
+            }
+
+            @Override
+            public void close() {
+              archiver.close();
+            }
+          });
+      return archiver;
+    } catch (IOException failed) {
+      throw failure("archive", failed);
+    } catch (ServerException failed) {
+      throw failure(failed);
+    }
+  }
+
+  @Command(
+      name = "run",
+      description = {
+        "Copy the cluster's logs to the archive until stopped.",
+        "It also takes bases and prunes. Starting it ends any other archiver of the cluster."
+      },
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true,
+      exitCodeListHeading = CODES,
+      exitCodeList = {
+        "0:stopped by a signal or by 'pontoon archive stop'",
+        "1:another archiver has taken over, or the cluster could not be used at the start",
+        "10:the store or the key could not be used at the start",
+        "78:a setting is wrong"
+      })
+  static final class Run implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "URL", arity = "0..1", description = URL)
+    private @Nullable String url;
+
+    @Option(
+        names = "--server",
+        paramLabel = "SERVER",
+        defaultValue = ServerUrl.DEFAULT,
+        description = SERVER)
+    private String server;
+
+    @Mixin private AccessOptions access;
+    @Mixin private ArchiveOptions archive;
+
+    @Override
+    public Integer call() throws StartupException {
+      PrintWriter out = spec.commandLine().getOut();
+      Endpoint router = access.endpoint("--server", server);
+      try (ObjectStore store = archive.open(url)) {
+        Shutdown shutdown = Shutdown.install(out);
+        Consumer<String> events =
+            line -> out.printf("%s %s%n", Times.shown(Clock.system().wallMillis()), line).flush();
+        start(router, store, archive.writer(), archive.config(), events, shutdown, shutdown::end);
+        shutdown.serveUntilAsked();
+      }
+      return 0;
+    }
+  }
+
+  /** A verb that needs the store, and no cluster. */
+  abstract static class OfStore implements Callable<Integer> {
+    @Spec CommandSpec spec;
+
+    @Parameters(paramLabel = "URL", arity = "0..1", description = URL)
+    private @Nullable String url;
+
+    @Option(names = "--timeline", paramLabel = "ID", description = "Only this timeline.")
+    private @Nullable String timeline;
+
+    @Mixin ArchiveOptions archive;
+
+    private volatile String progress = "listing the archive";
+
+    abstract void run(List<Timeline> timelines, PrintWriter out)
+        throws IOException, StartupException;
+
+    void progress(String text) {
+      progress = text;
+    }
+
+    @Override
+    public Integer call() throws StartupException {
+      PrintWriter out = spec.commandLine().getOut();
+      CountDownLatch done = new CountDownLatch(1);
+      try (ObjectStore store = archive.open(url)) {
+        Sealer sealer = archive.reader();
+        Thread.ofVirtual()
+            .start(() -> Progress.showUntil(done, () -> progress, spec.commandLine().getErr()));
+        run(Timeline.named(store, sealer, timeline), out);
+        return 0;
+      } catch (IOException failed) {
+        throw failure("archive " + spec.name(), failed);
+      } finally {
+        done.countDown();
+        out.flush();
+      }
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "Show the timelines, restorable ranges, gaps and flushes.",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true)
+  static final class Show extends OfStore {
+    @Override
+    void run(List<Timeline> timelines, PrintWriter out) throws IOException {
+      List<IOException> problems = new ArrayList<>();
+      for (Timeline timeline : timelines) {
+        problems.addAll(Listing.print(Catalog.read(timeline), out::println));
+      }
+      if (!problems.isEmpty()) {
+        throw problems.getFirst();
+      }
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = "Read every object, and check its decryption, its hash and the chain.",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true,
+      exitCodeListHeading = CODES,
+      exitCodeList = {
+        "0:the archive is intact",
+        "1:there is no such archive or timeline",
+        "10:it is damaged or cannot be read"
+      })
+  static final class Verify extends OfStore {
+    @Option(
+        names = "--replay",
+        description =
+            "Also replay each base up to the next, and compare the states. Needs memory for one"
+                + " group.")
+    private boolean replays;
+
+    @Option(
+        names = "--temp-dir",
+        paramLabel = "DIR",
+        description = "Where --replay keeps its downloads" + TempDirectory.DEFAULT)
+    private @Nullable Path tempDirectory;
+
+    @Override
+    void run(List<Timeline> timelines, PrintWriter out) throws IOException, StartupException {
+      List<String> problems = new ArrayList<>();
+      for (Timeline timeline : timelines) {
+        Verification check = new Verification(Catalog.read(timeline), this::progress);
+        check.checkObjects();
+        if (replays && check.problems().isEmpty()) {
+          try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory));
+              Disk disk = Disk.lock(scratch.resolve("logs"))) {
+            check.checkReplay(disk);
+          }
+        }
+        problems.addAll(check.problems());
+        check
+            .problems()
+            .forEach(problem -> out.println("timeline " + timeline.id() + ": " + problem));
+        if (check.problems().isEmpty()) {
+          out.printf(
+              Locale.ROOT,
+              "timeline %s is intact: %,d objects%s%n",
+              timeline.id(),
+              check.objects(),
+              replays
+                  ? "; replayed to the end, with "
+                      + check.compared()
+                      + " states equal to a later base's"
+                  : "");
+        }
+      }
+      if (!problems.isEmpty()) {
+        String more =
+            problems.size() == 1 ? "" : " (the first of " + problems.size() + " problems)";
+        throw StartupException.storage("archive verify: " + problems.getFirst() + more, null);
+      }
+    }
+  }
+
+  @Command(
+      name = "prune",
+      description = "Delete what is not needed to restore the period of archive.retention.",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true)
+  static final class Prune extends OfStore {
+    @Override
+    void run(List<Timeline> timelines, PrintWriter out) throws IOException, StartupException {
+      Catalog catalog = Catalog.read(Timeline.only(timelines));
+      catalog.checkHasBase();
+      long keptFrom = Clock.system().wallMillis() - archive.config().get(ArchiveConfig.RETENTION);
+      int deleted = Pruning.run(catalog, keptFrom, this::progress);
+      out.printf(
+          Locale.ROOT, "deleted %,d objects of timeline %s%n", deleted, catalog.timeline().id());
+    }
+  }
+
+  @Command(
+      name = "stop",
+      description = "End the cluster's archiver, and let the nodes truncate their logs again.",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true)
+  static final class Stop implements Callable<Integer> {
+    private static final int WAIT_MILLIS = 3_000;
+    private static final int POLL_MILLIS = 100;
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "URL", arity = "0..1", hidden = true)
+    @Nullable String unusedUrl;
+
+    @Option(
+        names = "--server",
+        paramLabel = "SERVER",
+        defaultValue = ServerUrl.DEFAULT,
+        description = SERVER)
+    private String server;
+
+    @Mixin private AccessOptions access;
+
+    /** Accepted so that one set of flags serves all verbs. */
+    @Mixin ArchiveOptions unusedSettings;
+
+    @Override
+    public Integer call() throws StartupException {
+      ClusterPort cluster = new RouterPort(access.endpoint("--server", server));
+      try {
+        String lag = awaitLastWrites(cluster);
+        cluster.ask("ARCHIVE", "STOP");
+        spec.commandLine()
+            .getOut()
+            .println(
+                lag.isEmpty()
+                    ? "archiving is off"
+                    : "archiving is stopped; the last restorable point is " + lag + " s old");
+        spec.commandLine().getOut().flush();
+        return 0;
+      } catch (ServerException failed) {
+        throw failure(failed);
+      } finally {
+        cluster.close();
+      }
+    }
+
+    /**
+     * Gives a live archiver time to store the writes so far. Returns the lag; empty if it is off.
+     */
+    private static String awaitLastWrites(ClusterPort cluster) {
+      long began = Clock.system().monotonicNanos();
+      while (true) {
+        long waited = (Clock.system().monotonicNanos() - began) / 1_000_000;
+        String lag = Archiver.info(cluster, "archive_lag_seconds");
+        if (lag.isEmpty()
+            || waited >= WAIT_MILLIS
+            || Double.parseDouble(lag) * 1000 + POLL_MILLIS < waited) {
+          return lag;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+      }
+    }
+  }
+}

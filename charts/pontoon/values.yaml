@@ -140,6 +140,7 @@ metrics:
     thresholds:
       latencySeconds: 0.1 # p99
       backupAgeSeconds: 172800 # twice backup.schedule; two weeks at most
+      archiveBaseAgeSeconds: 172800 # twice archive.config.base-every
   # For a Grafana that looks for dashboards by a label.
   dashboards: {enabled: false, labels: {grafana_dashboard: "1"}}
 
@@ -155,9 +156,32 @@ backup:
   tolerations: []
   extraInitContainers: []
 
-# A Job that restores a file from backup.existingClaim into an empty cluster. Its pod is set up like the backups'.
+# A Deployment that copies every write to S3, and a CronJob that verifies the copy. Restores from the archive use these values too.
+archive:
+  enabled: false
+  url: "" # s3://bucket/prefix
+  config: {} # archive settings, for example {endpoint: "https://s3.example.com", retention: 30d}
+  credentialsSecret: "" # with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  keySecret: "" # with one key, of any name, that holds the key file
+  serviceAccount: "" # an existing one, for web identity tokens
+  # Of the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 512Mi}}. Verifying and restoring get nodes.resources.
+  resources: {}
+  verifySchedule: "0 5 * * 0" # empty: no CronJob
+  nodeSelector: {}
+  tolerations: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set.
 restore:
-  file: "" # the file's name, or "latest"; empty: no Job
+  file: "" # a dump in backup.existingClaim: its name, or "latest"
+  timeline: "" # of archive.url; needed if it has several
+  at: "" # a time such as 2026-12-28T14:03:10Z, or "latest"
+  beforeFlush: "" # an ID that "pontoon archive list" shows
+  acceptLoss: false
+  shiftTtls: false
+  scratchSize: "" # local disk for the base, the log and the dump, also when verifying; empty: nothing is reserved
 
 # The secret that nodes and routers prove to each other. "helm install" generates one, and upgrades keep it. "helm template" generates
 # none, so name your own there.

@@ -49,7 +49,7 @@ spec:
     {{- $disabled := .disabled }}
     {{- $runbooks := .runbookBaseUrl | default "" | trimSuffix "/" }}
     {{- $grafana := $.Values.metrics.grafanaUrl | default "http://localhost:3000" | trimSuffix "/" }}
-    {{- $thresholds := dict "PontoonSlow" .thresholds.latencySeconds "PontoonBackupOld" .thresholds.backupAgeSeconds }}
+    {{- $thresholds := dict "PontoonSlow" .thresholds.latencySeconds "PontoonBackupOld" .thresholds.backupAgeSeconds "PontoonArchiveBaseOld" .thresholds.archiveBaseAgeSeconds }}
     {{- range ($.Files.Get "files/alerts.yaml" | fromYaml).groups }}
     - name: {{ .name }}
       rules:
@@ -57,7 +57,7 @@ spec:
         {{- if not (has .alert $disabled) }}
         {{- if get $thresholds .alert }}
         {{- /* An alert's threshold is the first number that it compares with. */}}
-        {{- $_ := set . "expr" (regexReplaceAll "^(.*?) > [0-9.]+" .expr (printf "${1} > %v" (get $thresholds .alert))) }}
+        {{- $_ := set . "expr" (regexReplaceAll "^(.*?) > [0-9.]+" .expr (printf "${1} > %s" (include "pontoon.text" (get $thresholds .alert)))) }}
         {{- end }}
         {{- if $.Values.metrics.serviceMonitor.enabled }}
         {{- /* Each release's rules select its own series, by the labels that its ServiceMonitor adds. */}}

@@ -34,7 +34,7 @@ spec:
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}
-        {{- range list "test" "backup" "restore" }}
+        {{- range list "test" "backup" "restore" "archiver" }}
         - podSelector:
             matchLabels:
               {{- include "pontoon.selector" (dict "root" $ "component" .) | nindent 14 }}

@@ -45,3 +45,24 @@
 {{- if and $o.persistence.enabled (ne $size $o.persistence.size) }}
 {{- fail (printf "nodes.persistence.size is %s in the running StatefulSet, and Kubernetes does not allow changing it: see \"Volumes that are too small\" in the chart's README" $size) }}
 {{- end }}
+{{- $archive := .Values.archive | default dict }}
+{{- $restore := .Values.restore | default dict }}
+{{- if and $restore.at $restore.beforeFlush }}
+{{- fail "restore.at and restore.beforeFlush are both set: choose one" }}
+{{- end }}
+{{- if and $restore.file (include "pontoon.restoresArchive" .) }}
+{{- fail "restore.file names a dump, and restore.timeline, at and beforeFlush a point of the archive: choose one" }}
+{{- end }}
+{{- if and (or $archive.enabled (include "pontoon.restoresArchive" .)) (not $archive.url) }}
+{{- fail "archive.url is empty: name the archive, as in s3://bucket/prefix" }}
+{{- end }}
+{{- if and (hasPrefix "file:" ($archive.url | default "")) (not $archive.extraVolumeMounts) }}
+{{- fail "archive.url is a directory, which would be lost with its pod: mount a volume there with archive.extraVolumes and archive.extraVolumeMounts" }}
+{{- end }}
+{{- $settings := dict }}
+{{- range $name, $value := $archive.config }}
+{{- $_ := set $settings (trimPrefix "archive." $name) (toString $value | trim | lower) }}
+{{- end }}
+{{- if and $archive.enabled (not $archive.keySecret) (ne (get $settings "encryption") "none") }}
+{{- fail "archive.keySecret is empty: create a Secret with a key and name it here, or set archive.config.encryption=none; see \"Continuous backup\" in the chart's README" }}
+{{- end }}

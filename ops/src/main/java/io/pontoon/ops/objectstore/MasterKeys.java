@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -50,14 +51,26 @@ public final class MasterKeys {
     this.origin = origin;
   }
 
+  /** Reads a key file, or the only file of a directory, such as a mounted Kubernetes Secret. */
   public static MasterKeys read(Path file) throws StartupException {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = Files.newInputStream(Files.isDirectory(file) ? onlyFileIn(file) : file)) {
       return parse(new String(in.readNBytes(FILE_BYTES_MAX), UTF_8), file.toString());
     } catch (IOException unreadable) {
       throw StartupException.configuration(
           "archive.key-file: %s; name the archive's key file, or for a new archive %s"
               .formatted(ErrorText.of(unreadable), HOW_TO_CREATE),
           unreadable);
+    }
+  }
+
+  private static Path onlyFileIn(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      List<Path> files =
+          all.filter(file -> !String.valueOf(file.getFileName()).startsWith(".")).toList();
+      if (files.size() != 1) {
+        throw new IOException(directory + " is a directory with " + files.size() + " files, not 1");
+      }
+      return files.getFirst();
     }
   }
 

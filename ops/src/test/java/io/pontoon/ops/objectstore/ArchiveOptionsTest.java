@@ -46,6 +46,17 @@ class ArchiveOptionsTest {
   }
 
   @Test
+  void theKeyFileMayBeAMountedSecret(@TempDir Path dir) throws IOException, StartupException {
+    Files.createDirectory(dir.resolve("..data"));
+    Path file = Files.writeString(dir.resolve("any-name"), "ab".repeat(32));
+    ArchiveOptions mounted = parse("--archive.key-file", dir.toString()).archive;
+    byte[] object = mounted.writer().seal("a", new byte[3]);
+    assertEquals(3, parse("--archive.key-file=" + file).archive.reader().open("a", object).length);
+    Files.createFile(dir.resolve("other"));
+    assertRefused("2 files", mounted::writer);
+  }
+
+  @Test
   void aSwitchNeedsNoValue() throws StartupException {
     Verb bare = parse("--archive.path-style", "s3://b/p");
     assertEquals("s3://b/p", bare.url);

@@ -3,6 +3,7 @@ package io.pontoon.tests.chart;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Setting;
@@ -18,9 +19,6 @@ import java.util.stream.Stream;
 
 /** Generates what the chart knows of the server's settings, one line for each. */
 final class ChartSettings {
-  private static final String START = "\n  \"config\": {\n";
-  private static final String END = "\n  }";
-
   private final SortedMap<String, ValueKind<?>> kinds = new TreeMap<>();
 
   /** {@code own}: the settings that the chart sets itself. */
@@ -35,16 +33,34 @@ final class ChartSettings {
         NodeConfig.SCHEMA.settings().stream(), RouterConfig.SCHEMA.settings().stream());
   }
 
-  /** The text of {@code values.schema.json} with a new section {@code config}. */
+  /** The text of {@code values.schema.json} with new {@code config} sections. */
   String schema(String before) {
-    int start = before.indexOf(START) + START.length();
+    SortedMap<String, ValueKind<?>> ofArchive = new TreeMap<>();
+    for (Setting<?> setting : ArchiveConfig.SCHEMA.settings()) {
+      if (!List.of(ArchiveConfig.URL, ArchiveConfig.KEY_FILE).contains(setting)) {
+        ofArchive.put(setting.name(), setting.kind());
+        ofArchive.put(setting.name().substring("archive.".length()), setting.kind());
+      }
+    }
+    return withSection(withSection(before, "  ", kinds), "    ", ofArchive);
+  }
+
+  /** Replaces the section {@code config} that has this indentation. */
+  private static String withSection(
+      String before, String indent, SortedMap<String, ValueKind<?>> kinds) {
+    String heading = "\n" + indent + "\"config\": {\n";
+    int start = before.indexOf(heading) + heading.length();
+    String section =
+        kinds.entrySet().stream()
+            .map(one -> " \"" + one.getKey() + "\": " + property(one.getValue()))
+            .collect(
+                Collectors.joining(
+                    ",\n",
+                    "\"type\": \"object\",\n\"additionalProperties\": false,\n\"properties\": {\n",
+                    "\n}"));
     return before.substring(0, start)
-        + "   \"type\": \"object\",\n   \"additionalProperties\": false,\n   \"properties\": {\n"
-        + kinds.entrySet().stream()
-            .map(one -> "    \"" + one.getKey() + "\": " + property(one.getValue()))
-            .collect(Collectors.joining(",\n"))
-        + "\n   }"
-        + before.substring(before.indexOf(END, start));
+        + section.indent(indent.length() + 1).stripTrailing()
+        + before.substring(before.indexOf("\n" + indent + "}", start));
   }
 
   private static ObjectNode property(ValueKind<?> kind) {

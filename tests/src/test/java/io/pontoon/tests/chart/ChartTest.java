@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KeyToPath;
@@ -20,14 +21,17 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.TlsConfig;
+import io.pontoon.ops.cli.CommandTree;
 import io.pontoon.ops.monitoring.GrafanaFiles;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -47,6 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -416,7 +421,12 @@ class ChartTest {
             .get()
             .toString();
     for (String client :
-        List.of("app=shop", "component=test", "component=backup", "component=restore")) {
+        List.of(
+            "app=shop",
+            "component=test",
+            "component=backup",
+            "component=restore",
+            "component=archiver")) {
       assertTrue(routers.contains(client), routers);
     }
   }
@@ -534,6 +544,101 @@ class ChartTest {
     assertEquals(backup, restore);
     assertFalse(job.getMetadata().getName().equals(restoreJob("latest").getMetadata().getName()));
     assertTrue(refusal(Map.of("restore.file", "latest")).contains("backup.existingClaim"));
+  }
+
+  private static Map<String, Object> archived(Object... more) {
+    Map<String, Object> values = new TreeMap<>(SECURED);
+    values.put("backup.enabled", false);
+    values.put("archive.enabled", true);
+    values.put("archive.url", "s3://bucket/prod");
+    values.put("archive.credentialsSecret", "s3");
+    values.put("archive.keySecret", "keys");
+    for (int i = 0; i < more.length; i += 2) {
+      values.put(more[i].toString(), more[i + 1]);
+    }
+    return values;
+  }
+
+  /** The container of a pod that uses the archive, whose command line must be valid. */
+  private static Container archiveClient(PodSpec pod) throws StartupException {
+    Container container = pod.getContainers().getFirst();
+    CommandTree.parse(container.getArgs().toArray(String[]::new));
+    ArchiveConfig config = ArchiveConfig.read(null, variables(pod), Map.of());
+    assertEquals("s3://bucket/prod", config.get(ArchiveConfig.URL));
+    assertEquals("keys", secretOf(pod, config.get(ArchiveConfig.KEY_FILE).resolve("any")));
+    assertEquals("s3", container.getEnvFrom().getFirst().getSecretRef().getName());
+    return container;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, TODAY})
+  void onlyTheArchiversPodsGetItsSecrets(String version) {
+    List<String> informed =
+        objects(render("db", version, archived())).stream()
+            .filter(one -> one.toString().matches("(?s).*(ARCHIVE|[nN]ame=(s3|keys),).*"))
+            .map(one -> one.getKind() + " " + one.getMetadata().getName())
+            .toList();
+    assertEquals(List.of("Deployment db-pontoon-archiver", "CronJob db-pontoon-verify"), informed);
+  }
+
+  @Test
+  void oneArchiverRunsAndACronJobVerifies() throws StartupException {
+    String rendered =
+        render(
+            "db",
+            TODAY,
+            archived(
+                "archive.config.retention", "30d",
+                "archive.config.archive\\.path-style", true,
+                "archive.serviceAccount", "irsa",
+                "nodes.resources.limits.memory", "4Gi"));
+    DeploymentSpec archiver = one(Deployment.class, rendered).getSpec();
+    PodSpec pod = archiver.getTemplate().getSpec();
+    Container container = archiveClient(pod);
+    assertEquals(1, archiver.getReplicas());
+    assertEquals("Recreate", archiver.getStrategy().getType());
+    assertEquals("irsa", pod.getServiceAccountName());
+    assertEquals("30d", variables(pod).get("PONTOON_ARCHIVE_RETENTION"));
+    assertEquals("true", variables(pod).get("PONTOON_ARCHIVE_PATH_STYLE"));
+    assertEquals("512Mi", container.getResources().getLimits().get("memory").toString());
+    assertTrue(container.getArgs().contains("--password-file=/etc/pontoon/access/password"));
+
+    PodSpec verify =
+        one(CronJob.class, rendered).getSpec().getJobTemplate().getSpec().getTemplate().getSpec();
+    assertEquals("4Gi", archiveClient(verify).getResources().getLimits().get("memory").toString());
+    assertFalse(verify.toString().contains("users"), "it needs no login");
+    assertFalse(render("db", TODAY, archived("archive.verifySchedule", "")).contains("CronJob"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "at, 2026-12-28T14:03:10Z, --at",
+    "beforeFlush, 12000000, --before-flush",
+    "timeline, 0f3a, --timeline"
+  })
+  void aJobRestoresAPointOfTheArchive(String name, String value, String flag)
+      throws StartupException {
+    Map<String, Object> values =
+        archived("archive.enabled", false, "restore." + name, value, "restore.scratchSize", "9Gi");
+    String rendered = render("db", TODAY, values);
+    PodSpec pod = one(Job.class, rendered).getSpec().getTemplate().getSpec();
+    List<String> args = archiveClient(pod).getArgs();
+    assertEquals(List.of("restore", "s3://bucket/prod"), args.subList(0, 2));
+    assertEquals(value, args.get(args.indexOf(flag) + 1));
+    assertEquals("9Gi", pod.getVolumes().getLast().getEmptyDir().getSizeLimit().toString());
+    assertFalse(rendered.contains("archiver"));
+  }
+
+  @Test
+  void anArchiveThatCannotWorkIsRefused() {
+    assertTrue(refusal(archived("archive.url", "")).contains("archive.url"));
+    assertTrue(refusal(Map.of("restore.at", "latest")).contains("archive.url"));
+    assertTrue(refusal(archived("archive.url", "file:///data")).contains("extraVolumeMounts"));
+    assertTrue(refusal(archived("archive.keySecret", "")).contains("archive.keySecret"));
+    assertTrue(refusal(archived("archive.config.retension", "1d")).contains("retension"));
+    assertTrue(refusal(archived("archive.config.interval", "often")).contains("interval"));
+    assertTrue(refusal(archived("restore.at", "x", "restore.beforeFlush", "1")).contains("one"));
+    render("db", TODAY, archived("archive.keySecret", "", "archive.config.encryption", "none"));
   }
 
   @Test

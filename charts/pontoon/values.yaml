@@ -164,7 +164,7 @@ archive:
   credentialsSecret: "" # with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   keySecret: "" # with one key, of any name, that holds the key file
   serviceAccount: "" # an existing one, for web identity tokens
-  # Of the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 512Mi}}. Verifying and restoring get nodes.resources.
+  # Of the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}. Verifying and restoring get nodes.resources.
   resources: {}
   verifySchedule: "0 5 * * 0" # empty: no CronJob
   nodeSelector: {}

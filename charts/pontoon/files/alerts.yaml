@@ -278,6 +278,40 @@ groups:
       summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has no recent backup.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/BackupOld?viewPanel=29305
       runbook: ops/docs/runbooks/BackupOld.md
+  - alert: PontoonArchiveBehind
+    expr: (max by (namespace, service, cluster) (pontoon_archive_lag_seconds)) > 60
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: The archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is {{ $value | humanizeDuration }} behind.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveBehind?viewPanel=93831
+      runbook: ops/docs/runbooks/ArchiveBehind.md
+  - alert: PontoonArchiveGap
+    expr: (max by (namespace, service, cluster) (increase(pontoon_archive_gaps_total[1h]))) > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: The archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has a new gap; times inside it cannot be restored.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveGap?viewPanel=14590
+      runbook: ops/docs/runbooks/ArchiveGap.md
+  - alert: PontoonArchiveBaseOld
+    expr: (max by (namespace, service, cluster) (pontoon_archive_base_age_seconds)) > 172800
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: The archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has no recent base.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveBaseOld?viewPanel=52465
+      runbook: ops/docs/runbooks/ArchiveBaseOld.md
+  - alert: PontoonArchiveVerifyFailed
+    expr: (max by (namespace, service, cluster) (pontoon_archive_enabled) > 0) and on (namespace, service) (max by (namespace, service) (label_replace(kube_job_status_start_time{job_name=~".+-verify-.+"} and on (namespace, job_name) kube_job_failed{condition="true"} == 1, "service", "$1-metrics", "job_name", "(.+)-verify-.+")) >= max by (namespace, service) (label_replace(kube_job_status_start_time{job_name=~".+-verify-.+"}, "service", "$1-metrics", "job_name", "(.+)-verify-.+")))
+    labels:
+      severity: warning
+    annotations:
+      summary: The verification of the archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has failed.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveVerifyFailed?viewPanel=66039
+      runbook: ops/docs/runbooks/ArchiveVerifyFailed.md
   - alert: PontoonCertificateEnds
     expr: (min by (namespace, service, cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
     for: 10m

@@ -19,7 +19,7 @@ Values may be missing: "helm upgrade --reuse-values" does not add the defaults o
 {{- $mounts = append $mounts (dict "name" "archive-key" "mountPath" "/etc/pontoon/archive-key" "readOnly" true) }}
 {{- $volumes = append $volumes (dict "name" "archive-key" "secret" (dict "secretName" .)) }}
 {{- end }}
-{{- $resources := $o.resources | default (fromYaml "{requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 512Mi}}") }}
+{{- $resources := $o.resources | default (fromYaml "{requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}") }}
 {{- $scratch := dict }}
 {{- if .replays }}
 {{- $resources = deepCopy ($.Values.nodes.resources | default (fromYaml "{requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}")) }}

@@ -5,6 +5,7 @@ import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.status.ArchiveView;
 import io.pontoon.router.status.CommandCounters;
 import io.pontoon.router.status.CommandStats;
 import io.pontoon.router.status.GossipHealth;
@@ -99,6 +100,21 @@ public final class ConsoleState {
     return text;
   }
 
+  /** The fields of {@code INFO archive}. */
+  private static JsonObject archive(ClusterStatus cluster) {
+    JsonObject json = new JsonObject();
+    ArchiveView.of(cluster)
+        .forEach(
+            (name, value) -> {
+              if (value instanceof Number number) {
+                json.addProperty(name, number);
+              } else {
+                json.addProperty(name, value.toString());
+              }
+            });
+    return json;
+  }
+
   private JsonObject toJson(ClusterStatus cluster, String rebalanceStatus) {
     JsonObject state = new JsonObject();
     state.addProperty("time", loop.wallMicros() / 1000);
@@ -114,6 +130,7 @@ public final class ConsoleState {
       state.add("groups", TopologyJson.groups(cluster.map(), groups));
       state.add("ring", TopologyJson.ring(cluster.map()));
       state.add("moves", TopologyJson.moves(cluster.map()));
+      state.add("archive", archive(cluster));
     }
     state.addProperty("level", health.level());
     state.addProperty("health", health.sentence());

@@ -57,6 +57,7 @@ final class Alerts {
     alerts.replicas();
     alerts.versions();
     alerts.backups();
+    alerts.archive();
     alerts.security();
     return List.copyOf(alerts.all);
   }
@@ -355,6 +356,54 @@ final class Alerts {
         Condition.of("time() - " + last, "> " + minutes(2 * DAY).toSeconds())
             .and(Condition.of(last + " + " + failures, "> 0")),
         "Cluster " + NAME + " has no recent backup.");
+  }
+
+  /** Every node reports the archiver's state, so these also fire when the archiver is dead. */
+  private void archive() {
+    warning(
+        "ArchiveBehind",
+        1,
+        Condition.of(
+            max(CLUSTER, Q.gauge(MetricName.ARCHIVE_LAG)), "> " + Health.ARCHIVE_LAG_SECONDS),
+        "The archive of cluster " + NAME + " is {{ $value | humanizeDuration }} behind.");
+    warning(
+        "ArchiveGap",
+        0,
+        Condition.of(max(CLUSTER, Q.increase(MetricName.ARCHIVE_GAPS, window(60))), "> 0"),
+        "The archive of cluster " + NAME + " has a new gap; times inside it cannot be restored.");
+    warning(
+        "ArchiveBaseOld",
+        10,
+        Condition.of(
+            max(CLUSTER, Q.gauge(MetricName.ARCHIVE_BASE_AGE)),
+            "> " + minutes(2 * DAY).toSeconds()),
+        "The archive of cluster " + NAME + " has no recent base.");
+    warning(
+        "ArchiveVerifyFailed",
+        0,
+        newestVerificationFailed(),
+        "The verification of the archive of cluster " + NAME + " has failed.");
+  }
+
+  /**
+   * A verification needs no cluster, so only Kubernetes knows its result. The Job's name begins
+   * like that of its release's metrics Service.
+   */
+  private static Condition newestVerificationFailed() {
+    String starts = "kube_job_status_start_time{job_name=~\".+-verify-.+\"}";
+    String failed =
+        starts + " and on (namespace, job_name) kube_job_failed{condition=\"true\"} == 1";
+    String newest =
+        "max by (namespace, service) (label_replace(%s, \"service\", \"$1-metrics\","
+            + " \"job_name\", \"(.+)-verify-.+\"))";
+    String enabled = max(CLUSTER, Q.gauge(MetricName.ARCHIVE_ENABLED));
+    return new Condition(
+        on(
+            "namespace, service",
+            enabled + " > 0",
+            "and",
+            newest.formatted(failed) + " >= " + newest.formatted(starts)),
+        List.of(enabled));
   }
 
   /** A certificate's days are not shortened for tests: its end is no time that they could set. */

@@ -29,6 +29,7 @@ record Health(PromQl q, String history) {
   static final double DISK_LOW = 0.2;
   static final double DISK_FULL = 0.07;
   static final double MEMORY_HIGH = 0.85;
+  static final int ARCHIVE_LAG_SECONDS = 60;
   static final double LATENCY_SECONDS = 0.1;
   static final double FSYNC_SLOW_SECONDS = 0.1;
   static final double FSYNC_CRITICAL_SECONDS = 0.5;

@@ -113,7 +113,7 @@ final class Overview {
         "pontoon-overview",
         "Pontoon / Overview",
         "Are users affected, which node is at fault, and which runbook applies?",
-        Stream.of(verdict(), traffic(), redundancy(), capacity(), history(), backups())
+        Stream.of(verdict(), traffic(), redundancy(), capacity(), history(), backups(), archive())
             .flatMap(List::stream)
             .toList(),
         List.of(
@@ -372,6 +372,46 @@ final class Overview {
                 "Failed backups",
                 Unit.COUNT,
                 "In the preceding 24 hours. The backup job's log has the cause.")
-            .with(sum(CLUSTER, Q.increase(MetricName.BACKUP_FAILURES, "1d")), SITE));
+            .with(sum(CLUSTER, Q.increase(MetricName.BACKUP_FAILURES, "1d")), SITE),
+        graph(
+                "Age of the archive's newest base",
+                Unit.SECONDS,
+                "A restore replays the log since a base. 0 while archiving is off.")
+            .with(max(CLUSTER, Q.gauge(MetricName.ARCHIVE_BASE_AGE)), SITE));
+  }
+
+  private static List<Panel> archive() {
+    return Stream.of(
+            graph(
+                    "Archive lag",
+                    Unit.SECONDS,
+                    "Age of the newest point that can be restored. 0 while archiving is off.")
+                .with(max(CLUSTER, Q.gauge(MetricName.ARCHIVE_LAG)), SITE)
+                .scaled(Scale.of(GREEN).from(Health.ARCHIVE_LAG_SECONDS, ORANGE)),
+            graph(
+                    "Archive gaps and errors",
+                    Unit.COUNT,
+                    "In the preceding hour. Times inside a gap cannot be restored. A few void cuts"
+                        + " are normal during a failover.")
+                .with(lastHour(MetricName.ARCHIVE_GAPS), SITE + " gaps")
+                .with(lastHour(MetricName.ARCHIVE_STORE_ERRORS), SITE + " store errors")
+                .with(lastHour(MetricName.ARCHIVE_VOID_CUTS), SITE + " void cuts"),
+            graph(
+                    "Log waiting for the archive",
+                    Unit.BYTES,
+                    "When it reaches wal.bytes-max, the archive gets a gap.")
+                .with(max(NODE, Q.gauge(MetricName.ARCHIVE_RETAINED)), NODE_NAME),
+            graph(
+                    "p99 write pause for the archive",
+                    Unit.SECONDS,
+                    "Writes wait briefly while all groups agree on a restorable point.")
+                .with(Q.quantile(0.99, MetricName.ARCHIVE_HOLD, WINDOW, CLUSTER), SITE))
+        .map(panel -> panel.wide(6))
+        .toList();
+  }
+
+  /** Every node counts the same events. */
+  private static String lastHour(MetricName counter) {
+    return max(CLUSTER, Q.increase(counter, "1h"));
   }
 }

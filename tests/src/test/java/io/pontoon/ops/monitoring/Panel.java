@@ -113,6 +113,10 @@ record Panel(
         + " \"(.+?)(-metrics)?\")";
   }
 
+  Panel wide(int columns) {
+    return new Panel(title, description, kind, unit, columns, scale, queries);
+  }
+
   Panel scaled(Scale colours) {
     return new Panel(title, description, kind, unit, width, colours, queries);
   }

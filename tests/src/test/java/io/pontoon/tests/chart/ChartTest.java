@@ -600,7 +600,7 @@ class ChartTest {
     assertEquals("irsa", pod.getServiceAccountName());
     assertEquals("30d", variables(pod).get("PONTOON_ARCHIVE_RETENTION"));
     assertEquals("true", variables(pod).get("PONTOON_ARCHIVE_PATH_STYLE"));
-    assertEquals("512Mi", container.getResources().getLimits().get("memory").toString());
+    assertEquals("640Mi", container.getResources().getLimits().get("memory").toString());
     assertTrue(container.getArgs().contains("--password-file=/etc/pontoon/access/password"));
 
     PodSpec verify =

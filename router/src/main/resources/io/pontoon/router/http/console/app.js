@@ -145,10 +145,23 @@ function drawHealth(level, sentence) {
   }
 }
 
+function drawArchive({ archive }) {
+  const line = byId("archive");
+  line.hidden = !archive?.archive_enabled;
+  if (line.hidden) {
+    return;
+  }
+  const { archive_state: state, archive_lag_seconds: lag, archive_gaps: gaps, archive_store_errors: errors, archive_last_error: error } = archive;
+  line.className = state === "behind" ? "down" : state === "starting" || error ? "degraded" : "ok";
+  const facts = [`lag ${compact(lag)} s`, `gaps ${whole(gaps)}`, `store errors ${whole(errors)}`, error];
+  line.replaceChildren(html("strong", {}, `Archive ${state}`), ...facts.filter(Boolean).map((fact) => ` · ${fact}`));
+}
+
 function draw(user, received) {
   const state = { nodes: [], groups: [], ring: [], moves: [], placement: { warnings: [], reasons: [], decisions: [] }, cluster: "unknown", ...received };
   byId("context").textContent = `cluster ${state.cluster} · user ${user} · updated ${clock(state.time)}`;
   drawHealth(state.level, state.health);
+  drawArchive(state);
   drawRing(state);
   drawNodes(state);
   drawGroups(state);

@@ -1,5 +1,7 @@
 package io.pontoon.ops.objectstore;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.Setting;
 import io.pontoon.common.config.StartupException;
@@ -23,6 +25,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -50,6 +53,13 @@ final class S3Clients {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int ATTEMPTS = 3;
+
+  static {
+    // The SDK's debug output has session tokens, and its failures reach the user as exceptions.
+    if (LoggerFactory.getLogger("software.amazon") instanceof Logger sdk) {
+      sdk.setLevel(Level.OFF);
+    }
+  }
 
   private final ArchiveConfig config;
   private final Map<String, String> environment;

@@ -97,7 +97,9 @@ record S3Failures(String bucket, String address) {
     Throwable root = failure;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       root = cause;
-      if (cause instanceof S3Credentials.UnobtainableException) {
+      if (cause instanceof StoreException own) {
+        return new Diagnosis(own.kind(), String.valueOf(own.getMessage()));
+      } else if (cause instanceof S3Credentials.UnobtainableException) {
         return new Diagnosis(Kind.DENIED, String.valueOf(cause.getMessage()));
       } else if (cause instanceof SSLHandshakeException) {
         return new Diagnosis(

@@ -16,7 +16,6 @@ import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
-import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
@@ -142,16 +141,7 @@ public final class S3Files implements AutoCloseable {
       for (long done = 0; done < total; done += PART_BYTES) {
         progress.copied(done, total);
         long end = Math.min(total, done + PART_BYTES);
-        GetObjectRequest request =
-            GetObjectRequest.builder()
-                .bucket(bucket)
-                .key(key)
-                .range("bytes=" + done + "-" + (end - 1))
-                .build();
-        byte[] part =
-            store
-                .call(Action.READ, name, () -> client.getObject(request, S3Store::content))
-                .orElse(new byte[0]);
+        byte[] part = store.get(name, "bytes=" + done + "-" + (end - 1));
         if (part.length != end - done) {
           throw new StoreException(
               Kind.UNAVAILABLE, store.url(name) + " changed while it was read; try again", null);

@@ -4,8 +4,8 @@ import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.objectstore.S3Failures.Action;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,16 +14,16 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -80,37 +80,41 @@ final class S3Store implements ObjectStore {
 
   @Override
   public byte[] get(String name) throws StoreException {
-    return call(
-            Action.READ,
-            name,
-            () ->
-                client.getObject(
-                    get -> get.bucket(location.bucket()).key(location.key(name)), S3Store::content))
-        .orElseThrow(() -> StoreException.tooLarge(url(name)));
+    return get(name, null);
   }
 
-  /** Reads the body of a reply; empty if it is larger than {@link #OBJECT_BYTES_MAX}. */
-  static Optional<byte[]> content(GetObjectResponse reply, AbortableInputStream body) {
-    Long stated = reply.contentLength();
+  /** {@code range}: the value of HTTP's Range header; null for the whole object. */
+  byte[] get(String name, @Nullable String range) throws StoreException {
+    return call(
+        Action.READ,
+        name,
+        () ->
+            client.getObject(
+                get -> get.bucket(location.bucket()).key(location.key(name)).range(range),
+                (reply, body) -> content(name, reply.contentLength(), body)));
+  }
+
+  private byte[] content(String name, @Nullable Long stated, AbortableInputStream body) {
     try {
-      byte[] content =
-          stated == null ? body.readNBytes(OBJECT_BYTES_MAX + 1) : readExactly(body, stated);
-      if ((stated == null ? content.length : stated) > OBJECT_BYTES_MAX) {
-        body.abort();
-        return Optional.empty();
+      if (stated == null) {
+        byte[] content = body.readNBytes(OBJECT_BYTES_MAX + 1);
+        requireSize(name, content.length, body);
+        return content;
       }
-      return Optional.of(content);
+      requireSize(name, stated, body);
+      byte[] content = new byte[stated.intValue()];
+      new DataInputStream(body).readFully(content);
+      return content;
     } catch (IOException broken) {
       throw RetryableException.create("the download broke off", broken);
     }
   }
 
-  private static byte[] readExactly(InputStream body, long length) throws IOException {
-    byte[] content = new byte[length < 0 || length > OBJECT_BYTES_MAX ? 0 : (int) length];
-    if (body.readNBytes(content, 0, content.length) < content.length) {
-      throw new IOException("the connection closed before the object's end");
+  private void requireSize(String name, long bytes, AbortableInputStream body) {
+    if (bytes < 0 || bytes > OBJECT_BYTES_MAX) {
+      body.abort();
+      throw NonRetryableException.create("too large", StoreException.tooLarge(url(name)));
     }
-    return content;
   }
 
   @Override

@@ -99,6 +99,8 @@ public final class SeaweedServer implements AutoCloseable {
       } catch (BucketAlreadyExistsException | BucketAlreadyOwnedByYouException restarted) {
         // The bucket is from an earlier start or try.
       }
+      // A new store accepts one object at once, and further ones only 15 s after its start.
+      probe.put("up", new byte[1]);
       probe.put("up", new byte[1]);
       probe.delete("up");
       return true;

@@ -38,7 +38,6 @@ final class ForeignCommands {
           "cms.",
           "ft.",
           "_ft.",
-          "json.",
           "search.",
           "tdigest.",
           "timeseries.",

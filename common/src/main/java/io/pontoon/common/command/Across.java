@@ -26,6 +26,8 @@ public enum Across {
   RENAME_IF_NEW,
   /** Each group sets its own keys, unless any group has one of them. */
   IF_ALL_NEW,
+  /** Each group sets its own keys, unless any group fails. In MULTI, as {@link #VALUES}. */
+  ALL_OR_NONE,
   /** Each group sets its own keys. With NX or XX the values are transferred to one group. */
   PAIRS_WITH_OPTIONS,
   /** It pops from the first key that exists; the reply begins with that key. */

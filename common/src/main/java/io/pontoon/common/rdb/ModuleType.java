@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 /** The types that Redis implements in modules and that Pontoon has built in. */
 @NullMarked
 public enum ModuleType {
-  ;
+  JSON("ReJSON-RL", "ReJSON", "json", 3, 4);
 
   /** The version that MODULE LIST reports: that of the modules in Redis 8.2. */
   public static final int VERSION = 80200;
@@ -22,7 +22,6 @@ public enum ModuleType {
   private final int oldestEncoding;
   private final int newestEncoding;
 
-  @SuppressWarnings("UnusedMethod") // until the first type is added
   ModuleType(
       String typeName,
       String moduleName,

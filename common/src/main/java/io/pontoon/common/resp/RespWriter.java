@@ -59,6 +59,15 @@ public final class RespWriter {
     System.arraycopy(moved, 0, buffer, to, moved.length);
   }
 
+  /** Makes a bulk string of the raw bytes that were written from {@code start} on. */
+  public void endBulk(int start) {
+    int header = length;
+    header('$', length - start);
+    bringForward(header, start);
+    reserve(2);
+    end();
+  }
+
   public byte[] toBytes() {
     return Arrays.copyOf(buffer, length);
   }

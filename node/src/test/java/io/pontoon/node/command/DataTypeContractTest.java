@@ -48,6 +48,11 @@ class DataTypeContractTest {
       case STREAM ->
           new Sample(
               "stream", (s, n) -> s.run("XADD", "k", "1-" + n, "f", "v" + n), "XRANGE k - +");
+      case JSON ->
+          new Sample(
+              "ReJSON-RL",
+              (s, n) -> s.run("JSON.MERGE", "k", "$", "{\"f" + n + "\":[" + n + "]}"),
+              "JSON.GET k");
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

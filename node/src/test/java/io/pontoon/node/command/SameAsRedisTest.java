@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.RedisServer.Client;
 import io.pontoon.node.command.RedisServer.Timed;
 import java.io.IOException;
@@ -174,7 +175,7 @@ class SameAsRedisTest {
    * Commands that this Redis does not have, or that do something else there, say so by their age.
    */
   private static boolean isOurs(CommandSpec row) {
-    return row.since().matches(NEWER);
+    return row.since().matches(NEWER) || ModuleType.ofCommandGroup(row.group()).isPresent();
   }
 
   /** name, arity, flags, first, last, step, ACL categories, tips, key specifications. */

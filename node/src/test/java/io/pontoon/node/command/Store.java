@@ -59,6 +59,11 @@ public final class Store implements AutoCloseable {
     execution.settings().extendedCommands(false);
   }
 
+  /** Commands execute as in a log entry of cluster version 7. */
+  public void atClusterVersion7() {
+    execution.settings().moduleTypes(false);
+  }
+
   /** What a sweep does that names the key. */
   void sweep(String key) {
     execution.at(now, seed);

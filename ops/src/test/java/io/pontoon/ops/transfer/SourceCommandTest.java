@@ -125,7 +125,7 @@ class SourceCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "JSON.SET k $ 1, 0, true",
+    "TS.ADD k 1 1, 0, true",
     "VADD k VALUES 1 1 e, 0, true",
     "ARSET k 0 v, 0, true",
     "SET k v, 16, true",

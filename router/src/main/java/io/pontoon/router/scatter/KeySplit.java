@@ -1,5 +1,6 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
@@ -86,7 +87,10 @@ public final class KeySplit {
     return Args.of(words);
   }
 
-  /** The arguments of one part: its keys, each with the values that follow it. */
+  /**
+   * The arguments of one part: its keys, each with the values that follow it, and the shared last
+   * ones.
+   */
   Args argsOf(int part) {
     Args some = new Args();
     some.reset(args.array());
@@ -94,6 +98,11 @@ public final class KeySplit {
     for (int key = 0; cursor.next(); key++) {
       for (int word = 0; partOfKey[key] == part && word < cursor.spec().step(); word++) {
         some.add(args.offset(cursor.index() + word), args.length(cursor.index() + word));
+      }
+    }
+    if (spec.across() == Across.SPLIT) { // as the path of JSON.MGET
+      for (int i = args.count() + spec.lastKey() + 1; spec.lastKey() < 0 && i < args.count(); i++) {
+        some.add(args.offset(i), args.length(i));
       }
     }
     return some;

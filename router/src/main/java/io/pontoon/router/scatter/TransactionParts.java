@@ -171,11 +171,11 @@ public final class TransactionParts {
       }
       replies.add(spec, of, null);
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
-        || alone && isOfNewKeys(spec)) {
+        || alone && canBeVetoed(spec)) {
       for (int i = 0; i < of.size(); i++) {
         fits &= of.get(i).commands.addOwn(spec, 0, split.argsOf(i));
       }
-      replies.add(spec, of, order);
+      replies.add(spec, of, spec.across() == Across.ALL_OR_NONE ? null : order);
     } else {
       carriesData = true;
     }
@@ -197,6 +197,11 @@ public final class TransactionParts {
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
   public static boolean isOfNewKeys(CommandSpec spec) {
     return spec.across() == Across.IF_ALL_NEW;
+  }
+
+  /** Whether each group executes its own keys, and one group's refusal must stop the others. */
+  public static boolean canBeVetoed(CommandSpec spec) {
+    return isOfNewKeys(spec) || spec.across() == Across.ALL_OR_NONE;
   }
 
   /** The name that MOVE gives its key, which is of the same slot. */

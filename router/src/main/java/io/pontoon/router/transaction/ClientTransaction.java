@@ -81,7 +81,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
             && !firstParts.carriesData()
             && !firstParts.needsAllKeys()
             && watch() == 0
-            && !TransactionParts.isOfNewKeys(spec);
+            && !TransactionParts.canBeVetoed(spec);
   }
 
   /** Adds its commands to those that the groups are to carry out. */

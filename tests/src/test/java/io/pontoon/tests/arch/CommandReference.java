@@ -2,6 +2,7 @@ package io.pontoon.tests.arch;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.ops.shell.CommandHelp;
 import java.util.Comparator;
 import java.util.List;
@@ -54,6 +55,9 @@ final class CommandReference {
   }
 
   private static String title(String group) {
+    if (ModuleType.ofCommandGroup(group).isPresent()) {
+      return group.toUpperCase(Locale.ROOT);
+    }
     return group.substring(0, 1).toUpperCase(Locale.ROOT) + group.substring(1).replace('-', ' ');
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.node.command.key;
 
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.hash.HashType;
+import io.pontoon.node.command.json.JsonType;
 import io.pontoon.node.command.list.ListType;
 import io.pontoon.node.command.set.SetType;
 import io.pontoon.node.command.stream.StreamType;
@@ -40,6 +41,7 @@ public final class DataTypes {
       case SET -> new SetType();
       case SORTED_SET -> new SortedSetType();
       case STREAM -> new StreamType();
+      case JSON -> new JsonType();
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

@@ -10,6 +10,7 @@ public enum ValueType {
   SET(3),
   SORTED_SET(4),
   STREAM(5),
+  JSON(6),
 
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),

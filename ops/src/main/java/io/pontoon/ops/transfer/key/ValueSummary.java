@@ -153,6 +153,10 @@ public final class ValueSummary implements ValueVisitor {
   @Override
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
+    if (module == ModuleType.JSON) {
+      DocumentSummary.add(fields, content);
+      return;
+    }
     while (fields.next() != ModuleInput.Field.END) {
       if (fields.next() == ModuleInput.Field.STRING) {
         content.add(content.count(), fields.readString());

@@ -190,7 +190,7 @@ public final class Planner {
   static boolean needsValues(CommandSpec spec, Args args, TransactionParts parts) {
     return parts.carriesData()
         || SortSyntax.hasPatterns(spec, args)
-        || TransactionParts.isOfNewKeys(spec) && parts.parts().size() > 1;
+        || TransactionParts.canBeVetoed(spec) && parts.parts().size() > 1;
   }
 
   Transfer transfer(CommandSpec spec, int flags, Args args, TransactionParts parts) {

@@ -1,0 +1,257 @@
+package io.pontoon.node.command.json;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.json.JsonDocument;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.JsonParser;
+import io.pontoon.node.store.json.text.JsonParser.Parsed;
+import io.pontoon.node.store.json.text.Slice;
+import io.pontoon.node.store.json.text.TextSink;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One JSON command: its arguments, its budget and its reply. Any failure is a {@link
+ * JsonException}, which replaces the reply. Nothing has changed by then, because a command stores
+ * its document last.
+ */
+@NullMarked
+final class JsonCall {
+  /** Ends a command whose error reply has been written. */
+  private static final JsonException REPLIED = new JsonException("");
+
+  /** The pages of a value, with their indexes, can take a multiple of its text. */
+  private static final int ARGUMENT_COPIES = 3;
+
+  private static final int ANNOUNCED_STEPS = 1 << 18;
+
+  final Execution x;
+  final RespWriter reply;
+  final JsonBudget budget;
+  private long steps;
+  private long announced;
+
+  private JsonCall(Execution x) {
+    this.x = x;
+    this.reply = x.reply;
+    long bytes = 0;
+    for (int i = 0; i < x.args.count(); i++) {
+      bytes += x.args.length(i);
+    }
+    x.announce(bytes);
+    this.budget = new JsonBudget(this::charge, x.limits.transientMax() + ARGUMENT_COPIES * bytes);
+  }
+
+  static void bind(Binder binder, String name, Consumer<JsonCall> command) {
+    binder.bind(
+        name,
+        x -> {
+          try {
+            JsonCall call = new JsonCall(x);
+            command.accept(call);
+            call.budget.settle();
+          } catch (JsonException failure) {
+            if (!failure.equals(REPLIED)) {
+              x.result.fail(failure.reply());
+            }
+          }
+        });
+  }
+
+  private void charge(long more) {
+    if (more > 0 && !x.mayLookAt(more)) {
+      throw REPLIED;
+    }
+    steps += more;
+    if (steps >= announced + ANNOUNCED_STEPS) {
+      announced = 2 * steps;
+      x.announceElements(announced);
+    }
+  }
+
+  static Slice argument(Execution x, int i) {
+    return new Slice(x.args.array(), x.args.offset(i), x.args.offset(i) + x.args.length(i));
+  }
+
+  Slice argument(int i) {
+    return argument(x, i);
+  }
+
+  /** Refuses more arguments than so many. */
+  void atMost(int arguments) {
+    if (x.args.count() > arguments) {
+      throw wrongArity();
+    }
+  }
+
+  JsonException wrongArity() {
+    return new JsonException(CommandErrors.wrongArity(x.spec()));
+  }
+
+  /** The path in an argument, or the default if the command has no such argument. */
+  JsonPath path(int i) {
+    return JsonPath.parse(i < x.args.count() ? argument(i) : JsonPath.DEFAULT, budget);
+  }
+
+  /** Canonical text can be longer than its argument, as for {@code 1e9}. */
+  Parsed value(int i) {
+    Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
+    budget.hold(Math.max(0, value.text().length() - x.args.length(i)));
+    x.work().add(x.args.length(i), 0);
+    return value;
+  }
+
+  long integer(int i, long otherwise) {
+    if (i >= x.args.count()) {
+      return otherwise;
+    }
+    if (!x.parser.integer(i)) {
+      throw REPLIED;
+    }
+    return x.parser.number;
+  }
+
+  /** A document may be as large as RESTORE accepts, so that every backup can be loaded again. */
+  int sizeMax() {
+    return x.limits.unpackedMax();
+  }
+
+  /** The entry of the document that an argument names, or {@code ABSENT}. */
+  long entry(int key) {
+    long entry = x.use(key);
+    if (entry != ABSENT && x.keyspace.type(entry) != ValueType.JSON) {
+      throw new JsonException(Errors.WRONG_TYPE);
+    }
+    return entry;
+  }
+
+  JsonDocument open(long entry) {
+    return JsonDocument.open(x.keyspace, entry, budget, x.seed);
+  }
+
+  /** The root of the document that an argument names; null if there is none. */
+  @Nullable JsonNode root(int key) {
+    long entry = entry(key);
+    return entry == ABSENT ? null : open(entry).root();
+  }
+
+  static JsonException noKey() {
+    return new JsonException("ERR could not perform this operation on a key that doesn't exist");
+  }
+
+  /** {@code otherwise} continues the message, as in " or not an array". */
+  static JsonException noPath(JsonPath path, String otherwise) {
+    return new JsonException("ERR Path '" + path + "' does not exist" + otherwise);
+  }
+
+  static JsonException wrongKind(String expected, JsonNode found) {
+    return new JsonException(
+        "WRONGTYPE wrong type of path value - expected "
+            + expected
+            + " but found "
+            + found.kind().word());
+  }
+
+  /** Lets a command edit the document of argument 0 and write its reply, then stores the edits. */
+  void edit(Consumer<JsonNode> command) {
+    long entry = entry(0);
+    if (entry == ABSENT) {
+      throw noKey();
+    }
+    JsonDocument document = open(entry);
+    command.accept(document.root());
+    boolean changed = document.applyEdits(sizeMax());
+    if (changed) {
+      requireRoom(0);
+      commit(0, entry, document);
+    }
+  }
+
+  /**
+   * Edits each match of a suitable kind. A JSONPath gets an array with nil for the other matches. A
+   * legacy path gets the last reply, or an error that ends with {@code otherwise}.
+   */
+  void editEach(
+      JsonPath path, Predicate<JsonNode> suits, String otherwise, Consumer<JsonNode> each) {
+    edit(
+        root -> {
+          if (!path.isLegacy()) {
+            replyForEach(path, root, suits, each);
+            return;
+          }
+          int start = reply.length();
+          path.forEach(
+              root,
+              match -> {
+                if (suits.test(match)) {
+                  reply.truncate(start);
+                  each.accept(match);
+                }
+              });
+          if (reply.length() == start) {
+            throw noPath(path, otherwise);
+          }
+        });
+  }
+
+  /** Replies with an array that has the reply for each suitable match, and nil for the others. */
+  void replyForEach(
+      JsonPath path, JsonNode root, Predicate<JsonNode> suits, Consumer<JsonNode> each) {
+    int start = reply.length();
+    int count =
+        path.forEach(
+            root,
+            match -> {
+              requireRoom(0);
+              if (suits.test(match)) {
+                each.accept(match);
+              } else {
+                reply.nil();
+              }
+            });
+    int header = reply.length();
+    reply.array(count);
+    reply.bringForward(header, start);
+  }
+
+  /** Nothing may fail after this. */
+  void commit(int key, long entry, JsonDocument document) {
+    budget.settle();
+    document.commit(x.keyspace, argument(key), entry);
+    x.changes.changed(key);
+  }
+
+  void requireRoom(int bytes) {
+    if (!x.result.fits(bytes)) {
+      throw REPLIED;
+    }
+  }
+
+  void bulk(Slice content) {
+    requireRoom(content.length());
+    reply.bulk(content.bytes(), content.from(), content.length());
+  }
+
+  /** Writes a string whose length is not known in advance. */
+  void bulk(Consumer<TextSink> content) {
+    int start = reply.length();
+    content.accept(
+        (bytes, from, to) -> {
+          requireRoom(to - from);
+          reply.raw(bytes, from, to - from);
+        });
+    reply.endBulk(start);
+  }
+}

@@ -1,0 +1,155 @@
+package io.pontoon.node.command.json;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.store.json.JsonKind;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.text.JsonStrings;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The commands that describe values. Redis treats missing keys and values differently in each of
+ * them, and clients rely on that.
+ */
+@NullMarked
+final class JsonReads {
+  private JsonReads() {}
+
+  static void bind(Binder binder) {
+    JsonCall.bind(binder, "json.get", JsonGet::get);
+    JsonCall.bind(binder, "json.mget", JsonGet::multiGet);
+    JsonCall.bind(binder, "json.type", JsonReads::type);
+    JsonCall.bind(binder, "json.strlen", call -> length(call, JsonKind.STRING));
+    JsonCall.bind(binder, "json.arrlen", call -> length(call, JsonKind.ARRAY));
+    JsonCall.bind(binder, "json.objlen", call -> length(call, JsonKind.OBJECT));
+    JsonCall.bind(binder, "json.objkeys", JsonReads::keys);
+    JsonCall.bind(binder, "json.resp", JsonReads::resp);
+    JsonCall.bind(binder, "json.debug|memory", JsonReads::memory);
+  }
+
+  private static void type(JsonCall call) {
+    call.atMost(2);
+    JsonPath path = call.path(1);
+    JsonNode root = call.root(0);
+    if (call.reply.resp3()) {
+      call.reply.array(1);
+    }
+    if (root != null && !path.isLegacy()) {
+      call.replyForEach(path, root, match -> true, match -> call.reply.bulk(match.kind().word()));
+    } else if (root != null && path.first(root) instanceof JsonNode match) {
+      call.reply.bulk(match.kind().word());
+    } else {
+      call.reply.nil();
+    }
+  }
+
+  private static void length(JsonCall call, JsonKind kind) {
+    describe(call, kind, match -> call.reply.integer(match.size()));
+  }
+
+  private static void keys(JsonCall call) {
+    describe(
+        call,
+        JsonKind.OBJECT,
+        object -> {
+          call.reply.array(object.size());
+          object.forEachChild(
+              member -> {
+                call.bulk(JsonStrings.unquote(member.name()));
+                return true;
+              });
+        });
+  }
+
+  private static void describe(JsonCall call, JsonKind kind, Consumer<JsonNode> each) {
+    call.atMost(2);
+    JsonPath path = call.path(1);
+    JsonNode root = call.root(0);
+    if (!path.isLegacy()) {
+      if (root == null) {
+        throw JsonCall.noKey();
+      }
+      call.replyForEach(path, root, match -> match.kind() == kind, each);
+      return;
+    }
+    JsonNode match = root == null ? null : path.first(root);
+    if (root == null || (match == null && kind == JsonKind.OBJECT)) {
+      call.reply.nil();
+    } else if (match == null) {
+      throw JsonCall.noPath(path, "");
+    } else if (match.kind() != kind) {
+      throw JsonCall.wrongKind(kind.word(), match);
+    } else {
+      each.accept(match);
+    }
+  }
+
+  /** Replies for all matches of a JSONPath, or for the first of a legacy path. */
+  static void replyFor(JsonCall call, JsonPath path, JsonNode root, Consumer<JsonNode> each) {
+    if (!path.isLegacy()) {
+      call.replyForEach(path, root, match -> true, each);
+    } else if (path.first(root) instanceof JsonNode match) {
+      each.accept(match);
+    } else {
+      throw JsonCall.noPath(path, "");
+    }
+  }
+
+  private static void resp(JsonCall call) {
+    call.atMost(2);
+    JsonPath path = call.path(1);
+    if (call.root(0) instanceof JsonNode root) {
+      replyFor(call, path, root, match -> writeResp(call, match));
+    } else {
+      call.reply.nil();
+    }
+  }
+
+  private static void writeResp(JsonCall call, JsonNode value) {
+    call.requireRoom(0);
+    switch (value.kind()) {
+      case NULL -> call.reply.nil();
+      case BOOLEAN -> call.reply.simple(value.text().toString());
+      case INTEGER, NUMBER -> ScalarCommands.writeNumber(call, value.text());
+      case STRING -> call.bulk(value.string());
+      case ARRAY, OBJECT -> {
+        boolean isObject = value.kind() == JsonKind.OBJECT;
+        call.reply.array(1 + (isObject ? 2 : 1) * value.size());
+        call.reply.simple(isObject ? "{" : "[");
+        value.forEachChild(
+            child -> {
+              if (isObject) {
+                call.bulk(JsonStrings.unquote(child.name()));
+              }
+              writeResp(call, child);
+              return true;
+            });
+      }
+    }
+  }
+
+  /** A whole document counts as in MEMORY USAGE, and a part of it as the length of its text. */
+  private static void memory(JsonCall call) {
+    call.atMost(3);
+    JsonPath path = call.path(2);
+    long entry = call.entry(1);
+    if (entry != ABSENT) {
+      replyFor(
+          call,
+          path,
+          call.open(entry).root(),
+          match ->
+              call.reply.integer(
+                  match.depth() == 0
+                      ? call.x.keyspace.memory().usedBytes(entry, 0)
+                      : match.textLength()));
+    } else if (path.isLegacy()) {
+      call.reply.integer(0);
+    } else {
+      call.reply.array(0);
+    }
+  }
+}

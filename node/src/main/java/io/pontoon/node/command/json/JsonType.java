@@ -1,0 +1,80 @@
+package io.pontoon.node.command.json;
+
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.json.JsonDocument;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.text.CborDecoder;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.JsonParser;
+import io.pontoon.node.store.json.text.Slice;
+import org.jspecify.annotations.NullMarked;
+
+/** JSON documents. A dumped one is a string: JSON text in encoding 3, and CBOR in encoding 4. */
+@NullMarked
+public final class JsonType implements ModuleDataType {
+  /** The encoding that every Redis with JSON reads. */
+  private static final int TEXT_ENCODING = 3;
+
+  @Override
+  public ModuleType module() {
+    return ModuleType.JSON;
+  }
+
+  @Override
+  public void bind(Binder binder) {
+    JsonReads.bind(binder);
+    JsonWrites.bind(binder);
+    ScalarCommands.bind(binder);
+    ArrayCommands.bind(binder);
+  }
+
+  @Override
+  public boolean dump(long entry, DumpOutput to) {
+    JsonNode root = JsonDocument.open(to.keyspace(), entry, JsonBudget.unlimited(), 0).root();
+    int length = Math.toIntExact(root.textLength());
+    ModuleOutput value = new ModuleOutput(to.writer(), ModuleType.JSON, TEXT_ENCODING);
+    if (!to.fits(length)) {
+      return false;
+    }
+    value.beginString(length);
+    root.write(
+        (text, from, end) -> {
+          to.drain().run();
+          value.append(text, from, end - from);
+        });
+    value.end();
+    return true;
+  }
+
+  @Override
+  public Runnable restore(Execution x, ModuleInput in) {
+    Slice text = read(in, x.limits.unpackedMax(), x.seed);
+    JsonDocument document = JsonDocument.create(text, JsonBudget.unlimited(), x.seed);
+    return () -> document.commit(x.keyspace, JsonCall.argument(x, 0), Keyspace.ABSENT);
+  }
+
+  /**
+   * The canonical text of a dumped document.
+   *
+   * @throws RdbException if it is damaged or longer than {@code lengthMax}
+   */
+  public static Slice read(ModuleInput in, int lengthMax, long seed) {
+    byte[] dumped = in.readString();
+    try {
+      Slice text =
+          in.encoding() == TEXT_ENCODING ? Slice.of(dumped) : CborDecoder.toText(dumped, lengthMax);
+      return JsonParser.parse(text, lengthMax, seed, JsonBudget.unlimited()).text();
+    } catch (JsonException invalid) {
+      throw new RdbException("a JSON document cannot be read: " + invalid.reply());
+    }
+  }
+}

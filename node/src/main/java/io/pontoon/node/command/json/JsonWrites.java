@@ -1,0 +1,218 @@
+package io.pontoon.node.command.json;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Errors;
+import io.pontoon.node.store.json.JsonDocument;
+import io.pontoon.node.store.json.JsonKind;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.JsonNumbers;
+import io.pontoon.node.store.json.text.JsonParser.Parsed;
+import io.pontoon.node.store.json.text.Slice;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The commands that create, replace and remove values of any kind. */
+@NullMarked
+final class JsonWrites {
+  private static final Parsed ZERO = new Parsed(Slice.of("0"), 0);
+  private static final Parsed EMPTY_ARRAY = new Parsed(Slice.of("[]"), 1);
+  private static final Parsed EMPTY_OBJECT = new Parsed(Slice.of("{}"), 1);
+
+  /** What JSON.MSET keeps for a key, beside the text of its root. */
+  private static final int DOCUMENT_HEAP_BYTES = 384;
+
+  private enum Condition {
+    NONE,
+    IF_ABSENT,
+    IF_PRESENT
+  }
+
+  /** A document of JSON.MSET, and the argument that names its key. */
+  private record Pending(int key, JsonDocument document) {}
+
+  private JsonWrites() {}
+
+  static void bind(Binder binder) {
+    JsonCall.bind(binder, "json.set", JsonWrites::set);
+    JsonCall.bind(binder, "json.mset", JsonWrites::multiSet);
+    JsonCall.bind(binder, "json.merge", JsonWrites::merge);
+    JsonCall.bind(binder, "json.del", JsonWrites::delete);
+    JsonCall.bind(binder, "json.forget", JsonWrites::delete);
+    JsonCall.bind(binder, "json.clear", JsonWrites::clear);
+  }
+
+  private static void set(JsonCall call) {
+    Condition condition = condition(call.x.args);
+    JsonPath path = call.path(1);
+    Parsed value = call.value(2);
+    long entry = call.entry(0);
+    boolean isRefused =
+        entry == ABSENT
+            ? condition == Condition.IF_PRESENT
+            : condition == Condition.IF_ABSENT && path.isRoot();
+    if (isRefused) {
+      call.reply.nil();
+    } else if (entry == ABSENT || path.isRoot()) {
+      call.commit(0, entry, create(call, path, value));
+      call.reply.ok();
+    } else {
+      JsonDocument document = call.open(entry);
+      assign(path, document.root(), value, condition);
+      commitOrNil(call, entry, document);
+    }
+  }
+
+  private static Condition condition(Args args) {
+    for (int i = 3; i < args.count(); i++) {
+      if (args.is(i, "FORMAT") || args.is(i, "FPHA")) {
+        throw new JsonException(
+            "ERR " + args.text(i) + " is not supported; send JSON text without it");
+      }
+    }
+    if (args.count() == 3) {
+      return Condition.NONE;
+    } else if (args.count() > 4 || !(args.is(3, "NX") || args.is(3, "XX"))) {
+      throw new JsonException(Errors.SYNTAX);
+    }
+    return args.is(3, "NX") ? Condition.IF_ABSENT : Condition.IF_PRESENT;
+  }
+
+  private static JsonDocument create(JsonCall call, JsonPath path, Parsed value) {
+    if (!path.isRoot()) {
+      throw new JsonException("ERR new objects must be created at the root");
+    }
+    return JsonDocument.create(value.text(), call.budget, call.x.seed);
+  }
+
+  private static void commitOrNil(JsonCall call, long entry, JsonDocument document) {
+    if (document.applyEdits(call.sizeMax())) {
+      call.commit(0, entry, document);
+      call.reply.ok();
+    } else {
+      call.reply.nil();
+    }
+  }
+
+  private static void assign(JsonPath path, JsonNode root, Parsed value, Condition condition) {
+    boolean exists =
+        condition == Condition.IF_ABSENT
+            ? path.first(root) != null
+            : path.forEach(root, match -> match.edit().replace(value)) > 0;
+    if (!exists && condition != Condition.IF_PRESENT) {
+      add(path, root, () -> value);
+    }
+  }
+
+  /** Adds the member that a path without a match names, if the object for it exists. */
+  private static void add(JsonPath path, JsonNode root, Supplier<Parsed> value) {
+    if (!path.isSingular()) {
+      throw new JsonException(
+          "ERR wrong static path: only a path of names and indexes can add a value");
+    }
+    Slice name = path.lastName();
+    if (name == null) {
+      throw new JsonException("ERR array index out of range");
+    }
+    if (path.parent().first(root) instanceof JsonNode parent && parent.kind() == JsonKind.OBJECT) {
+      parent.edit().addMember(name, value.get());
+    }
+  }
+
+  /** Each triple sees the earlier ones. If any cannot be set, none is. */
+  private static void multiSet(JsonCall call) {
+    if (call.x.args.count() % 3 != 0) {
+      throw call.wrongArity();
+    }
+    Map<ByteBuffer, Pending> documents = new LinkedHashMap<>();
+    for (int key = 0; key < call.x.args.count(); key += 3) {
+      Pending earlier = documents.get(call.argument(key).asKey());
+      JsonDocument document = setOne(call, key, earlier == null ? null : earlier.document);
+      call.budget.hold(earlier == null ? DOCUMENT_HEAP_BYTES + document.root().text().length() : 0);
+      documents.put(call.argument(key).asKey(), new Pending(key, document));
+    }
+    documents.values().forEach(each -> call.commit(each.key, call.x.find(each.key), each.document));
+    call.reply.ok();
+  }
+
+  private static JsonDocument setOne(JsonCall call, int key, @Nullable JsonDocument earlier) {
+    JsonPath path = call.path(key + 1);
+    Parsed value = call.value(key + 2);
+    long entry = call.entry(key);
+    if (path.isRoot() || (earlier == null && entry == ABSENT)) {
+      return create(call, path, value);
+    }
+    JsonDocument document = earlier == null ? call.open(entry) : earlier;
+    assign(path, document.root(), value, Condition.NONE);
+    if (!document.applyEdits(call.sizeMax())) {
+      throw JsonCall.noPath(path, "");
+    }
+    return document;
+  }
+
+  private static void merge(JsonCall call) {
+    if (call.x.args.count() > 3) {
+      throw new JsonException(Errors.SYNTAX);
+    }
+    JsonPath path = call.path(1);
+    MergePatch patch = new MergePatch(call.value(2), call.budget);
+    long entry = call.entry(0);
+    if (entry == ABSENT) {
+      call.commit(0, entry, create(call, path, patch.alone()));
+      call.reply.ok();
+      return;
+    }
+    JsonDocument document = call.open(entry);
+    if (path.forEach(document.root(), patch::applyTo) == 0) {
+      add(path, document.root(), patch::alone);
+    }
+    commitOrNil(call, entry, document);
+  }
+
+  private static void delete(JsonCall call) {
+    call.atMost(2);
+    JsonPath path = call.path(1);
+    long entry = call.entry(0);
+    if (entry == ABSENT) {
+      call.reply.integer(0);
+    } else if (path.isRoot()) {
+      call.budget.settle();
+      call.x.changes.remove(0, entry);
+      call.reply.integer(1);
+    } else {
+      call.edit(
+          root -> {
+            path.forEach(root, match -> match.edit().remove());
+            call.reply.integer(root.countOverwritten());
+          });
+    }
+  }
+
+  /** As in Redis, a value that is empty or zero already is not counted. */
+  private static void clear(JsonCall call) {
+    call.atMost(2);
+    JsonPath path = call.path(1);
+    call.edit(
+        root -> {
+          path.forEach(root, JsonWrites::clear);
+          call.reply.integer(root.countOverwritten());
+        });
+  }
+
+  private static void clear(JsonNode value) {
+    JsonKind kind = value.kind();
+    if (kind.isContainer() && value.size() > 0) {
+      value.edit().replace(kind == JsonKind.ARRAY ? EMPTY_ARRAY : EMPTY_OBJECT);
+    } else if (kind.isNumeric() && JsonNumbers.toDouble(value.text()) != 0) {
+      value.edit().replace(ZERO);
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.pontoon.node.store.json;
+
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.json.text.JsonBudget;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages of one document during one command. Written pages stay on the heap until {@link
+ * #flush}, so that a command that fails has changed nothing.
+ *
+ * <p>Page 0 lists free page numbers, which keeps the numbers of a document that is used as a queue
+ * small. It begins with the number of a page that holds an earlier, full list.
+ */
+@NullMarked
+final class DocumentPages {
+  /** In place of a page number. */
+  static final int NONE = 0;
+
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final int FREE_LIST = 0;
+  private static final int FREE_LIST_BYTES = 512;
+  private static final int PAGE_HEAP_BYTES = 64;
+  private static final int READ_BYTES_OF_STEP = 256;
+  private static final byte[] FREED = {};
+
+  final JsonBudget budget;
+
+  /** From the log entry, for the hashes of new objects. */
+  final long seed;
+
+  private final @Nullable Keyspace keyspace;
+  private final int slot;
+  private final long id;
+  private final TreeMap<Integer, byte[]> written = new TreeMap<>();
+  private int bound;
+  private long leafBytes;
+
+  /** For a document that has no pages in a keyspace. */
+  DocumentPages(JsonBudget budget, long seed) {
+    this(budget, seed, null, 0, 0, 0, 0);
+  }
+
+  DocumentPages(
+      JsonBudget budget,
+      long seed,
+      @Nullable Keyspace keyspace,
+      int slot,
+      long id,
+      int bound,
+      long leafBytes) {
+    this.budget = budget;
+    this.seed = seed;
+    this.keyspace = keyspace;
+    this.slot = slot;
+    this.id = id;
+    this.bound = bound;
+    this.leafBytes = leafBytes;
+  }
+
+  static int getInt(byte[] page, int at) {
+    return (int) INTS.get(page, at);
+  }
+
+  static void putInt(byte[] page, int at, int value) {
+    INTS.set(page, at, value);
+  }
+
+  boolean isStored() {
+    return keyspace != null;
+  }
+
+  long id() {
+    return id;
+  }
+
+  int bound() {
+    return bound;
+  }
+
+  /** The bytes of all pages that hold text; 0 when the document needs no pages. */
+  long leafBytes() {
+    return leafBytes;
+  }
+
+  void addLeafBytes(int bytes) {
+    leafBytes += bytes;
+  }
+
+  /** The caller must not change the array unless it writes the page afterwards. */
+  byte[] read(int page) {
+    byte[] bytes = written.get(page);
+    if (bytes == null) {
+      Keyspace from = Objects.requireNonNull(keyspace);
+      long entry = from.writer().pages().find(slot, id, page);
+      bytes = new byte[from.valueLength(entry)];
+      from.readValue(entry, 0, bytes, 0, bytes.length);
+    }
+    budget.step(1 + bytes.length / READ_BYTES_OF_STEP);
+    return bytes;
+  }
+
+  void write(int page, byte[] bytes) {
+    byte[] before = written.put(page, bytes);
+    budget.hold(bytes.length + (before == null ? PAGE_HEAP_BYTES : -before.length));
+  }
+
+  /** Writes a new page and returns its number. */
+  int add(byte[] bytes) {
+    int page = allocate();
+    write(page, bytes);
+    return page;
+  }
+
+  /** Returns an unused number, whose page the caller must write. */
+  int allocate() {
+    if (bound == 0) {
+      write(bound++, new byte[Integer.BYTES]);
+    }
+    byte[] free = read(FREE_LIST);
+    int last = free.length - Integer.BYTES;
+    int page = getInt(free, last);
+    if (page == NONE) {
+      return bound++;
+    }
+    write(FREE_LIST, last > 0 ? Arrays.copyOf(free, last) : read(page));
+    return page;
+  }
+
+  void free(int page) {
+    byte[] free = read(FREE_LIST);
+    boolean isFull = free.length == FREE_LIST_BYTES;
+    byte[] longer = Arrays.copyOf(free, (isFull ? 0 : free.length) + Integer.BYTES);
+    putInt(longer, longer.length - Integer.BYTES, page);
+    write(page, isFull ? free : FREED);
+    write(FREE_LIST, longer);
+  }
+
+  /** Stores the written pages. */
+  void flush(Keyspace to, int toSlot, long toId) {
+    Pages pages = to.writer().pages();
+    for (Map.Entry<Integer, byte[]> each : written.entrySet()) {
+      byte[] bytes = each.getValue();
+      if (bytes.length > 0) {
+        pages.put(toSlot, toId, each.getKey(), bytes, bytes.length);
+      } else {
+        long entry = pages.find(toSlot, toId, each.getKey());
+        if (entry != Keyspace.ABSENT) {
+          to.removeEntry(entry);
+        }
+      }
+    }
+  }
+}

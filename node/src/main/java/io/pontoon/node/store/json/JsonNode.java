@@ -1,0 +1,330 @@
+package io.pontoon.node.store.json;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonNumbers;
+import io.pontoon.node.store.json.text.JsonStrings;
+import io.pontoon.node.store.json.text.JsonText;
+import io.pontoon.node.store.json.text.Slice;
+import io.pontoon.node.store.json.text.TextSink;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value and its place in a document. Nodes are made while a document is traversed, and read only
+ * the pages on their way. They are valid until the document's edits are applied. All work is
+ * charged to the document's budget.
+ */
+@NullMarked
+public final class JsonNode {
+  private final DocumentPages pages;
+  private final byte[] bytes;
+  final @Nullable JsonNode parent;
+
+  /** Orders it among its siblings: an element's index, or a member's leaf above its position. */
+  final long place;
+
+  /** Where its item begins in the text of its page: at the name for a member. */
+  final int itemFrom;
+
+  final int from;
+  final int to;
+  private final int depth;
+  @Nullable Edit edit;
+
+  /** A root. */
+  JsonNode(DocumentPages pages, Slice text) {
+    this.pages = pages;
+    this.bytes = text.bytes();
+    this.parent = null;
+    this.place = 0;
+    this.itemFrom = text.from();
+    this.from = text.from();
+    this.to = text.to();
+    this.depth = 0;
+  }
+
+  private JsonNode(JsonNode parent, byte[] bytes, long place, int itemFrom, int from) {
+    this.pages = parent.pages;
+    this.bytes = bytes;
+    this.parent = parent;
+    this.place = place;
+    this.itemFrom = itemFrom;
+    this.from = from;
+    this.to = JsonText.valueEnd(bytes, from);
+    this.depth = parent.depth + 1;
+    pages.budget.scanned(to - itemFrom);
+  }
+
+  /** A value outside any document, from canonical text. */
+  public static JsonNode of(Slice text, JsonBudget budget) {
+    return new JsonNode(new DocumentPages(budget, 0), text);
+  }
+
+  public JsonKind kind() {
+    return switch (bytes[from]) {
+      case '{', JsonText.OBJECT_REFERENCE -> JsonKind.OBJECT;
+      case '[', JsonText.ARRAY_REFERENCE -> JsonKind.ARRAY;
+      case '"', JsonText.STRING_REFERENCE -> JsonKind.STRING;
+      case 't', 'f' -> JsonKind.BOOLEAN;
+      case 'n' -> JsonKind.NULL;
+      default -> JsonNumbers.isInteger(text()) ? JsonKind.INTEGER : JsonKind.NUMBER;
+    };
+  }
+
+  /** The number of arrays and objects around it. */
+  public int depth() {
+    return depth;
+  }
+
+  /** The text of a number, boolean or null. That of other values may hold references. */
+  public Slice text() {
+    return new Slice(bytes, from, to);
+  }
+
+  /** The quoted name of a member. */
+  public Slice name() {
+    return new Slice(bytes, itemFrom, from - 1);
+  }
+
+  /** The index of an element. */
+  public int index() {
+    return (int) place;
+  }
+
+  private int page() {
+    return JsonText.page(bytes, from);
+  }
+
+  /** The number of elements, of members, or of bytes in a string. */
+  public int size() {
+    pages.budget.scanned(to - from);
+    return switch (bytes[from]) {
+      case JsonText.OBJECT_REFERENCE -> new LargeObject(pages, page()).size();
+      case JsonText.ARRAY_REFERENCE -> new LeafTree(pages, Leaves.ELEMENTS).size(page());
+      case JsonText.STRING_REFERENCE -> new LeafTree(pages, Leaves.CHARACTERS).size(page());
+      case '"' -> JsonStrings.contentLength(text().inner());
+      default -> {
+        Leaves items = bytes[from] == '{' ? Leaves.MEMBERS : Leaves.ELEMENTS;
+        int count = 0;
+        for (int at = from + 1; at < to - 1; at = items.next(bytes, at)) {
+          count++;
+        }
+        pages.budget.step(count / 4);
+        yield count;
+      }
+    };
+  }
+
+  /** The content of a string, in UTF-8. */
+  public Slice string() {
+    ByteWriter content = new ByteWriter(size());
+    if (bytes[from] == '"') {
+      JsonStrings.unescape(text().inner(), content);
+    } else {
+      writeString(
+          page(), (leaf, at, end) -> JsonStrings.unescape(new Slice(leaf, at, end), content));
+    }
+    pages.budget.scanned(content.length());
+    return Slice.of(content);
+  }
+
+  /** The member with a quoted name; null if there is none, or this is no object. */
+  public @Nullable JsonNode member(Slice name) {
+    if (bytes[from] == '{') {
+      return findMember(DocumentPages.NONE, text().inner(), name);
+    }
+    JsonNode[] found = new JsonNode[1];
+    if (bytes[from] == JsonText.OBJECT_REFERENCE) {
+      pages.budget.scanned(name.length());
+      LargeObject object = new LargeObject(pages, page());
+      object.find(
+          name,
+          leaf -> {
+            found[0] = findMember(leaf, object.members(leaf), name);
+            return found[0] != null;
+          });
+    }
+    return found[0];
+  }
+
+  private @Nullable JsonNode findMember(int leaf, Slice members, Slice name) {
+    byte[] text = members.bytes();
+    int at = members.from();
+    while (at < members.to()) {
+      int end = JsonStrings.end(text, at);
+      if (end - at == name.length()
+          && Arrays.equals(text, at, end, name.bytes(), name.from(), name.to())) {
+        break;
+      }
+      at = JsonText.valueEnd(text, end + 1) + 1;
+    }
+    pages.budget.scanned(at - members.from());
+    return at < members.to() ? memberAt(leaf, text, at) : null;
+  }
+
+  private JsonNode memberAt(int leaf, byte[] text, int at) {
+    return new JsonNode(this, text, ((long) leaf << 32) | at, at, JsonStrings.end(text, at) + 1);
+  }
+
+  /**
+   * Visits the members or elements in order, until the visitor returns false; so does this then.
+   */
+  public boolean forEachChild(Predicate<JsonNode> visitor) {
+    return switch (bytes[from]) {
+      case '{' -> visitMembers(DocumentPages.NONE, text().inner(), visitor);
+      case JsonText.OBJECT_REFERENCE ->
+          new LargeObject(pages, page())
+              .visit((leaf, members) -> visitMembers(leaf, members, visitor));
+      default -> forEachElement(0, Integer.MAX_VALUE, visitor);
+    };
+  }
+
+  private boolean visitMembers(int leaf, Slice members, Predicate<JsonNode> visitor) {
+    for (int at = members.from(); at < members.to(); ) {
+      JsonNode member = memberAt(leaf, members.bytes(), at);
+      if (!visitor.test(member)) {
+        return false;
+      }
+      at = member.to + 1;
+    }
+    return true;
+  }
+
+  /** As {@link #forEachChild}, for the elements from {@code first} to before {@code end}. */
+  public boolean forEachElement(int first, int end, Predicate<JsonNode> visitor) {
+    return switch (bytes[from]) {
+      case '[' -> visitElements(text().inner(), 0, first, end, visitor);
+      case JsonText.ARRAY_REFERENCE ->
+          new LeafTree(pages, Leaves.ELEMENTS)
+              .visit(
+                  page(),
+                  first,
+                  end,
+                  (leaf, index) -> visitElements(Slice.of(leaf), index, first, end, visitor));
+      default -> true;
+    };
+  }
+
+  private boolean visitElements(
+      Slice elements, int start, int first, int end, Predicate<JsonNode> visitor) {
+    int at = elements.from();
+    int index = start;
+    for (; index < first && at < elements.to(); index++) {
+      at = Leaves.ELEMENTS.next(elements.bytes(), at);
+    }
+    pages.budget.scanned(at - elements.from());
+    for (; index < end && at < elements.to(); index++) {
+      JsonNode element = new JsonNode(this, elements.bytes(), index, at, at);
+      if (!visitor.test(element)) {
+        return false;
+      }
+      at = element.to + 1;
+    }
+    return true;
+  }
+
+  /** Whether two values are equal, whatever the order of members. 1 and 1.0 are different. */
+  public boolean isEqualTo(JsonNode other) {
+    JsonKind kind = kind();
+    if (kind != other.kind()) {
+      return false;
+    }
+    return switch (kind) {
+      case NULL, BOOLEAN, INTEGER -> text().isSameAs(other.text());
+      case NUMBER -> JsonNumbers.compare(text(), other.text()) == 0;
+      case STRING ->
+          bytes[from] == '"' && other.bytes[other.from] == '"'
+              ? text().isSameAs(other.text())
+              : size() == other.size() && string().isSameAs(other.string());
+      case ARRAY -> size() == other.size() && hasElementsOf(other);
+      case OBJECT ->
+          size() == other.size()
+              && other.forEachChild(
+                  its -> member(its.name()) instanceof JsonNode own && own.isEqualTo(its));
+    };
+  }
+
+  private boolean hasElementsOf(JsonNode other) {
+    return other.forEachChild(
+        its -> forEachElement(its.index(), its.index() + 1, own -> own.isEqualTo(its)));
+  }
+
+  /** The length of the value's text. */
+  public long textLength() {
+    long[] length = {0};
+    write((text, at, end) -> length[0] += end - at);
+    return length[0];
+  }
+
+  /** Writes the value as canonical text. */
+  public void write(TextSink out) {
+    write(text(), out);
+  }
+
+  private void write(Slice stored, TextSink out) {
+    byte[] text = stored.bytes();
+    for (int at = stored.from(); at < stored.to(); ) {
+      int reference = JsonStrings.nextControl(text, at, stored.to());
+      out.write(text, at, reference);
+      if (reference < stored.to()) {
+        writeLarge(text[reference], JsonText.page(text, reference), out);
+      }
+      at = reference + JsonText.REFERENCE_LENGTH;
+    }
+  }
+
+  private void writeLarge(byte kind, int page, TextSink out) {
+    if (kind == JsonText.STRING_REFERENCE) {
+      out.write('"');
+      writeString(page, out);
+      out.write('"');
+    } else if (kind == JsonText.ARRAY_REFERENCE) {
+      new LeafTree(pages, Leaves.ELEMENTS)
+          .visit(
+              page,
+              0,
+              Integer.MAX_VALUE,
+              (leaf, first) -> writeItems(first == 0 ? '[' : ',', Slice.of(leaf), out));
+      out.write(']');
+    } else {
+      int[] leaves = {0};
+      new LargeObject(pages, page)
+          .visit((leaf, members) -> writeItems(leaves[0]++ == 0 ? '{' : ',', members, out));
+      out.write('}');
+    }
+  }
+
+  private boolean writeItems(char before, Slice items, TextSink out) {
+    out.write(before);
+    write(new Slice(items.bytes(), items.from(), items.to() - 1), out);
+    return true;
+  }
+
+  private void writeString(int page, TextSink out) {
+    new LeafTree(pages, Leaves.CHARACTERS)
+        .visit(
+            page,
+            0,
+            Integer.MAX_VALUE,
+            (leaf, first) -> {
+              out.write(leaf, 0, leaf.length);
+              return true;
+            });
+  }
+
+  /** The pending change of this value, for {@link JsonDocument#applyEdits}. */
+  public Edit edit() {
+    if (edit == null) {
+      edit = parent == null ? new Edit(this, pages.budget) : parent.edit().child(this);
+    }
+    return edit;
+  }
+
+  /** The number of values that edits replace or remove here, without those within them. */
+  public int countOverwritten() {
+    return edit == null ? 0 : edit.countOverwritten();
+  }
+}

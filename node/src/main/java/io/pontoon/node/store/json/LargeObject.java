@@ -1,0 +1,228 @@
+package io.pontoon.node.store.json;
+
+import static io.pontoon.node.store.json.DocumentPages.NONE;
+import static io.pontoon.node.store.json.DocumentPages.getInt;
+import static io.pontoon.node.store.json.DocumentPages.putInt;
+
+import io.pontoon.node.store.json.Leaves.Run;
+import io.pontoon.node.store.json.text.JsonStrings;
+import io.pontoon.node.store.json.text.MemberNames;
+import io.pontoon.node.store.json.text.Slice;
+import io.pontoon.node.store.memory.KeyHash;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A large object: its members in insertion order, in a doubly linked list of leaves, and a {@link
+ * NameIndex}. A leaf begins with the numbers of its neighbours. Changes end with {@link #finish}.
+ */
+@NullMarked
+final class LargeObject {
+  // Offsets in a leaf.
+  private static final int PREVIOUS = 0;
+  private static final int NEXT = 4;
+  private static final int MEMBERS = 8;
+
+  // Offsets in the head page.
+  private static final int SIZE = 0;
+  private static final int FIRST = 4;
+  private static final int LAST = 8;
+  private static final int INDEX = 12;
+  private static final int SEED = 16;
+  private static final int HEAD_BYTES = 20;
+
+  private static final long[] NO_ENTRIES = {};
+
+  /** Returns false to end the visit. */
+  interface Visitor {
+    boolean visit(int leaf, Slice members);
+  }
+
+  private final DocumentPages pages;
+  private final NameIndex index;
+  private final int page;
+  private final byte[] stored;
+  private final byte[] head;
+
+  /** Entries for the index, which adds many at once much faster than one by one. */
+  private long[] unindexed = NO_ENTRIES;
+
+  private int unindexedCount;
+
+  LargeObject(DocumentPages pages, int page) {
+    this(pages, page, pages.read(page));
+  }
+
+  private LargeObject(DocumentPages pages, int page, byte[] stored) {
+    this.pages = pages;
+    this.index = new NameIndex(pages);
+    this.page = page;
+    this.stored = stored;
+    this.head = stored.clone();
+  }
+
+  /** The random seed keeps clients from choosing names whose hashes collide. */
+  static LargeObject create(DocumentPages pages) {
+    byte[] head = new byte[HEAD_BYTES];
+    putInt(head, SEED, (int) KeyHash.mix(pages.seed));
+    return new LargeObject(pages, pages.allocate(), head);
+  }
+
+  int size() {
+    return getInt(head, SIZE);
+  }
+
+  int lastLeaf() {
+    return getInt(head, LAST);
+  }
+
+  Slice members(int leaf) {
+    return members(pages.read(leaf));
+  }
+
+  private static Slice members(byte[] leaf) {
+    return new Slice(leaf, MEMBERS, leaf.length);
+  }
+
+  boolean visit(Visitor visitor) {
+    for (int leaf = getInt(head, FIRST); leaf != NONE; ) {
+      byte[] bytes = pages.read(leaf);
+      if (!visitor.visit(leaf, members(bytes))) {
+        return false;
+      }
+      leaf = getInt(bytes, NEXT);
+    }
+    return true;
+  }
+
+  /** Offers the leaves that may hold a quoted name, until one is accepted. */
+  void find(Slice name, IntPredicate accepts) {
+    index.find(getInt(head, INDEX), hash(name.bytes(), name.from()), accepts);
+  }
+
+  private int hash(byte[] text, int name) {
+    return (int) KeyHash.of(text, name, JsonStrings.end(text, name) - name, getInt(head, SEED));
+  }
+
+  /** Forgets the member of a leaf whose name is at {@code name}; {@link #replace} must follow. */
+  void remove(int leaf, byte[] text, int name) {
+    putInt(head, INDEX, index.remove(getInt(head, INDEX), NameIndex.entry(hash(text, name), leaf)));
+    putInt(head, SIZE, size() - 1);
+  }
+
+  private void add(int leaf, byte[] text, int name) {
+    if (size() == MemberNames.MEMBERS_MAX) {
+      throw MemberNames.tooMany();
+    }
+    if (unindexedCount == unindexed.length) {
+      unindexed = Arrays.copyOf(unindexed, 2 * unindexedCount + 1);
+    }
+    unindexed[unindexedCount++] = NameIndex.entry(hash(text, name), leaf);
+    putInt(head, SIZE, size() + 1);
+  }
+
+  /** Appends new members in new leaves. */
+  void append(Slice members) {
+    for (Run run : Leaves.MEMBERS.cut(members)) {
+      reindex(run.text(), insertLeaf(lastLeaf(), NONE, run.text()), NONE, members.from());
+    }
+  }
+
+  /**
+   * Gives a leaf other members, at most once before {@link #finish}.
+   *
+   * @param newFrom the position from which on the members are new
+   */
+  void replace(int leaf, Slice members, int newFrom) {
+    byte[] before = pages.read(leaf);
+    int previous = getInt(before, PREVIOUS);
+    int next = getInt(before, NEXT);
+    if (members.isSameAs(members(before))) {
+      return;
+    }
+    pages.addLeafBytes(-before.length);
+    if (members.length() == 0) {
+      pages.free(leaf);
+      link(previous, NEXT, next);
+      link(next, PREVIOUS, previous);
+      return;
+    }
+    List<Run> runs = Leaves.MEMBERS.cut(new Run(members, 1));
+    Slice kept = runs.getFirst().text();
+    writeLeaf(leaf, previous, next, kept);
+    reindex(new Slice(kept.bytes(), newFrom, kept.to()), leaf, NONE, newFrom);
+    previous = leaf;
+    for (Run run : runs.subList(1, runs.size())) {
+      previous = insertLeaf(previous, next, run.text());
+      reindex(run.text(), previous, leaf, newFrom);
+    }
+  }
+
+  /** Indexes members under their leaf. Those before {@code newFrom} were in {@code oldLeaf}. */
+  private void reindex(Slice members, int leaf, int oldLeaf, int newFrom) {
+    byte[] text = members.bytes();
+    for (int at = members.from(); at < members.to(); at = Leaves.MEMBERS.next(text, at)) {
+      if (at < newFrom) {
+        remove(oldLeaf, text, at);
+      }
+      add(leaf, text, at);
+    }
+  }
+
+  private int insertLeaf(int previous, int next, Slice members) {
+    int leaf = pages.allocate();
+    writeLeaf(leaf, previous, next, members);
+    link(previous, NEXT, leaf);
+    link(next, PREVIOUS, leaf);
+    return leaf;
+  }
+
+  private void writeLeaf(int leaf, int previous, int next, Slice members) {
+    byte[] bytes = new byte[MEMBERS + members.length()];
+    putInt(bytes, PREVIOUS, previous);
+    putInt(bytes, NEXT, next);
+    System.arraycopy(members.bytes(), members.from(), bytes, MEMBERS, members.length());
+    pages.write(leaf, bytes);
+    pages.addLeafBytes(bytes.length);
+  }
+
+  /** Sets a neighbour of a leaf, or the matching end of the list if there is no such leaf. */
+  private void link(int leaf, int side, int neighbour) {
+    if (leaf == NONE) {
+      putInt(head, side == NEXT ? FIRST : LAST, neighbour);
+    } else {
+      byte[] bytes = pages.read(leaf);
+      putInt(bytes, side, neighbour);
+      pages.write(leaf, bytes);
+    }
+  }
+
+  /** Returns the object's page; {@link DocumentPages#NONE} when no member is left. */
+  int finish() {
+    if (size() == 0) {
+      pages.free(page);
+      return NONE;
+    }
+    putInt(head, INDEX, index.add(getInt(head, INDEX), unindexed, unindexedCount));
+    if (!Arrays.equals(head, stored)) {
+      pages.write(page, head);
+    }
+    return page;
+  }
+
+  /** Frees all pages, and passes on the members, whose values may have pages too. */
+  void free(Consumer<Slice> freed) {
+    visit(
+        (leaf, members) -> {
+          freed.accept(members);
+          pages.addLeafBytes(-members.bytes().length);
+          pages.free(leaf);
+          return true;
+        });
+    index.free(getInt(head, INDEX));
+    pages.free(page);
+  }
+}

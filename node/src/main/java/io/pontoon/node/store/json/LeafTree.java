@@ -1,0 +1,193 @@
+package io.pontoon.node.store.json;
+
+import static io.pontoon.node.store.json.DocumentPages.NONE;
+import static io.pontoon.node.store.json.DocumentPages.getInt;
+import static io.pontoon.node.store.json.DocumentPages.putInt;
+
+import io.pontoon.node.store.json.Leaves.Run;
+import io.pontoon.node.store.json.text.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A large array or string: a B+tree whose branches count the items below each child. A branch is
+ * its height in one byte, then a page number and a count for each child. The root is a branch.
+ */
+@NullMarked
+final class LeafTree {
+  private static final int CHILDREN_MAX = 64;
+  private static final int CHILD_BYTES = 2 * Integer.BYTES;
+
+  record Child(int page, int count) {}
+
+  /** Returns false to end the visit. {@code first} is the index of the leaf's first item. */
+  interface Visitor {
+    boolean visit(byte[] leaf, int first);
+  }
+
+  /** Tells whether a change affects any of the items from {@code first} to before {@code end}. */
+  interface Scope {
+    boolean affects(int first, int end);
+  }
+
+  /** Returns the items that replace those of a leaf. */
+  interface Change {
+    Run apply(Run leaf, int first);
+  }
+
+  private final DocumentPages pages;
+  private final Leaves leaves;
+
+  LeafTree(DocumentPages pages, Leaves leaves) {
+    this.pages = pages;
+    this.leaves = leaves;
+  }
+
+  int size(int root) {
+    byte[] branch = pages.read(root);
+    int size = 0;
+    for (int at = 1; at < branch.length; at += CHILD_BYTES) {
+      size += getInt(branch, at + Integer.BYTES);
+    }
+    return size;
+  }
+
+  /** Visits the leaves that hold the items from {@code from} to before {@code to}. */
+  boolean visit(int root, int from, int to, Visitor visitor) {
+    return visit(root, 0, from, to, visitor);
+  }
+
+  private boolean visit(int page, int start, int from, int to, Visitor visitor) {
+    byte[] branch = pages.read(page);
+    for (int at = 1, first = start; at < branch.length && first < to; at += CHILD_BYTES) {
+      int child = getInt(branch, at);
+      int end = first + getInt(branch, at + Integer.BYTES);
+      if (end > from
+          && !(branch[0] == 1
+              ? visitor.visit(pages.read(child), first)
+              : visit(child, first, from, to, visitor))) {
+        return false;
+      }
+      first = end;
+    }
+    return true;
+  }
+
+  /** Stores items in new leaves, and adds these to a list for {@link #build}. */
+  void addLeaves(Slice items, List<Child> to) {
+    leaves.cut(items).forEach(run -> to.add(addLeaf(run)));
+  }
+
+  private Child addLeaf(Run run) {
+    pages.addLeafBytes(run.text().length());
+    return new Child(pages.add(run.text().copy()), run.count());
+  }
+
+  /** Returns the root of a new tree over these leaves. */
+  int build(List<Child> children) {
+    return root(addBranches(children, 1), 1);
+  }
+
+  /** Returns the new root, or {@link DocumentPages#NONE}. Indexes are those before the change. */
+  int change(int root, Scope scope, Change change) {
+    byte[] branch = pages.read(root);
+    List<Child> top = new ArrayList<>(1);
+    changeBranch(root, branch, 0, scope, change, top);
+    return top.isEmpty() ? NONE : root(top, branch[0]);
+  }
+
+  private int root(List<Child> branches, int height) {
+    return branches.size() == 1
+        ? branches.getFirst().page
+        : root(addBranches(branches, height + 1), height + 1);
+  }
+
+  private void changeBranch(
+      int page, byte[] branch, int start, Scope scope, Change change, List<Child> to) {
+    // Most changes keep the counts, so children are listed only from the first difference on.
+    List<Child> children = new ArrayList<>();
+    List<Child> changed = new ArrayList<>(1);
+    int listed = 1;
+    int first = start;
+    for (int at = 1; at < branch.length; at += CHILD_BYTES) {
+      int count = getInt(branch, at + Integer.BYTES);
+      if (scope.affects(first, first + count)) {
+        Child child = new Child(getInt(branch, at), count);
+        changed.clear();
+        if (branch[0] == 1) {
+          changeLeaf(child, first, change, changed);
+        } else {
+          changeBranch(child.page, pages.read(child.page), first, scope, change, changed);
+        }
+        if (changed.size() != 1 || !changed.getFirst().equals(child)) {
+          list(branch, listed, at, children);
+          children.addAll(changed);
+          listed = at + CHILD_BYTES;
+        }
+      }
+      first += count;
+    }
+    if (listed == 1) {
+      to.add(new Child(page, first - start));
+      return;
+    }
+    list(branch, listed, branch.length, children);
+    if (children.isEmpty() || children.size() > CHILDREN_MAX) {
+      pages.free(page);
+      to.addAll(addBranches(children, branch[0]));
+    } else {
+      to.add(writeBranch(page, children, branch[0]));
+    }
+  }
+
+  private static void list(byte[] branch, int from, int end, List<Child> to) {
+    for (int at = from; at < end; at += CHILD_BYTES) {
+      to.add(new Child(getInt(branch, at), getInt(branch, at + Integer.BYTES)));
+    }
+  }
+
+  private void changeLeaf(Child leaf, int first, Change change, List<Child> to) {
+    Slice before = Slice.of(pages.read(leaf.page));
+    List<Run> runs = leaves.cut(change.apply(new Run(before, leaf.count), first));
+    pages.addLeafBytes(-before.length());
+    if (runs.isEmpty()) {
+      pages.free(leaf.page);
+      return;
+    }
+    Slice kept = runs.getFirst().text();
+    if (!kept.isSameAs(before)) {
+      pages.write(leaf.page, kept.copy());
+    }
+    pages.addLeafBytes(kept.length());
+    to.add(new Child(leaf.page, runs.getFirst().count()));
+    runs.subList(1, runs.size()).forEach(run -> to.add(addLeaf(run)));
+  }
+
+  /** Spreads children evenly over as few new branches as possible. */
+  private List<Child> addBranches(List<Child> children, int height) {
+    List<Child> branches = new ArrayList<>();
+    int from = 0;
+    for (int left = Math.ceilDiv(children.size(), CHILDREN_MAX); left > 0; left--) {
+      int to = from + (children.size() - from) / left;
+      branches.add(writeBranch(pages.allocate(), children.subList(from, to), height));
+      from = to;
+    }
+    return branches;
+  }
+
+  private Child writeBranch(int page, List<Child> children, int height) {
+    byte[] branch = new byte[1 + children.size() * CHILD_BYTES];
+    branch[0] = (byte) height;
+    int at = 1;
+    int count = 0;
+    for (Child child : children) {
+      putInt(branch, at, child.page);
+      putInt(branch, at + Integer.BYTES, child.count);
+      at += CHILD_BYTES;
+      count += child.count;
+    }
+    pages.write(page, branch);
+    return new Child(page, count);
+  }
+}

@@ -1,0 +1,45 @@
+package io.pontoon.node.store.json.path;
+
+import io.pontoon.node.store.json.JsonNode;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** A condition in a path. */
+@NullMarked
+sealed interface Filter {
+  record Any(List<Filter> filters) implements Filter {}
+
+  record All(List<Filter> filters) implements Filter {}
+
+  record Not(Filter filter) implements Filter {}
+
+  record Exists(Query query) implements Filter {}
+
+  record Comparison(Term left, Operator operator, Term right) implements Filter {}
+
+  record Match(Term text, Term pattern, Regex regex) implements Filter {}
+
+  /** An operator precedes those whose symbol is a prefix of its own. */
+  enum Operator {
+    EQUAL("=="),
+    NOT_EQUAL("!="),
+    AT_MOST("<="),
+    AT_LEAST(">="),
+    LESS("<"),
+    GREATER(">");
+
+    final String symbol;
+
+    Operator(String symbol) {
+      this.symbol = symbol;
+    }
+  }
+
+  /** An operand. */
+  sealed interface Term {}
+
+  record Literal(JsonNode value) implements Term {}
+
+  /** A path from the document's root or from the current value. */
+  record Query(boolean isAbsolute, List<Segment> segments) implements Term {}
+}

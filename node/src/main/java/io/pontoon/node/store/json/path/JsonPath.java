@@ -1,0 +1,130 @@
+package io.pontoon.node.store.json.path;
+
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.Slice;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A parsed path. It belongs to one command, because it charges that command's budget. */
+@NullMarked
+public final class JsonPath {
+  /** The legacy path of the root, which commands use when they are given none. */
+  public static final Slice DEFAULT = Slice.of(".");
+
+  private static final int LENGTH_MAX = 256 << 10;
+  private static final int SHOWN_MAX = 256;
+
+  private final Slice text;
+  private final List<Segment> segments;
+  private final JsonBudget budget;
+
+  private JsonPath(Slice text, List<Segment> segments, JsonBudget budget) {
+    this.text = text;
+    this.segments = segments;
+    this.budget = budget;
+  }
+
+  /**
+   * @throws JsonException naming the position of the mistake, or the exceeded limit
+   */
+  public static JsonPath parse(Slice text, JsonBudget budget) {
+    if (text.length() > LENGTH_MAX) {
+      throw new JsonException("ERR a JSON path may have " + LENGTH_MAX + " bytes");
+    }
+    budget.step(1 + text.length() / 4);
+    return new JsonPath(
+        text,
+        isRoot(text) ? List.of() : new PathParser(text, budget).parse(isLegacy(text)),
+        budget);
+  }
+
+  /** A legacy name may begin with a dollar sign. */
+  public static boolean isLegacy(Slice text) {
+    if (text.length() == 0 || text.first() != '$') {
+      return true;
+    }
+    return text.length() > 1
+        && text.bytes()[text.from() + 1] != '.'
+        && text.bytes()[text.from() + 1] != '[';
+  }
+
+  /** Whether commands reply with one value, and not with an array of all matches. */
+  public boolean isLegacy() {
+    return isLegacy(text);
+  }
+
+  public static boolean isRoot(Slice text) {
+    return text.length() == 1 && (text.first() == '$' || text.first() == '.');
+  }
+
+  public boolean isRoot() {
+    return segments.isEmpty();
+  }
+
+  /** Whether it has only single names and indexes. */
+  public boolean isSingular() {
+    return segments.stream().allMatch(Segment::isSingular);
+  }
+
+  /** The path without its last step; it may not be the root. */
+  public JsonPath parent() {
+    return new JsonPath(text, segments.subList(0, segments.size() - 1), budget);
+  }
+
+  /** The quoted name in the last step of a singular path; null if that is an index. */
+  public @Nullable Slice lastName() {
+    return segments.getLast().selectors().getFirst() instanceof Selector.Name(Slice name)
+        ? name
+        : null;
+  }
+
+  /** Visits all matches in a document, and returns their number. */
+  public int forEach(JsonNode root, Consumer<JsonNode> visitor) {
+    int[] count = {0};
+    new Evaluator(root, budget)
+        .walk(
+            segments,
+            0,
+            root,
+            match -> {
+              count[0]++;
+              visitor.accept(match);
+              return true;
+            });
+    return count[0];
+  }
+
+  public @Nullable JsonNode first(JsonNode root) {
+    JsonNode[] first = new JsonNode[1];
+    new Evaluator(root, budget)
+        .walk(
+            segments,
+            0,
+            root,
+            match -> {
+              first[0] = match;
+              return false;
+            });
+    return first[0];
+  }
+
+  /** As Redis's errors show it: a legacy path as JSONPath. Each character stands for a byte. */
+  @Override
+  public String toString() {
+    String given =
+        new String(
+            text.bytes(),
+            text.from(),
+            Math.min(text.length(), SHOWN_MAX),
+            StandardCharsets.ISO_8859_1);
+    if (!isLegacy()) {
+      return given;
+    }
+    return given.equals(".") ? "$" : (given.startsWith(".") ? "$" : "$.") + given;
+  }
+}

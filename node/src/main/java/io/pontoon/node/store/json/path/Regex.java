@@ -1,0 +1,146 @@
+package io.pontoon.node.store.json.path;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.Slice;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The regular expression of one {@code =~}, which keeps the last pattern that it compiled. RE2/J
+ * matches in linear time, but does not bound compilation, so patterns are checked before that.
+ */
+@NullMarked
+final class Regex {
+  /** The most characters of a pattern, when each counted repetition is written out. */
+  private static final int EXPANDED_MAX = 2000;
+
+  private static final int STEPS_OF_INSTRUCTION = 16;
+  private static final int MATCH_WORK_OF_STEP = 24;
+
+  /** A class such as {@code \pL} expands to hundreds of ranges, and folding visits each letter. */
+  private static final int STEPS_OF_CLASS = 500;
+
+  private static final int STEPS_OF_FOLDED_RANGE = 20_000;
+
+  /** RE2/J 1.8 never finishes folding the case of these old Cyrillic letters. */
+  private static final int FIRST_UNFOLDABLE = 0x1c80;
+
+  private static final int LAST_UNFOLDABLE = 0x1c88;
+
+  /** It also matches escapes, so that their braces are not taken for repetitions. */
+  private static final java.util.regex.Pattern REPETITION =
+      java.util.regex.Pattern.compile("\\{([0-9]++)(?:,([0-9]*+))?}|\\\\x\\{\\p{XDigit}++}|\\\\.");
+
+  private static final java.util.regex.Pattern IGNORES_CASE =
+      java.util.regex.Pattern.compile("\\(\\?[a-zA-Z-]*i");
+  private static final java.util.regex.Pattern UNICODE_CLASS =
+      java.util.regex.Pattern.compile("\\\\[pP]");
+  private static final java.util.regex.Pattern CHARACTER =
+      java.util.regex.Pattern.compile("(?s)\\\\x\\{0*([0-9a-fA-F]{1,6})}|\\\\?(.)");
+
+  private final JsonBudget budget;
+  private @Nullable Slice source;
+  private @Nullable Pattern compiled;
+
+  Regex(JsonBudget budget) {
+    this.budget = budget;
+  }
+
+  /**
+   * Returns whether the pattern is valid.
+   *
+   * @throws JsonException if it exceeds a limit
+   */
+  boolean compile(Slice pattern) {
+    if (source == null || !source.isSameAs(pattern)) {
+      source = pattern;
+      String text = pattern.toString();
+      budget.step(STEPS_OF_INSTRUCTION * (1 + expandedLength(text)));
+      budget.step(STEPS_OF_CLASS * UNICODE_CLASS.matcher(text).results().count());
+      if (IGNORES_CASE.matcher(text).find()) {
+        checkFolding(text);
+      }
+      try {
+        compiled = Pattern.compile(text);
+      } catch (PatternSyntaxException invalid) {
+        compiled = null;
+      }
+    }
+    return compiled != null;
+  }
+
+  /** Whether the pattern is valid and matches a part of the text. */
+  boolean finds(Slice pattern, Slice text) {
+    if (!compile(pattern) || compiled == null) {
+      return false;
+    }
+    budget.step(1 + compiled.programSize() * (text.length() + 1L) / MATCH_WORK_OF_STEP);
+    return compiled.matcher(text.copy()).find();
+  }
+
+  /**
+   * An upper bound that needs no parser: a repetition that may follow a group is taken to repeat
+   * everything before it.
+   */
+  private static long expandedLength(String pattern) {
+    long length = pattern.length();
+    if (length <= EXPANDED_MAX) {
+      length = 0;
+      int counted = 0;
+      for (Matcher found = REPETITION.matcher(pattern); length <= EXPANDED_MAX && found.find(); ) {
+        if (found.group(1) == null) {
+          continue;
+        }
+        long times = Math.max(1, Math.max(count(found.group(1)), count(found.group(2))));
+        boolean followsGroup =
+            found.start() > 0 && ")E".indexOf(pattern.charAt(found.start() - 1)) >= 0;
+        length += found.start() - counted;
+        length = followsGroup ? length * times : length + times;
+        counted = found.end();
+      }
+      length += pattern.length() - counted;
+    }
+    if (length > EXPANDED_MAX) {
+      throw new JsonException(
+          "ERR a regular expression exceeds "
+              + EXPANDED_MAX
+              + " characters when its repetitions are written out");
+    }
+    return length;
+  }
+
+  private static long count(@Nullable String digits) {
+    return digits == null || digits.isEmpty()
+        ? 0
+        : (long) Math.min(Double.parseDouble(digits), EXPANDED_MAX + 1);
+  }
+
+  private void checkFolding(String pattern) {
+    int[] points =
+        CHARACTER
+            .matcher(pattern)
+            .results()
+            .mapToInt(
+                c ->
+                    c.group(1) != null
+                        ? Integer.parseInt(c.group(1), 16)
+                        : c.group(2).codePointAt(0))
+            .toArray();
+    for (int i = 0; i < points.length; i++) {
+      boolean endsRange = i >= 2 && points[i - 1] == '-';
+      int lowest = endsRange ? Math.min(points[i - 2], points[i]) : points[i];
+      if (points[i] >= FIRST_UNFOLDABLE && lowest <= LAST_UNFOLDABLE) {
+        throw new JsonException(
+            "ERR a regular expression that ignores case may not include U+1C80 to U+1C88");
+      }
+      budget.step(
+          endsRange && points[i] >= FIRST_UNFOLDABLE
+              ? STEPS_OF_FOLDED_RANGE
+              : STEPS_OF_INSTRUCTION);
+    }
+  }
+}

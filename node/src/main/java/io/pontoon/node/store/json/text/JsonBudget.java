@@ -1,0 +1,62 @@
+package io.pontoon.node.store.json.text;
+
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Bounds the time and the heap of one command. A step is about the time to visit one value. Both
+ * counts depend only on the command and the document, so all replicas refuse the same commands.
+ */
+@NullMarked
+public final class JsonBudget {
+  private static final int BYTES_OF_STEP = 64;
+  private static final int STEPS_OF_CHARGE = 4096;
+
+  private final LongConsumer charge;
+  private final long heapMax;
+  private long uncharged;
+  private long heap;
+
+  /**
+   * @param charge receives the steps in batches, and throws when they are too many
+   */
+  public JsonBudget(LongConsumer charge, long heapMax) {
+    this.charge = charge;
+    this.heapMax = heapMax;
+  }
+
+  /** For work that is linear in the size of its input. */
+  public static JsonBudget unlimited() {
+    return new JsonBudget(steps -> {}, Long.MAX_VALUE);
+  }
+
+  public void step(long steps) {
+    uncharged += steps;
+    if (uncharged >= STEPS_OF_CHARGE) {
+      settle();
+    }
+  }
+
+  /** Counts a visit that passes over so many bytes. */
+  public void scanned(long bytes) {
+    step(1 + bytes / BYTES_OF_STEP);
+  }
+
+  /** Charges the steps that have not been charged yet. */
+  public void settle() {
+    long steps = uncharged;
+    uncharged = 0;
+    charge.accept(steps);
+  }
+
+  /** Counts bytes that stay on the heap until the command ends; negative ones are released. */
+  public void hold(long bytes) {
+    heap += bytes;
+    if (heap > heapMax) {
+      throw new JsonException(
+          "ERR the command needs more than "
+              + heapMax
+              + " bytes of working memory; select fewer values at a time");
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.pontoon.ops.transfer.key;
+
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.node.command.json.JsonType;
+import io.pontoon.node.store.json.JsonKind;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.Slice;
+import io.pontoon.node.store.memory.KeyHash;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Digests a dumped JSON document as the set of its values with their places. So its encoding does
+ * not matter, and neither does the order of members, which Redis changes when it deletes one.
+ */
+@NullMarked
+final class DocumentSummary {
+  private DocumentSummary() {}
+
+  static void add(ModuleInput dumped, Digest to) {
+    Slice text = JsonType.read(dumped, DumpInput.STRING_MAX, 0);
+    add(JsonNode.of(text, JsonBudget.unlimited()), 0, to);
+  }
+
+  private static void add(JsonNode value, long place, Digest to) {
+    JsonKind kind = value.kind();
+    to.add(place, (kind.isContainer() ? Slice.of(kind.word()) : value.text()).copy());
+    value.forEachChild(
+        child -> {
+          Slice step =
+              kind == JsonKind.OBJECT ? child.name() : Slice.of(Integer.toString(child.index()));
+          add(child, KeyHash.of(step.bytes(), step.from(), step.length(), place), to);
+          return true;
+        });
+  }
+}

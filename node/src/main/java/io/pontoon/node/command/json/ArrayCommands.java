@@ -103,7 +103,8 @@ final class ArrayCommands {
     JsonNode wanted = JsonNode.of(call.value(2).text(), call.budget);
     long start = call.integer(3, 0);
     long stop = call.integer(4, 0);
-    if (!(call.root(0) instanceof JsonNode root)) {
+    JsonNode root = call.root(0);
+    if (root == null) {
       throw JsonCall.noKey();
     }
     JsonReads.replyFor(

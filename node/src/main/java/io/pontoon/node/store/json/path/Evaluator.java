@@ -64,8 +64,10 @@ final class Evaluator {
   private boolean select(Selector selector, JsonNode node, Predicate<JsonNode> visitor) {
     budget.step(1);
     return switch (selector) {
-      case Selector.Name(Slice name) ->
-          !(node.member(name) instanceof JsonNode member) || visitor.test(member);
+      case Selector.Name(Slice name) -> {
+        JsonNode member = node.member(name);
+        yield member == null || visitor.test(member);
+      }
       case Selector.Wildcard _ -> node.forEachChild(visitor);
       case Selector.Index(long index) ->
           element(node, index < 0 ? node.size() + index : index, visitor);

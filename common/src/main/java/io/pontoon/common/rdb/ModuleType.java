@@ -7,7 +7,8 @@ import org.jspecify.annotations.NullMarked;
 /** The types that Redis implements in modules and that Pontoon has built in. */
 @NullMarked
 public enum ModuleType {
-  JSON("ReJSON-RL", "ReJSON", "json", 3, 4);
+  JSON("ReJSON-RL", "ReJSON", "json", 3, 4),
+  BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING);
 
   /** The version that MODULE LIST reports: that of the modules in Redis 8.2. */
   public static final int VERSION = 80200;

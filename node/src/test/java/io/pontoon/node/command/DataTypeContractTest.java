@@ -53,6 +53,11 @@ class DataTypeContractTest {
               "ReJSON-RL",
               (s, n) -> s.run("JSON.MERGE", "k", "$", "{\"f" + n + "\":[" + n + "]}"),
               "JSON.GET k");
+      case BLOOM ->
+          new Sample(
+              "MBbloom--",
+              (s, n) -> s.run("BF.INSERT", "k", "ERROR", "1e-9", "ITEMS", "v" + n),
+              "DUMP k");
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

@@ -19,6 +19,13 @@ final class MutatedCommands {
       BITOP XOR to t p
       SETBIT p 140 1
       SETRANGE p 17 x
+      BF.RESERVE to 0.01 50 EXPANSION 3
+      BF.INSERT b CAPACITY 10 ERROR 0.1 NONSCALING ITEMS a b
+      BF.MADD b a b
+      BF.MEXISTS b a m1
+      BF.INFO b SIZE
+      BF.SCANDUMP b 1
+      BF.LOADCHUNK b 9 somebits
       PFADD p a b
       PFCOUNT p to
       PFMERGE to p
@@ -128,6 +135,7 @@ final class MutatedCommands {
       for (String line :
           List.of(
               "PFADD p m#",
+              "BF.ADD b m#",
               "HSET h m# #",
               "RPUSH l m#",
               "SADD s m#",

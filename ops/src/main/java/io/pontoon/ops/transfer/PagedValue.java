@@ -1,9 +1,11 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.ImportedPayload;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.transfer.key.BloomPieces;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferException;
@@ -46,6 +48,8 @@ final class PagedValue {
           scan("SSCAN", 1, page -> page.forEach(member -> to.member(member.getFirst().bytes())));
       case "hash" -> scan("HSCAN", 2, page -> fields(page, to));
       case "stream" -> stream(to.stream());
+      case "MBbloom--" ->
+          new ImportedPayload(BloomPieces.scan(at -> ask("BF.SCANDUMP", at)).payload()).read(to);
       default -> {} // it has gone
     }
   }

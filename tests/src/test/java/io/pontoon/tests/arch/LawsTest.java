@@ -358,6 +358,16 @@ class LawsTest {
           .because("membership is a port, and the simulator has another one behind it (law 8)");
 
   @ArchTest
+  static final ArchRule ONLY_THE_S3_STORE_KNOWS_THE_AWS_SDK =
+      noClasses()
+          .that()
+          .haveNameNotMatching("io\\.pontoon\\.ops\\.objectstore\\.S3.*")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("software.amazon..")
+          .because("servers must load none of it, and get no credentials");
+
+  @ArchTest
   static final ArchRule ONLY_MAINS_END_THE_PROCESS =
       noClasses()
           .that(resideOutsideOfPackages("io.pontoon.ops.."))

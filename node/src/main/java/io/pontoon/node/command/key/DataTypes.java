@@ -1,6 +1,7 @@
 package io.pontoon.node.command.key;
 
 import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
 import io.pontoon.node.command.json.JsonType;
 import io.pontoon.node.command.list.ListType;
@@ -42,6 +43,7 @@ public final class DataTypes {
       case SORTED_SET -> new SortedSetType();
       case STREAM -> new StreamType();
       case JSON -> new JsonType();
+      case BLOOM -> new BloomType();
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

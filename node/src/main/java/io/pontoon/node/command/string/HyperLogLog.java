@@ -134,28 +134,7 @@ final class HyperLogLog {
 
   /** MurmurHash64A by Austin Appleby, which is in the public domain. */
   static long hash(byte[] from, int offset, int count) {
-    long factor = 0xc6a4a7935bd1e995L;
-    long hash = SEED ^ count * factor;
-    int whole = count & ~7;
-    for (int at = 0; at < whole; at += 8) {
-      long word = word(from, offset + at, 8) * factor;
-      word ^= word >>> 47;
-      hash = (hash ^ word * factor) * factor;
-    }
-    if (whole < count) {
-      hash = (hash ^ word(from, offset + whole, count - whole)) * factor;
-    }
-    hash ^= hash >>> 47;
-    hash *= factor;
-    return hash ^ hash >>> 47;
-  }
-
-  private static long word(byte[] from, int offset, int count) {
-    long word = 0;
-    for (int i = count - 1; i >= 0; i--) {
-      word = word << 8 | from[offset + i] & 0xff;
-    }
-    return word;
+    return MurmurHash.of(from, offset, count, SEED);
   }
 
   /**

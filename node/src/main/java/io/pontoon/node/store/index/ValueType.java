@@ -11,6 +11,7 @@ public enum ValueType {
   SORTED_SET(4),
   STREAM(5),
   JSON(6),
+  BLOOM(7),
 
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),

@@ -61,6 +61,7 @@ public final class ValuePieces implements ValueVisitor {
   private boolean hasNoEvictMark;
   private byte @Nullable [] string;
   private @Nullable StreamPieces stream;
+  private @Nullable BloomPieces filter;
   private byte @Nullable [] modulePayload;
 
   public ValuePieces(byte[] key, Sink sink, Path tempDirectory) {
@@ -122,10 +123,14 @@ public final class ValuePieces implements ValueVisitor {
     return stream;
   }
 
-  /** A module's value is always one payload, because only its type knows its fields. */
+  /** A module's value is one payload, unless its type has commands that load it in pieces. */
   @Override
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
+    if (module == ModuleType.BLOOM) {
+      filter = BloomPieces.read(fields);
+      return;
+    }
     ValueWriter writer = new ValueWriter(256);
     ModuleOutput value = new ModuleOutput(writer, module, fields.encoding());
     value.copy(fields);
@@ -150,6 +155,8 @@ public final class ValuePieces implements ValueVisitor {
       sendString(string);
     } else if (stream != null) {
       stream.end();
+    } else if (filter != null) {
+      filter.send(key, sink);
     } else if (modulePayload != null) {
       sink.whole(modulePayload);
     } else if (isBegun) {

@@ -1,0 +1,220 @@
+package io.pontoon.node.command.bloom;
+
+import static io.pontoon.node.command.Execution.WRONG_TYPE;
+import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.index.ValueType.BLOOM;
+
+import io.pontoon.common.rdb.BloomLayout;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.bloom.BloomFilter.Added;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The BF commands that create, fill, test and describe a filter. */
+@NullMarked
+final class BloomCommands {
+  static final String NOT_FOUND = "ERR not found";
+
+  /** So many probes count as one element, because most tests of a layer end after two. */
+  private static final int PROBES_PER_ELEMENT = 8;
+
+  /** The longest reply for one item, as in {@code :1\r\n}. */
+  private static final int ITEM_REPLY_BYTES = 4;
+
+  // What BF.INFO counts beside the bits: the sizes of Redis's structures.
+  private static final int CHAIN_BYTES = 32;
+  private static final int LAYER_BYTES = 64;
+
+  /** The fields of BF.INFO. */
+  private enum Field {
+    CAPACITY("Capacity"),
+    SIZE("Size"),
+    FILTERS("Number of filters"),
+    ITEMS("Number of items inserted"),
+    EXPANSION("Expansion rate");
+
+    private final String title;
+
+    Field(String title) {
+      this.title = title;
+    }
+  }
+
+  private BloomCommands() {}
+
+  static void bind(Binder binder) {
+    binder.bind("bf.reserve", BloomCommands::reserve);
+    binder.bind("bf.add", x -> add(x, new BloomOptions(x), false));
+    binder.bind("bf.madd", x -> add(x, new BloomOptions(x), true));
+    binder.bind("bf.insert", BloomCommands::insert);
+    binder.bind("bf.exists", x -> exists(x, false));
+    binder.bind("bf.mexists", x -> exists(x, true));
+    binder.bind("bf.card", BloomCommands::card);
+    binder.bind("bf.info", BloomCommands::info);
+  }
+
+  private static void reserve(Execution x) {
+    BloomOptions options = new BloomOptions(x);
+    long entry = options.readReserve() ? x.find(0, BLOOM) : WRONG_TYPE;
+    if (entry == ABSENT) {
+      BloomLayout layout = options.layout();
+      if (layout != null) {
+        BloomFilter.create(x, layout);
+        x.changes.changed(0);
+        x.reply.ok();
+      }
+    } else if (entry != WRONG_TYPE) {
+      x.reply.error("ERR item exists");
+    }
+  }
+
+  private static void insert(Execution x) {
+    BloomOptions options = new BloomOptions(x);
+    if (options.readInsert()) {
+      add(x, options, true);
+    }
+  }
+
+  /** As in Redis, an item that does not fit ends the array with an error; earlier ones stay. */
+  private static void add(Execution x, BloomOptions options, boolean asArray) {
+    int count = x.args.count() - options.firstItem();
+    BloomFilter filter = openForAdding(x, options, count);
+    if (filter == null) {
+      return;
+    }
+    long itemsBefore = filter.layout().items();
+    int start = x.reply.length();
+    int done = 0;
+    for (boolean hasRoom = true; hasRoom && done < count; done++) {
+      hasRoom = reply(x, filter.add(x.args, options.firstItem() + done, x.limits.stringMax()));
+    }
+    if (asArray) {
+      int end = x.reply.length();
+      x.reply.array(done);
+      x.reply.bringForward(end, start);
+    }
+    if (filter.layout().items() > itemsBefore) {
+      filter.save(x);
+      x.changes.changed(0);
+    }
+  }
+
+  /** Finds or creates the filter; null if the error is the reply, and then nothing has changed. */
+  private static @Nullable BloomFilter openForAdding(Execution x, BloomOptions options, int count) {
+    long entry = x.use(0, BLOOM);
+    if (entry == WRONG_TYPE) {
+      return null;
+    }
+    BloomFilter filter = entry == ABSENT ? null : new BloomFilter(x.keyspace, entry);
+    BloomLayout layout = filter == null ? options.layout() : filter.layout();
+    if (layout == null || !mayProbe(x, count, layout.hashesAfter(count))) {
+      return null;
+    }
+    // Each probe may create a page.
+    x.announcePass(
+        Math.min(layout.bytes(), (long) count * layout.hashes() * BloomFilter.PAGE_BYTES));
+    return filter == null ? BloomFilter.create(x, layout) : filter;
+  }
+
+  /** Checks the worst case beforehand, so that a refused command has changed nothing. */
+  private static boolean mayProbe(Execution x, int items, int hashes) {
+    return x.mayLookAt((long) items * hashes / PROBES_PER_ELEMENT)
+        && x.result.fits((long) items * ITEM_REPLY_BYTES);
+  }
+
+  /** Returns false after an error. */
+  private static boolean reply(Execution x, Added added) {
+    switch (added) {
+      case NEW, PRESENT -> x.reply.bool(added == Added.NEW);
+      case FULL -> x.reply.error("ERR non scaling filter is full");
+      case TOO_LARGE ->
+          x.reply.error(
+              "ERR filter is full: it cannot grow beyond "
+                  + x.limits.stringMax()
+                  + " bytes; use another key");
+      case TOO_DEEP ->
+          x.reply.error(
+              "ERR filter is full: it has too many sub-filters; use another key with a larger"
+                  + " capacity or EXPANSION");
+    }
+    return added == Added.NEW || added == Added.PRESENT;
+  }
+
+  private static void exists(Execution x, boolean asArray) {
+    long entry = x.use(0, BLOOM);
+    if (entry == WRONG_TYPE) {
+      return;
+    }
+    BloomFilter filter = entry == ABSENT ? null : new BloomFilter(x.keyspace, entry);
+    int count = x.args.count() - 1;
+    if (!mayProbe(x, count, filter == null ? 0 : filter.layout().hashes())) {
+      return;
+    }
+    if (asArray) {
+      x.reply.array(count);
+    }
+    for (int item = 1; item <= count; item++) {
+      x.reply.bool(filter != null && filter.contains(x.args, item));
+    }
+  }
+
+  private static void card(Execution x) {
+    long entry = x.use(0, BLOOM);
+    if (entry != WRONG_TYPE) {
+      x.reply.integer(entry == ABSENT ? 0 : new BloomFilter(x.keyspace, entry).layout().items());
+    }
+  }
+
+  /** The filter of the key in argument 0, which must exist; null if the error is the reply. */
+  static @Nullable BloomFilter existing(Execution x) {
+    long entry = x.use(0, BLOOM);
+    if (entry == ABSENT) {
+      x.reply.error(NOT_FOUND);
+    }
+    return entry == ABSENT || entry == WRONG_TYPE ? null : new BloomFilter(x.keyspace, entry);
+  }
+
+  private static void info(Execution x) {
+    if (x.args.count() > 2) {
+      x.reply.error(BloomOptions.arityError(x));
+      return;
+    }
+    BloomFilter filter = existing(x);
+    if (filter == null) {
+      return;
+    }
+    List<Field> fields =
+        List.of(Field.values()).stream()
+            .filter(field -> x.args.count() == 1 || x.args.is(1, field.name()))
+            .toList();
+    if (fields.isEmpty()) {
+      x.reply.error("Invalid information value");
+    } else if (fields.size() == 1 && !x.reply.resp3()) {
+      x.reply.array(1);
+      writeField(x, fields.getFirst(), filter.layout());
+    } else {
+      x.reply.map(fields.size());
+      for (Field field : fields) {
+        x.reply.simple(field.title);
+        writeField(x, field, filter.layout());
+      }
+    }
+  }
+
+  private static void writeField(Execution x, Field field, BloomLayout layout) {
+    if (field == Field.EXPANSION && !layout.scales()) {
+      x.reply.nil();
+      return;
+    }
+    x.reply.integer(
+        switch (field) {
+          case CAPACITY -> layout.capacity();
+          case SIZE -> CHAIN_BYTES + (long) LAYER_BYTES * layout.layers() + layout.bytes();
+          case FILTERS -> layout.layers();
+          case ITEMS -> layout.items();
+          case EXPANSION -> layout.expansion();
+        });
+  }
+}

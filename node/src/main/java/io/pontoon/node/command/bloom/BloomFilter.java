@@ -1,0 +1,257 @@
+package io.pontoon.node.command.bloom;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.common.rdb.BloomLayout;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.string.MurmurHash;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One stored filter, for the duration of a command. Its cell holds the {@link BloomLayout}, and its
+ * pages hold the bits, each layer from a new page on. A page is created when its first bit is set,
+ * so reserving or growing a filter takes the same time at any size.
+ */
+@NullMarked
+final class BloomFilter {
+  static final int PAGE_BYTES = 1024;
+
+  private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+  /** The outcome of {@link #add}. */
+  enum Added {
+    NEW,
+    PRESENT,
+    /** The filter does not scale. */
+    FULL,
+    /** Another layer would exceed the size limit. */
+    TOO_LARGE,
+    /** Another layer would exceed {@link BloomLayout#HASHES_MAX}. */
+    TOO_DEEP
+  }
+
+  private final Keyspace keyspace;
+  private final Pages pages;
+  private final int slot;
+  private final long id;
+  private final long entry;
+  private final byte[] oneByte = new byte[1];
+  private BloomLayout layout;
+
+  // The page that was found last, since all probes of a small layer hit the same one.
+  private int foundPage = -1;
+  private long found;
+
+  // The two hashes of the current item. Probe i is bit (first + i * step) mod bits, unsigned.
+  private long first;
+  private long step;
+
+  BloomFilter(Keyspace keyspace, long entry) {
+    this.keyspace = keyspace;
+    this.entry = entry;
+    pages = keyspace.writer().pages();
+    slot = keyspace.writer().slotOf(entry);
+    id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
+    byte[] header = new byte[keyspace.valueLength(entry) - Pages.HEAD];
+    keyspace.readValue(entry, Pages.HEAD, header, 0, header.length);
+    layout = new BloomLayout(header);
+  }
+
+  /** Stores a filter without any bit set under the key in argument 0, which has no live value. */
+  static BloomFilter create(Execution x, BloomLayout layout) {
+    Args args = x.args;
+    x.keyspace.remove(args.array(), args.offset(0), args.length(0));
+    int slot = x.keyspace.rules().slot(args.array(), args.offset(0), args.length(0));
+    Pages pages = x.keyspace.writer().pages();
+    long id = pages.freeId(slot, x.seed);
+    pages.put(slot, id, 0, ZEROS, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
+    putCell(x, id, layout, Keyspace.NO_EXPIRY);
+    return new BloomFilter(x.keyspace, x.find(0));
+  }
+
+  private static void putCell(Execution x, long id, BloomLayout layout, long dueAt) {
+    byte[] value = new byte[Pages.HEAD + layout.header().length];
+    Pages.writeHead(value, id, firstPage(layout, layout.layers()));
+    System.arraycopy(layout.header(), 0, value, Pages.HEAD, layout.header().length);
+    Args args = x.args;
+    x.keyspace.putEntry(
+        ValueType.BLOOM,
+        args.array(),
+        args.offset(0),
+        args.length(0),
+        value,
+        0,
+        value.length,
+        dueAt);
+  }
+
+  /** Writes the counts and layers that {@link #add} has changed. Call it last. */
+  void save(Execution x) {
+    byte[] header = layout.header();
+    if (keyspace.valueLength(entry) == Pages.HEAD + header.length) {
+      keyspace.writeValue(entry, Pages.HEAD, header, 0, header.length);
+    } else {
+      putCell(x, id, layout, keyspace.expiry().dueAt(entry));
+    }
+  }
+
+  BloomLayout layout() {
+    return layout;
+  }
+
+  private static int firstPage(BloomLayout layout, int layer) {
+    int page = 0;
+    for (int before = 0; before < layer; before++) {
+      page += pagesOf(layout, before);
+    }
+    return page;
+  }
+
+  private static int pagesOf(BloomLayout layout, int layer) {
+    return (int) Math.ceilDiv(layout.bytes(layer), PAGE_BYTES);
+  }
+
+  /** Whether argument {@code item} may have been added. */
+  boolean contains(Args args, int item) {
+    hash(args, item);
+    return isInFirst(layout.layers());
+  }
+
+  /** Adds argument {@code item}, and grows the filter if needed, up to {@code bytesMax}. */
+  Added add(Args args, int item, long bytesMax) {
+    hash(args, item);
+    boolean isFull = layout.room() == 0;
+    // Setting an item's bits in the last layer also tests them.
+    if (isInFirst(layout.layers() - (isFull ? 0 : 1))) {
+      return Added.PRESENT;
+    }
+    if (isFull) {
+      if (!layout.scales()) {
+        return Added.FULL;
+      }
+      BloomLayout grown = layout.grown();
+      if (grown.bytes() > bytesMax) {
+        return Added.TOO_LARGE;
+      } else if (!grown.isValid()) {
+        return Added.TOO_DEEP;
+      }
+      layout = grown;
+    }
+    if (!setInLastLayer()) {
+      return Added.PRESENT;
+    }
+    layout.countItem();
+    return Added.NEW;
+  }
+
+  private void hash(Args args, int item) {
+    first = MurmurHash.of(args.array(), args.offset(item), args.length(item), HASH_SEED);
+    step = MurmurHash.of(args.array(), args.offset(item), args.length(item), first);
+  }
+
+  /** Tests the newest of these layers first, because it holds most items. */
+  private boolean isInFirst(int layers) {
+    int page = firstPage(layout, layers);
+    for (int layer = layers - 1; layer >= 0; layer--) {
+      page -= pagesOf(layout, layer);
+      if (isIn(layer, page)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isIn(int layer, int firstPage) {
+    long bits = layout.bits(layer);
+    for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
+      long bit = Long.remainderUnsigned(first + i * step, bits);
+      if ((readByte(firstPage, (int) (bit >>> 3)) & mask(bit)) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether any of the item's bits was clear. */
+  private boolean setInLastLayer() {
+    int layer = layout.layers() - 1;
+    int firstPage = firstPage(layout, layer);
+    long bits = layout.bits(layer);
+    boolean isNew = false;
+    for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
+      long bit = Long.remainderUnsigned(first + i * step, bits);
+      int at = (int) (bit >>> 3);
+      int old = readByte(firstPage, at);
+      if ((old & mask(bit)) == 0) {
+        oneByte[0] = (byte) (old | mask(bit));
+        writeInPage(layer, firstPage, at, oneByte, 0, 1);
+        isNew = true;
+      }
+    }
+    return isNew;
+  }
+
+  private static int mask(long bit) {
+    return 1 << (int) (bit & 7);
+  }
+
+  private int readByte(int firstPage, int at) {
+    long page = find(firstPage + at / PAGE_BYTES);
+    return page == ABSENT ? 0 : NativeMemory.getByte(keyspace.valueAddress(page) + at % PAGE_BYTES);
+  }
+
+  private long find(int page) {
+    if (page != foundPage) {
+      foundPage = page;
+      found = pages.find(slot, id, page);
+    }
+    return found;
+  }
+
+  private void writeInPage(int layer, int firstPage, int at, byte[] from, int offset, int count) {
+    int page = firstPage + at / PAGE_BYTES;
+    if (find(page) == ABSENT) {
+      if (Arrays.equals(from, offset, offset + count, ZEROS, 0, count)) {
+        return;
+      }
+      long rest = layout.bytes(layer) - (at - at % PAGE_BYTES);
+      pages.put(slot, id, page, ZEROS, (int) Math.min(PAGE_BYTES, rest));
+      found = pages.find(slot, id, page);
+    }
+    found = keyspace.writeValue(found, at % PAGE_BYTES, from, offset, count);
+  }
+
+  /** Overwrites {@code count} bytes of a layer, from its byte {@code start} on. */
+  void write(int layer, int start, byte[] from, int offset, int count) {
+    int firstPage = firstPage(layout, layer);
+    for (int done = 0; done < count; ) {
+      int at = start + done;
+      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
+      writeInPage(layer, firstPage, at, from, offset + done, part);
+      done += part;
+    }
+  }
+
+  /** Copies {@code count} bytes of a layer, from its byte {@code start} on. */
+  void read(int layer, int start, byte[] to, int offset, int count) {
+    int firstPage = firstPage(layout, layer);
+    for (int done = 0; done < count; ) {
+      int at = start + done;
+      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
+      long page = find(firstPage + at / PAGE_BYTES);
+      if (page == ABSENT) {
+        System.arraycopy(ZEROS, 0, to, offset + done, part);
+      } else {
+        keyspace.readValue(page, at % PAGE_BYTES, to, offset + done, part);
+      }
+      done += part;
+    }
+  }
+}

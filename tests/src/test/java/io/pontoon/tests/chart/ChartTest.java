@@ -629,6 +629,21 @@ class ChartTest {
     assertFalse(rendered.contains("archiver"));
   }
 
+  /** With --reuse-values, a release of an older chart lacks the newer defaults. */
+  @Test
+  void theArchiveNeedsNoDefaults(@TempDir Path directory) throws IOException {
+    assertFalse(renderYaml(directory, "{archive: null, restore: null}").contains("archiver"));
+    String values =
+        """
+        restore: null
+        archive: {enabled: true, url: 's3://b/p', keySecret: k, config: null, resources: null,
+          credentialsSecret: null, serviceAccount: null, verifySchedule: null, nodeSelector: null,
+          tolerations: null, extraEnv: null, extraVolumes: null, extraVolumeMounts: null}
+        """;
+    String rendered = renderYaml(directory, values);
+    assertTrue(rendered.contains("schedule: \"0 5 * * 0\""), rendered);
+  }
+
   @Test
   void anArchiveThatCannotWorkIsRefused() {
     assertTrue(refusal(archived("archive.url", "")).contains("archive.url"));

@@ -252,6 +252,21 @@ public final class Nemesis {
     cut(cuts, fault);
   }
 
+  /** Cuts a group's leader off from all nodes. Routers still reach it, so it answers as a leader. */
+  public void isolateLeader(int group, long nanos) {
+    SimNode leader = world.watch().leaderOf(group);
+    if (leader != null && !healed) {
+      Fault fault = new Fault(FaultKind.PARTIAL, world.time(), nanos, 0);
+      world.disruptions().struck(fault, fault.at() + nanos);
+      List<SimProcess[]> cuts = new ArrayList<>();
+      for (SimNode other : world.nodes()) {
+        cuts.add(new SimProcess[] {leader, other});
+        cuts.add(new SimProcess[] {other, leader});
+      }
+      cut(cuts, fault);
+    }
+  }
+
   private void cut(List<SimProcess[]> cuts, Fault fault) {
     cuts.forEach(pair -> network.cut(pair[0], pair[1]));
     world.after(

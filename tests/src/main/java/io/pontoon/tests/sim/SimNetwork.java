@@ -238,6 +238,9 @@ public final class SimNetwork {
 
   private void travel(SimConnection.End from, SimConnection.Packet packet, boolean anyOrder) {
     long arrival = world.now() + delay();
+    if (packet.kind() == Frame.ARCHIVE_REQUEST && chance.chance(0.3)) {
+      arrival += chance.between(0, 20) * MILLI; // The holds of a cut must begin at different times.
+    }
     boolean late = NetworkQuality.isOfReplicas(packet.kind()) && chance.chance(networkQuality.late);
     boolean disordered =
         anyOrder

@@ -13,7 +13,7 @@ import java.util.Map;
  * Keeps the strings that a dump holds, those of other databases than 0 behind its number, and
  * passes over all else.
  */
-record StringsOfDump(Map<String, String> strings)
+public record StringsOfDump(Map<String, String> strings)
     implements RdbReader.Content, ValueVisitor, StreamVisitor {
   private static final String OPEN = "";
 

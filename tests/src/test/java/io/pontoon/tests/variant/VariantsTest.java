@@ -68,6 +68,7 @@ class VariantsTest {
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
   private static final String RUNS = "The order of pipelines";
+  private static final String ARCHIVE = "The cuts of an archive";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String NODES = "The life of a node, in scenarios";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
@@ -87,6 +88,7 @@ class VariantsTest {
           MESSAGES,
           SCRIPTS,
           RUNS,
+          ARCHIVE,
           SCENARIOS,
           NODES);
 
@@ -154,6 +156,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofRunsAreCaught() {
     return hunts(RUNS, RunVariants.SIMULATION, RunVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofArchiveCutsAreCaught() {
+    return hunts(ARCHIVE, ArchiveVariants.SIMULATION, ArchiveVariants.ALL);
   }
 
   @TestFactory
@@ -284,6 +291,7 @@ class VariantsTest {
                 MessageVariants.ALL,
                 ScriptVariants.ALL,
                 RunVariants.ALL,
+                ArchiveVariants.ALL,
                 NodeVariants.ALL)
             .flatMap(List::stream)
             .<Executable>map(variant -> () -> variant.applyTo(Build.read(variant))));

@@ -26,6 +26,12 @@ public record Reply(char kind, String text, List<Reply> elements) {
             || text.startsWith("MISCONF"));
   }
 
+  /** The same reply as the command line's client has it. */
+  public io.pontoon.ops.client.Reply asClientReply() {
+    return new io.pontoon.ops.client.Reply(
+        kind, text, elements == null ? null : elements.stream().map(Reply::asClientReply).toList());
+  }
+
   @Override
   public String toString() {
     return elements != null ? elements.toString() : kind + String.valueOf(text);

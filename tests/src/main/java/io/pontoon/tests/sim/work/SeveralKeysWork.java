@@ -107,7 +107,7 @@ final class SeveralKeysWork implements Work {
     @Override
     public void replied(Reply reply) {
       try {
-        request.replied(heard(reply));
+        request.replied(reply.asClientReply());
       } catch (BrokenPromise broken) {
         throw failure(broken);
       }
@@ -122,13 +122,5 @@ final class SeveralKeysWork implements Work {
 
   static SimFailure failure(BrokenPromise broken) {
     return new SimFailure(broken.kind(), broken.seen(), broken);
-  }
-
-  private static io.pontoon.ops.client.Reply heard(Reply reply) {
-    List<io.pontoon.ops.client.Reply> parts =
-        reply.elements() == null
-            ? null
-            : reply.elements().stream().map(SeveralKeysWork::heard).toList();
-    return new io.pontoon.ops.client.Reply(reply.kind(), reply.text(), parts);
   }
 }

@@ -5,6 +5,7 @@ import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.together.Pipelines;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ public final class WorldClients {
 
   /** Null in most worlds. */
   private @Nullable MessageWork messages;
+
+  /** Null in most worlds. */
+  private @Nullable ArchiveWork archive;
 
   public WorldClients(SimWorld world) {
     this.world = world;
@@ -75,6 +79,13 @@ public final class WorldClients {
     clients.addAll(messages.clients());
   }
 
+  /** Adds an archiver, and clients whose writes show in each restored point; before the run. */
+  public ArchiveWork addArchive() {
+    archive = new ArchiveWork(world);
+    clients.addAll(archive.clients());
+    return archive;
+  }
+
   /** Runs the world to its end, and throws a {@code SimFailure} if a check fails. */
   public void run() {
     world.start();
@@ -87,7 +98,11 @@ public final class WorldClients {
       world.after(500 * MILLI, memory::start);
     }
     world.nemesis().begin(plan.faults());
-    world.until(plan.safetyNanos());
+    if (archive == null) {
+      world.until(plan.safetyNanos());
+    } else {
+      archive.runUntil(plan.safetyNanos());
+    }
     world.nemesis().heal();
     everyClient().forEach(SimClient::rest);
     check();
@@ -100,6 +115,9 @@ public final class WorldClients {
   private void check() {
     Aftermath aftermath = new Aftermath(world, clients, journal, workload);
     aftermath.groupsAnswer();
+    if (archive != null) {
+      archive.check();
+    }
     aftermath.judge(severalKeys);
     if (pipelines != null) {
       pipelines.check();
@@ -143,6 +161,9 @@ public final class WorldClients {
     }
     if (pipelines != null) {
       keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
+    }
+    if (archive != null) {
+      keys = Stream.concat(keys.stream(), ArchiveWork.KEYS.stream()).toList();
     }
     if (memory != null) {
       keys = Stream.concat(keys.stream(), TightMemory.KEYS.stream()).toList();

@@ -1,0 +1,271 @@
+package io.pontoon.tests.sim.archive;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.common.rdb.RdbReader;
+import io.pontoon.common.rdb.RdbTarget;
+import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.ops.archive.Catalog;
+import io.pontoon.ops.archive.Flush;
+import io.pontoon.ops.archive.Range;
+import io.pontoon.ops.archive.Timeline;
+import io.pontoon.ops.archive.restore.Replay;
+import io.pontoon.ops.archive.restore.Restore;
+import io.pontoon.ops.archive.restore.Verification;
+import io.pontoon.ops.archive.run.Archiver;
+import io.pontoon.ops.archive.run.ClusterPort;
+import io.pontoon.ops.archive.run.Schedule;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.objectstore.Sealer;
+import io.pontoon.ops.objectstore.StoreException;
+import io.pontoon.tests.sim.SimClient;
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.together.BrokenPromise;
+import io.pontoon.tests.together.StringsOfDump;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the archiver while a world has its faults, then restores points and checks each. */
+@NullMarked
+public final class ArchiveWork {
+  /** Keys whose slots and prefixes the faults should prefer. */
+  public static final List<String> KEYS =
+      MarkedWrites.TAGS.stream().map(tag -> MarkedWrites.PREFIX + tag + ":0").toList();
+
+  private static final long MILLI = 1_000_000;
+  private static final long RECOVERS_WITHIN = 120_000 * MILLI;
+  private static final int FIRST_CLIENT = 6_000;
+  private static final int WRITERS = 8;
+  private static final int RESTORED_CUTS = 30;
+  private static final int RESTORED_FLUSHES = 4;
+
+  private final SimWorld world;
+  private final SimRandom chance;
+  private final SimStore store;
+  private final MarkedWrites writes;
+  private final List<SimClient> clients;
+  private final List<SimPort.Taken> cuts = new ArrayList<>();
+  private final List<SimPort> connections = new ArrayList<>();
+  private final Archiver.Ports ports;
+  private @Nullable Archiver archiver;
+  private List<LongSupplier> tasks = List.of();
+  private long[] dueAt = {};
+  private int nextClient = FIRST_CLIENT + WRITERS;
+  private int restored;
+
+  public ArchiveWork(SimWorld world) {
+    this.world = world;
+    this.chance = world.chance().stream("archive");
+    this.store = new SimStore(world);
+    this.writes = new MarkedWrites(world);
+    this.clients =
+        IntStream.range(0, WRITERS)
+            .mapToObj(i -> new SimClient(world, FIRST_CLIENT + i, writes, 0, 2 * MILLI))
+            .toList();
+    long seconds = world.plan().safetyNanos() / MILLI / 1_000;
+    Schedule schedule =
+        new Schedule(50, 400 * seconds, chance.chance(0.3) ? 300 * seconds : Integer.MAX_VALUE);
+    for (int second = 1; world.plan().has(FaultKind.PARTIAL) && second < seconds; second += 2) {
+      int group = 1 + chance.below(world.plan().groups() - 1);
+      world.at((second * 1_000L + chance.below(500)) * MILLI, () -> world.nemesis().isolateLeader(group, 800 * MILLI));
+    }
+    this.ports =
+        new Archiver.Ports(
+            this::connect,
+            store,
+            Sealer.unencrypted(),
+            new WorldClock(world),
+            schedule,
+            line -> world.say(() -> "archiver: " + line));
+  }
+
+  private record WorldClock(SimWorld world) implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return world.time();
+    }
+
+    @Override
+    public long wallMillis() {
+      return world.time() / MILLI;
+    }
+  }
+
+  private ClusterPort connect() {
+    connections.add(new SimPort(world, nextClient++, cuts));
+    return connections.getLast();
+  }
+
+  public List<SimClient> clients() {
+    return clients;
+  }
+
+  /** How many points were restored and checked. */
+  public int restored() {
+    return restored;
+  }
+
+  /** Lets the world go on until then, or until the archiver's call returns. */
+  public void runUntil(long time) {
+    while (world.time() < time) {
+      try {
+        step();
+      } catch (SimStore.Killed killed) {
+        kill();
+      }
+      world.until(world.time() + MILLI);
+    }
+  }
+
+  private void step() {
+    Archiver current = archiver;
+    if (current == null) {
+      start();
+      return;
+    }
+    for (int i = 0; i < tasks.size(); i++) {
+      if (world.time() >= dueAt[i]) {
+        long pause = tasks.get(i).getAsLong();
+        dueAt[i] = world.time() + Math.min(pause, 200) * MILLI;
+      }
+    }
+    Archiver.Ending ending = current.ending();
+    if (ending != null && ending.reason() == Archiver.Reason.DIVERGED) {
+      throw new SimFailure(
+          "a restore of no instant",
+          "the archiver sees two histories: " + ending.cause().getMessage());
+    } else if (ending != null) {
+      kill(); // An earlier start that seemed lost may have taken effect.
+    }
+  }
+
+  private void start() {
+    try {
+      archiver = Archiver.start(ports, false);
+      tasks = archiver.tasks();
+      dueAt = new long[tasks.size()];
+    } catch (IOException | ServerException failed) {
+      kill();
+      world.until(world.time() + 50 * MILLI);
+    }
+  }
+
+  private void kill() {
+    connections.forEach(SimPort::close);
+    connections.clear();
+    archiver = null;
+  }
+
+  /** In the healed world: archives the last writes, then restores and verifies. */
+  public void check() {
+    long quiet = world.time();
+    try {
+      while (!isArchived(quiet)) {
+        if (world.time() - quiet > RECOVERS_WITHIN) {
+          throw new SimFailure(
+              "no archive", "the last writes cannot be restored long after the last fault");
+        }
+        runUntil(world.time() + 200 * MILLI);
+      }
+      kill();
+      store.freeze();
+      restoreAll(catalog(), quiet);
+    } catch (IOException | BrokenPromise failed) {
+      throw new SimFailure("a restore fails", String.valueOf(failed.getMessage()), failed);
+    }
+  }
+
+  private boolean isArchived(long since) throws IOException {
+    if (archiver == null
+        || !archiver.isRestorable()
+        || cuts.isEmpty()
+        || cuts.getLast().asked() < since) {
+      return false;
+    }
+    try {
+      archiver.drain();
+      return archiver.isRestorable();
+    } catch (ServerException | StoreException notYet) {
+      return false;
+    }
+  }
+
+  private Catalog catalog() throws IOException {
+    return Catalog.read(Timeline.only(Timeline.named(store, Sealer.unencrypted(), null)));
+  }
+
+  private void restoreAll(Catalog catalog, long quiet) throws IOException {
+    List<Long> times = new ArrayList<>();
+    List<Flush> flushes = new ArrayList<>();
+    for (Range range : catalog.ranges()) {
+      range.bases().forEach(base -> times.add(base.name().time()));
+      cuts.stream()
+          .map(taken -> taken.cut().time())
+          .filter(
+              time ->
+                  !range.bases().isEmpty()
+                      && time >= range.bases().getFirst().name().time()
+                      && time <= range.end())
+          .forEach(times::add);
+      catalog.flushes(range, flushes::add, _ -> {});
+    }
+    for (int left = RESTORED_CUTS; left > 0 && !times.isEmpty(); left--) {
+      checkPoint(restore(catalog).at(times.remove(chance.below(times.size())), false), 0);
+    }
+    checkPoint(restore(catalog).at(Restore.LATEST, false), quiet);
+    flushes.removeIf(flush -> !flush.command().endsWith(" " + MarkedWrites.FLUSHED_DATABASE));
+    for (int left = RESTORED_FLUSHES; left > 0 && !flushes.isEmpty(); left--) {
+      String id = flushes.remove(chance.below(flushes.size())).id();
+      writes.checkBeforeFlush(
+          state(restore(catalog).beforeFlush(id).orElseThrow()), "before flush " + id);
+    }
+    Verification verification = new Verification(catalog, _ -> {});
+    verification.checkObjects();
+    verification.checkReplay(new SimDisk());
+    if (!verification.problems().isEmpty()) {
+      throw new SimFailure("a restore fails", verification.problems().getFirst());
+    }
+  }
+
+  private static Restore restore(Catalog catalog) {
+    return new Restore(catalog, new SimDisk(), _ -> {});
+  }
+
+  /** Equal cuts may have been taken at several times; the state must fit all of them. */
+  private void checkPoint(Replay replay, long notBefore) throws IOException {
+    List<SimPort.Taken> equal =
+        cuts.stream().filter(taken -> taken.cut().marks().equals(replay.cut().marks())).toList();
+    writes.check(
+        state(replay),
+        replay.cut().toString(),
+        Math.max(notBefore, equal.isEmpty() ? 0 : equal.getLast().asked()),
+        equal.isEmpty() ? Long.MAX_VALUE : equal.getFirst().returned());
+  }
+
+  private Map<String, String> state(Replay replay) throws IOException {
+    ByteArrayOutputStream dump = new ByteArrayOutputStream();
+    RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
+    try (replay) {
+      replay.export(to, 0);
+    }
+    to.end();
+    Map<String, String> strings = new HashMap<>();
+    RdbReader.read(
+        new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE),
+        new StringsOfDump(strings));
+    restored++;
+    return strings;
+  }
+}

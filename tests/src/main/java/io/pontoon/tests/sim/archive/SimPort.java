@@ -1,0 +1,94 @@
+package io.pontoon.tests.sim.archive;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.ops.archive.run.ClusterPort;
+import io.pontoon.ops.client.ServerException;
+import io.pontoon.tests.sim.SimClient;
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The archiver's connection to a simulated router. The world goes on while a call waits. */
+@NullMarked
+final class SimPort implements ClusterPort, Work {
+  private static final long STEP_NANOS = 500_000;
+  private static final long PATIENCE_NANOS = 3_000_000_000L;
+
+  /** A consistent cut, and when it was asked for and returned. */
+  record Taken(Cut cut, long asked, long returned) {}
+
+  private final SimWorld world;
+  private final SimClient client;
+  private final List<Taken> cuts;
+
+  SimPort(SimWorld world, int number, List<Taken> cuts) {
+    this.world = world;
+    this.client = new SimClient(world, number, this, 0, 0);
+    this.cuts = cuts;
+    client.rest();
+  }
+
+  private static final class Call extends PendingCommand {
+    private @Nullable Reply reply;
+    private boolean lost;
+
+    Call(String... words) {
+      super(words);
+    }
+
+    @Override
+    public void sent() {}
+
+    @Override
+    public void replied(Reply heard) {
+      reply = heard;
+    }
+
+    @Override
+    public void lost() {
+      lost = true;
+    }
+  }
+
+  @Override
+  public io.pontoon.ops.client.Reply ask(String... words) {
+    long asked = world.time();
+    Call call = new Call(words);
+    if (client.socket() != null || client.connect(world.router(client.chance()))) {
+      client.send(List.of(call));
+      while (call.reply == null && !call.lost && world.time() - asked < PATIENCE_NANOS) {
+        world.until(world.time() + STEP_NANOS);
+      }
+    }
+    if (call.reply == null) {
+      client.hangUp();
+      throw new ServerException("the router does not answer", "");
+    }
+    if (call.reply.isError()) {
+      throw new ServerException(words[0], call.reply.text());
+    }
+    io.pontoon.ops.client.Reply reply = call.reply.asClientReply();
+    if (words.length > 1 && words[1].equals("CUT")) {
+      Cut cut = MessageCodec.decode(Cut.class, reply.parts().getFirst().bytes());
+      if (cut.consistent()) {
+        cuts.add(new Taken(cut, asked, world.time()));
+      }
+    }
+    return reply;
+  }
+
+  @Override
+  public void close() {
+    client.hangUp();
+  }
+
+  @Override
+  public List<PendingCommand> batch(SimClient of, int count) {
+    return List.of();
+  }
+}

@@ -1,0 +1,40 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** What may go wrong with the cuts of an archive. */
+final class ArchiveVariants {
+  static final String SIMULATION = "io.pontoon.tests.sim.run.ArchiveSimulation";
+
+  private static final String HOLD = "node/src/main/java/io/pontoon/node/replica/CutHold.java";
+  private static final String NO_INSTANT = "^a restore of no instant";
+
+  private ArchiveVariants() {}
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "a leader goes on proposing during its hold",
+                  HOLD,
+                  "return stopsWrites && phase == Phase.HELD;",
+                  "return false;",
+                  20,
+                  NO_INSTANT)
+              .under("none", 2),
+          Variant.of(
+                  "a hold does not wait for reserved runs",
+                  HOLD,
+                  "!(stopsWrites && replica.runs().hasUnproposed())",
+                  "true",
+                  20,
+                  NO_INSTANT + ".*breaks a pipeline")
+              .under("none", 2),
+          Variant.of(
+                  "a leader confirms a cut without proving its term",
+                  HOLD,
+                  "phase = Phase.CONFIRMING;",
+                  "phase = Phase.CONFIRMED;",
+                  40,
+                  NO_INSTANT)
+              .under("partial", 4));
+}

@@ -69,7 +69,15 @@ public final class LogRetention {
   /** The last entry that the archiver has stored, or that it can no longer get here. */
   private long archived;
 
+  /** The term of that entry; 0 if it is not known. */
+  private long archivedTerm;
+
   private long unarchivedBytes;
+
+  /** The term of the applied entries from {@link #termSince} on. */
+  private long term;
+
+  private long termSince = Long.MAX_VALUE;
 
   /** Whether the log was truncated although an absent member needed it. */
   private boolean abandoned;
@@ -89,6 +97,9 @@ public final class LogRetention {
     pending.clear();
     truncated = id.index();
     archived = id.index();
+    archivedTerm = id.term();
+    termSince = Long.MAX_VALUE;
+    term = 0;
     unarchivedBytes = 0;
     raft.storedAfter(id.index(), id.term());
   }
@@ -96,12 +107,18 @@ public final class LogRetention {
   /** An entry of so many bytes was applied. */
   void logged(int bytes) {
     unarchivedBytes += bytes;
+    if (term != replica.appliedTerm()) {
+      term = replica.appliedTerm();
+      termSince = replica.appliedIndex();
+    }
   }
 
-  /** The archive has this group's entries up to {@code index}. */
-  public void archived(long index) {
+  /** The archive has this group's entries up to {@code stored}. */
+  public void archived(long stored) {
+    long index = Math.min(stored, replica.appliedIndex());
     if (index > archived) {
-      long left = Math.max(0, replica.appliedIndex() - index);
+      archivedTerm = index >= termSince && term == replica.appliedTerm() ? term : 0;
+      long left = replica.appliedIndex() - index;
       unarchivedBytes = (long) ((double) unarchivedBytes * left / (left + index - archived));
       archived = index;
     }
@@ -134,7 +151,7 @@ public final class LogRetention {
           || archiverBefore(end) != Archiver.NONE) {
         return;
       }
-      truncate(holder);
+      truncate(holder, pending.remove().id());
     }
   }
 
@@ -149,12 +166,19 @@ public final class LogRetention {
     while (truncated < index && !pending.isEmpty()) {
       long end = pending.element().id().index();
       Holder holder = holder(end);
-      boolean isAwaited =
-          holder == Holder.CATCHING_UP || archiverBefore(end) == Archiver.KEEPING_UP;
-      if (pressure == Pressure.WORTHWHILE || (isAwaited && pressure == Pressure.BOUND)) {
+      Archiver archiver = archiverBefore(end);
+      if (pressure == Pressure.WORTHWHILE
+          || (holder == Holder.CATCHING_UP && pressure == Pressure.BOUND)) {
         return;
       }
-      truncate(holder);
+      if (archiver != Archiver.NONE && archived >= index && archivedTerm != 0) {
+        // Truncating as far as the snapshot would also drop entries that the archive lacks.
+        truncate(holder, new SnapshotId(replica.group(), archived, archivedTerm));
+      } else if (archiver == Archiver.KEEPING_UP && pressure == Pressure.BOUND) {
+        return;
+      } else {
+        truncate(holder, pending.remove().id());
+      }
     }
     if (truncated < index) {
       replica.snapshots().wantCovering(index, pressure != Pressure.WORTHWHILE);
@@ -168,9 +192,8 @@ public final class LogRetention {
         && host.logSpace().takesEntries(bytes);
   }
 
-  private void truncate(Holder holder) {
+  private void truncate(Holder holder, SnapshotId id) {
     abandoned |= holder == Holder.ABSENT;
-    SnapshotId id = pending.remove().id();
     if (id.index() > truncated) {
       truncated = id.index();
       raft.storedAfter(id.index(), id.term());

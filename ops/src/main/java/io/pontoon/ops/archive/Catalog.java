@@ -34,7 +34,20 @@ public final class Catalog {
         catalog.addBase(base.getKey());
       }
     }
+    catalog.separateUnreachedBases();
     return catalog;
+  }
+
+  /** If a gap began before the log had reached a base, that base is a point by itself. */
+  private void separateUnreachedBases() {
+    for (int i = ranges.size() - 2; i >= 0; i--) {
+      Range range = ranges.get(i);
+      while (!range.bases().isEmpty()
+          && range.bases().getLast().name().time() > range.logs().getLast().time()) {
+        Base base = range.bases().removeLast();
+        ranges.add(i + 1, new Range(range.logsFrom(base), List.of(base)));
+      }
+    }
   }
 
   private void add(String name) {

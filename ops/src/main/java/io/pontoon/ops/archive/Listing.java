@@ -50,7 +50,10 @@ public final class Listing {
       before = range;
     }
     if (restorable == null) {
-      out.accept("  nothing can be restored: there is no usable base");
+      out.accept(
+          problems.isEmpty()
+              ? "  nothing can be restored: there is no base"
+              : "  no base can be read");
     } else if (catalog.ranges().getLast().bases().isEmpty()) {
       printGap(restorable, "the next base", missing);
     }

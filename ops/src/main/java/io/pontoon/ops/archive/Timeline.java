@@ -68,6 +68,17 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return found.getFirst();
   }
 
+  /** Fails unless objects can be stored. Only pruning needs the right to delete them. */
+  public static void checkWritable(ObjectStore store, Sealer sealer) throws StoreException {
+    String name = ROOT + "write-test";
+    store.put(name, sealer.seal(name, new byte[0]));
+    try {
+      store.delete(name);
+    } catch (StoreException stays) {
+      // The object is outside every timeline, and the next start replaces it.
+    }
+  }
+
   private static String ids(List<Timeline> timelines) {
     return timelines.stream().map(Timeline::id).collect(Collectors.joining(", "));
   }

@@ -85,9 +85,7 @@ final class ArchiveCommand implements Runnable {
 
   private static StartupException failure(ServerException failed) {
     String remedy =
-        failed.error().startsWith("NOPERM")
-            ? "; the archiver's user needs +archive +backup +info +time"
-            : "";
+        failed.error().startsWith("NOPERM") ? "; the archiver's user needs +archive +backup" : "";
     return new StartupException("archive: " + failed.withRemedy() + remedy, failed);
   }
 
@@ -119,13 +117,10 @@ final class ArchiveCommand implements Runnable {
                   onStop.run();
                 } else {
                   shutdown.fail(
-                      switch (ending.cause()) {
-                        case IOException failed -> failure("archive", failed);
-                        case ServerException failed -> failure(failed);
-                        default ->
-                            new StartupException(
-                                "archive: " + ending.cause().getMessage(), ending.cause());
-                      });
+                      ending.cause() instanceof ServerException failed
+                          ? failure(failed)
+                          : new StartupException(
+                              "archive: " + ending.cause().getMessage(), ending.cause()));
                 }
               });
       shutdown.closing(
@@ -372,7 +367,7 @@ final class ArchiveCommand implements Runnable {
             .getOut()
             .println(
                 lag.isEmpty()
-                    ? "archiving is off"
+                    ? "archiving is stopped"
                     : "archiving is stopped; the last restorable point is " + lag + " s old");
         spec.commandLine().getOut().flush();
         return 0;

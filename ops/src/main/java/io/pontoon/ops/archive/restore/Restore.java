@@ -30,6 +30,9 @@ public final class Restore {
   /** The time of {@code --at latest}. */
   public static final long LATEST = Long.MAX_VALUE;
 
+  /** An idle cluster has a point each minute; a longer pause means that no cut was taken. */
+  private static final long POINTS_APART_MILLIS = 90_000;
+
   private final Catalog catalog;
   private final Timeline timeline;
   private final Disk scratch;
@@ -74,11 +77,12 @@ public final class Restore {
           header.cuts().forEach(choice::offer);
           return true;
         });
-    if (time != LATEST && time > range.end()) {
+    boolean isPastLog = time > Math.max(logs.getLast().time(), base.name().time());
+    if (time != LATEST && (isPastLog || time - choice.cut.time() > POINTS_APART_MILLIS)) {
       notes.add(
-          "the archive ends at "
-              + Times.shown(range.end())
-              + "; if the cluster was written to after that, those writes are missing");
+          "the archive has no later point up to "
+              + Times.shown(time)
+              + "; any writes in between are not restored");
     }
     if (choice.ends != null && !takesLogEnds) {
       notes.add(

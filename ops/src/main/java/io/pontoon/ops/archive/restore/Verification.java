@@ -96,7 +96,9 @@ public final class Verification {
                 add(
                     timeline.url(name)
                         + " is foreign: no archiver has written it; move it out of the archive"));
-    passes(catalog::checkHasBase);
+    if (!passes(catalog::checkHasBase)) {
+      return;
+    }
     Range before = null;
     for (Range range : catalog.ranges()) {
       if (before != null && !before.missingBefore(range).isEmpty()) {

@@ -16,11 +16,9 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
-import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -67,8 +65,8 @@ public final class Archiver {
     FORGOTTEN,
     /** The cluster has another history; a run on a new timeline can begin. */
     DIVERGED,
-    /** The store or the cluster has refused the run before it stored anything. */
-    DENIED
+    /** The run lacks a right that it needs for its first point, or has a fault of its own. */
+    FAILED
   }
 
   /** The end of a run; {@code cause} describes it. */
@@ -104,6 +102,7 @@ public final class Archiver {
           head(Catalog.read(timeline));
         }
       }
+      Timeline.checkWritable(ports.store(), ports.sealer());
       List<Reply> begun =
           (newTimeline ? cluster.ask("ARCHIVE", "START", "NEW") : cluster.ask("ARCHIVE", "START"))
               .parts();
@@ -120,13 +119,20 @@ public final class Archiver {
     }
   }
 
-  /** A field of {@code INFO archive}; empty if there is none. */
+  /** A field of {@code INFO archive}; empty if there is none, or the user may not read it. */
   public static String info(ClusterPort cluster, String field) {
-    return cluster.ask("INFO", "archive").lines().stream()
-        .filter(line -> line.startsWith(field + ":"))
-        .map(line -> line.substring(field.length() + 1))
-        .findFirst()
-        .orElse("");
+    try {
+      return cluster.ask("INFO", "archive").lines().stream()
+          .filter(line -> line.startsWith(field + ":"))
+          .map(line -> line.substring(field.length() + 1))
+          .findFirst()
+          .orElse("");
+    } catch (ServerException failed) {
+      if (failed.error().startsWith("NOPERM")) {
+        return "";
+      }
+      throw failed;
+    }
   }
 
   /** Null in an empty timeline. A damaged head has no positions, so a new range follows it. */
@@ -179,12 +185,8 @@ public final class Archiver {
 
   /** Whether the newest log object that this run has stored can be restored. Any thread. */
   public boolean isRestorable() {
-    return hasStored() && state.isRestorable();
-  }
-
-  private boolean hasStored() {
     RunState.Head head = state.head;
-    return head != null && head.name().run().equals(state.run);
+    return head != null && head.name().run().equals(state.run) && state.isRestorable();
   }
 
   /** Null while the run goes on. Any thread. */
@@ -192,8 +194,14 @@ public final class Archiver {
     return ending;
   }
 
-  /** Each call does one step of its task, and returns the ms until the next is due. */
-  public List<LongSupplier> tasks() {
+  /** A task that reports its own failures. */
+  public interface Worker {
+    /** Does one step, and returns the ms until the next is due. */
+    long step();
+  }
+
+  /** The workers for cuts, for the log and for bases. */
+  public List<Worker> tasks() {
     return List.of(new Guarded("cut", cutter), new Guarded("log", log), new Guarded("base", bases));
   }
 
@@ -209,7 +217,7 @@ public final class Archiver {
     connections.forEach(ClusterPort::close);
   }
 
-  private final class Guarded implements LongSupplier {
+  private final class Guarded implements Worker {
     private final String name;
     private final Task task;
     private long knownAt = state.millis();
@@ -220,7 +228,7 @@ public final class Archiver {
     }
 
     @Override
-    public long getAsLong() {
+    public long step() {
       try {
         long pause = task.step();
         knownAt = state.millis();
@@ -232,24 +240,12 @@ public final class Archiver {
         ending = new Ending(Reason.DIVERGED, diverged);
         return 0;
       } catch (IOException failed) {
-        onStoreFailure(failed);
+        state.storeErrors.incrementAndGet();
+        note(ErrorText.of(failed));
         return STORE_RETRY_MILLIS;
       } catch (ServerException failed) {
         onClusterFailure(failed);
         return CLUSTER_RETRY_MILLIS;
-      }
-    }
-
-    private void onStoreFailure(IOException failed) {
-      state.storeErrors.incrementAndGet();
-      boolean isRefusal =
-          failed instanceof StoreException store
-              && (store.kind() == StoreException.Kind.DENIED
-                  || store.kind() == StoreException.Kind.INVALID);
-      if (isRefusal && !hasStored()) {
-        ending = new Ending(Reason.DENIED, failed);
-      } else {
-        note(ErrorText.of(failed));
       }
     }
 
@@ -264,7 +260,7 @@ public final class Archiver {
       } else if (error.startsWith(ArchiveRun.REPLACED)) {
         ending = new Ending(Reason.REPLACED, failed);
       } else if (error.startsWith("NOPERM") && !isRestorable()) {
-        ending = new Ending(Reason.DENIED, failed);
+        ending = new Ending(Reason.FAILED, failed);
       } else if (state.millis() - knownAt > UNKNOWN_MILLIS) {
         ending = new Ending(Reason.FORGOTTEN, failed);
       } else {

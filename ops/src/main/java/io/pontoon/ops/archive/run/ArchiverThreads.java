@@ -1,13 +1,14 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +35,41 @@ public final class ArchiverThreads {
   /** {@code onEnd} is told if the archiver ends before {@link #close}. */
   public static ArchiverThreads start(Archiver.Ports ports, Consumer<Archiver.Ending> onEnd)
       throws IOException {
-    ArchiverThreads threads = new ArchiverThreads(ports, Archiver.start(ports, false), onEnd);
+    ArchiverThreads threads = new ArchiverThreads(ports, first(ports), onEnd);
     threads.supervisor.start();
     return threads;
+  }
+
+  private static Archiver first(Archiver.Ports ports) throws IOException {
+    while (true) {
+      try {
+        return Archiver.start(ports, false);
+      } catch (IOException | ServerException failed) {
+        if (!isOutage(failed, ports)) {
+          throw failed;
+        }
+        ports.events().accept(failed.getMessage() + " (retrying)");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RESTART_MILLIS));
+      }
+    }
+  }
+
+  /**
+   * A store that does not answer is more likely a wrong setting, unless archiving is on already.
+   */
+  private static boolean isOutage(Exception failure, Archiver.Ports ports) {
+    if (failure instanceof ServerException cluster) {
+      return cluster.error().matches("(CLUSTERDOWN|INDETERMINATE|LOADING|BUSY|TRYAGAIN) .*");
+    }
+    ClusterPort cluster = ports.cluster().get();
+    try {
+      return failure instanceof StoreException store
+          && (store.kind() == StoreException.Kind.UNAVAILABLE
+              || store.kind() == StoreException.Kind.FULL)
+          && Archiver.info(cluster, "archive_enabled").equals("1");
+    } finally {
+      cluster.close();
+    }
   }
 
   public boolean isRestorable() {
@@ -80,7 +113,7 @@ public final class ArchiverThreads {
     return closed ? null : current.ending();
   }
 
-  private Thread begin(LongSupplier task, Archiver of, CountDownLatch over) {
+  private Thread begin(Archiver.Worker task, Archiver of, CountDownLatch over) {
     return Thread.ofPlatform()
         .daemon()
         .name("archiver task")
@@ -88,13 +121,13 @@ public final class ArchiverThreads {
             (_, fault) ->
                 onEnd.accept(
                     new Archiver.Ending(
-                        Archiver.Reason.DENIED,
+                        Archiver.Reason.FAILED,
                         new IllegalStateException("the archiver has failed: " + fault, fault))))
         .start(
             () -> {
               boolean stops = false;
               while (!stops && of.ending() == null) {
-                stops = await(over, task.getAsLong());
+                stops = await(over, task.step());
               }
             });
   }

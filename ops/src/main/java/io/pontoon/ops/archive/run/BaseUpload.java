@@ -55,8 +55,7 @@ final class BaseUpload {
         .get(3)
         .parts()
         .forEach(part -> left.add(MessageCodec.decode(BackupPart.class, part.bytes())));
-    List<Reply> now = cluster.ask("TIME").parts();
-    long time = now.get(0).number() * 1000 + now.get(1).number() / 1000 + 1;
+    long time = state.report(cluster);
     this.name =
         new BaseName(anchor.name().sequence(), Math.max(time, anchor.name().time()), state.run);
     this.wantedAt = state.millis();

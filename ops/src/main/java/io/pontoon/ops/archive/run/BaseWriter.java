@@ -32,6 +32,9 @@ final class BaseWriter implements Task {
   private long notBefore;
   private long pruneAt;
 
+  /** Whether a base is given up when a gap begins. */
+  private boolean mayGiveUp = true;
+
   BaseWriter(RunState state, ClusterPort cluster) {
     this.state = state;
     this.cluster = cluster;
@@ -79,8 +82,10 @@ final class BaseWriter implements Task {
   }
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {
-    if (current.range() != head.name().range()) {
+    // Every second base is finished all the same, so that a series of gaps leaves some points.
+    if (current.range() != head.name().range() && mayGiveUp) {
       upload = null;
+      mayGiveUp = false;
       current.end(false);
       return;
     }
@@ -102,6 +107,7 @@ final class BaseWriter implements Task {
 
   private void onStored(Base base, int range) {
     state.base = base;
+    mayGiveUp = true;
     state.rangeWithBase = range;
     state.restorableAt(base.name().time());
     retryMillis = RETRY_MILLIS_MIN;

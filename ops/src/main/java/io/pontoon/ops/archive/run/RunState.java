@@ -105,8 +105,10 @@ final class RunState {
     return millis() - reportedAt;
   }
 
-  /** Tells the nodes what they may truncate, and how the archive stands. */
-  void report(ClusterPort cluster) {
+  /**
+   * Tells the nodes what they may truncate, and how the archive stands. Returns the router's time.
+   */
+  long report(ClusterPort cluster) {
     long logged = loggedTime; // Read first, so that it is not of a later range than the head.
     Head stored = head;
     Base newest = base;
@@ -129,8 +131,13 @@ final class RunState {
             new ArchiveReport.Counts(gaps.get(), storeErrors.get(), voidCuts.get()),
             error.substring(0, Math.min(ERROR_LENGTH_MAX, error.length())));
     reportedAt = millis();
-    cluster.ask(
-        "ARCHIVE", "STORED", run, Base64.getEncoder().encodeToString(MessageCodec.encode(report)));
+    return cluster
+        .ask(
+            "ARCHIVE",
+            "STORED",
+            run,
+            Base64.getEncoder().encodeToString(MessageCodec.encode(report)))
+        .number();
   }
 
   private long age(long time) {

@@ -193,7 +193,7 @@ public final class ArchiveCommands {
           .send(
               node.id(), new ArchiveRequest(0, ArchiveRequest.Kind.STORED, 0, LogRange.NONE, own));
     }
-    reply(sink, RespWriter::ok);
+    reply(sink, to -> to.integer(clock.wallMillis() + 1));
   }
 
   private static void reply(ReplySink sink, Consumer<RespWriter> content) {

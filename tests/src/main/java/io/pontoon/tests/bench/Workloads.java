@@ -35,6 +35,19 @@ final class Workloads {
               "one disk of three fills; needs root to mount a tmpfs",
               Faults::fullDisk),
           size("messages", "messages between processes for each command", Messages::measure),
+          size(
+              "archive-lag",
+              "the recovery point at 10 MB/s, and across a failover",
+              Archiving::recoveryPoint),
+          size("archive-cost", "what an archiver costs the clients", Archiving::cost),
+          size(
+              "archive-restore",
+              "a restore of ten million keys and 1 GB of log",
+              Archiving::restore),
+          size(
+              "archive-memory",
+              "the archiver's memory with 200 MB and with 2 GB",
+              Archiving::memory),
           size("add-nodes", "from three nodes to nine and back under load", Scaling::nodes),
           size("add-groups", "from 6 groups to 24", Scaling::groups),
           size("skew", "all traffic on the groups of one node", Scaling::skew),
